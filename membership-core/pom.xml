@@ -103,7 +103,7 @@
 								<resource>
 									<directory>../membership-test/src/main/java</directory>
 									<includes>
-										<include>**/Carrier.java</include>
+										<include>**/PacketDelivery.java</include>
 										<include>**/EventQueue.java</include>
 										<include>**/Latency.java</include>
 										<include>**/Link.java</include>
@@ -243,10 +243,10 @@
 			<id>mutation</id>
 			<properties>
 				<!-- Each is a comma-separated list of globs, without whitespace -->
-				<mutation.classes>io.membership.swim.DeathVerifier,io.membership.swim.FailureDetector,io.membership.swim.FailureReporter,io.membership.swim.FinalPings,io.membership.swim.Helpers,io.membership.swim.Refusals,io.membership.swim.Suspicion,io.membership.swim.SuspicionVerifier*,io.membership.swim.Witnesses,io.membership.swim.AddressValidation*,io.membership.swim.Freshness*,io.membership.wire.AesGcmSealing*,io.membership.wire.ReplayWindow*,io.membership.wire.Senders*</mutation.classes>
-				<mutation.tests>io.membership.swim.DeathVerifier*Tests,io.membership.swim.FailureDetector*Tests,io.membership.swim.FinalPingsTests,io.membership.swim.Helpers*Tests,io.membership.swim.Refusal*Tests,io.membership.swim.Suspicion*Tests,io.membership.swim.DynamicSuspicionTests,io.membership.swim.NegativeAcksTests,io.membership.swim.SuspectTimeoutTests,io.membership.swim.WitnessesTests,io.membership.swim.IsolationTests,io.membership.swim.SelfProbesTests,io.membership.swim.AddressValidation*Tests,io.membership.swim.FreshnessTests,io.membership.wire.AesGcmSealingTests,io.membership.wire.Replay*Tests</mutation.tests>
+				<mutation.classes>io.membership.swim.gossip.DeathVerifier,io.membership.swim.probe.FailureDetector,io.membership.swim.probe.FailureReporter,io.membership.swim.probe.FinalPingSender,io.membership.swim.probe.IndirectProbe,io.membership.swim.probe.IcmpRefusalFilter,io.membership.swim.state.Suspicion,io.membership.swim.gossip.SuspicionVerifier*,io.membership.swim.state.CrashWitnessQuorum,io.membership.swim.gossip.AddressValidation*,io.membership.swim.probe.ReplayProtection*,io.membership.wire.AesGcmPacketCipher*,io.membership.wire.ReplayWindow*,io.membership.wire.SenderReplayCache*</mutation.classes>
+				<mutation.tests>io.membership.swim.*DeathVerifier*Tests,io.membership.swim.*FailureDetector*Tests,io.membership.swim.*FinalPingSenderTests,io.membership.swim.*IndirectProbe*Tests,io.membership.swim.*Refusal*Tests,io.membership.swim.*Suspicion*Tests,io.membership.swim.*NegativeAcksTests,io.membership.swim.*SuspectTimeoutTests,io.membership.swim.*CrashWitnessQuorumTests,io.membership.swim.*IsolationDetectorTests,io.membership.swim.*SelfReachabilityCheckTests,io.membership.swim.*AddressValidation*Tests,io.membership.swim.*ReplayProtectionTests,io.membership.wire.AesGcmPacketCipherTests,io.membership.wire.Replay*Tests</mutation.tests>
 				<!-- After toString: the methods of FailureDetector that only schedule probes -->
-				<mutation.excludedMethods>toString,allowedMembersChanged,*beginPeriod*,*doubt*,*hasten*,periodBegunNanos,periodNanos</mutation.excludedMethods>
+				<mutation.excludedMethods>toString,allowedMembersChanged,*startPeriod*,*probeAfterFailedCall*,*expediteProbe*,periodStartNanos,periodNanos</mutation.excludedMethods>
 				<mutation.threads>1</mutation.threads>
 			</properties>
 			<dependencies>

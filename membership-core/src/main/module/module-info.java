@@ -13,8 +13,10 @@ module io.membership.core {
 	exports io.membership.swim;
 
 	exports io.membership.publication to io.membership.test;
-	exports io.membership.node to io.membership.spring.boot.autoconfigure, io.membership.test;
+	exports io.membership.node to io.membership.test;
 	exports io.membership.ownership to io.membership.spring.boot.autoconfigure;
+	exports io.membership.node.events to io.membership.spring.boot.autoconfigure;
+	exports io.membership.swim.state to io.membership.test;
 	exports io.membership.wire to io.membership.test;
 
 }

@@ -20,20 +20,20 @@ public final class CidrBlock {
 
 	private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
 
-	private static final Pattern LENGTH = Pattern.compile("0|[1-9]\\d{0,2}");
+	private static final Pattern PREFIX_LENGTH = Pattern.compile("0|[1-9]\\d{0,2}");
 
 	/** The number of bits that precede the IPv4 part of an IPv4-mapped IPv6 address. */
 	private static final int MAPPED_BITS = 96;
 
 	private static final int MALFORMED = -1;
 
-	private final byte[] first;
+	private final byte[] networkAddress;
 
-	private final int length;
+	private final int prefixLength;
 
-	private CidrBlock(byte[] first, int length) {
-		this.first = first;
-		this.length = length;
+	private CidrBlock(byte[] networkAddress, int prefixLength) {
+		this.networkAddress = networkAddress;
+		this.prefixLength = prefixLength;
 	}
 
 	/**
@@ -52,12 +52,12 @@ public final class CidrBlock {
 			throw malformed(text);
 		}
 		int bits = address.length * Byte.SIZE;
-		int length = (slash >= 0) ? length(text.substring(slash + 1), address, text) : bits;
+		int length = (slash >= 0) ? prefixLength(text.substring(slash + 1), address, text) : bits;
 		if (length < 0 || length > bits) {
 			throw malformed(text);
 		}
 		CidrBlock block = new CidrBlock(masked(address, length), length);
-		if (!Arrays.equals(address, block.first)) {
+		if (!Arrays.equals(address, block.networkAddress)) {
 			throw new IllegalArgumentException(
 					"'" + text + "' has host bits set after the prefix of " + length + " bits: use '" + block
 							+ "' for the network, or '" + new CidrBlock(address, bits) + "' for the single address");
@@ -88,8 +88,8 @@ public final class CidrBlock {
 	 * Parses the prefix length. For an IPv4-mapped address, the result is relative to the
 	 * IPv4 part.
 	 */
-	private static int length(String digits, byte[] address, String text) {
-		if (!LENGTH.matcher(digits).matches()) {
+	private static int prefixLength(String digits, byte[] address, String text) {
+		if (!PREFIX_LENGTH.matcher(digits).matches()) {
 			return MALFORMED;
 		}
 		boolean mapped = address.length == Integer.BYTES && text.indexOf(':') >= 0;
@@ -116,11 +116,11 @@ public final class CidrBlock {
 	 */
 	public boolean contains(InetAddress address) {
 		byte[] other = address.getAddress();
-		if (other.length != this.first.length) {
+		if (other.length != this.networkAddress.length) {
 			return false;
 		}
-		for (int i = 0; i * Byte.SIZE < this.length; i++) {
-			if (((other[i] ^ this.first[i]) & mask(this.length - i * Byte.SIZE)) != 0) {
+		for (int i = 0; i * Byte.SIZE < this.prefixLength; i++) {
+			if (((other[i] ^ this.networkAddress[i]) & mask(this.prefixLength - i * Byte.SIZE)) != 0) {
 				return false;
 			}
 		}
@@ -129,13 +129,13 @@ public final class CidrBlock {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof CidrBlock block && this.length == block.length
-				&& Arrays.equals(this.first, block.first);
+		return other instanceof CidrBlock block && this.prefixLength == block.prefixLength
+				&& Arrays.equals(this.networkAddress, block.networkAddress);
 	}
 
 	@Override
 	public int hashCode() {
-		return 31 * Arrays.hashCode(this.first) + this.length;
+		return 31 * Arrays.hashCode(this.networkAddress) + this.prefixLength;
 	}
 
 	/**
@@ -145,7 +145,7 @@ public final class CidrBlock {
 	@Override
 	public String toString() {
 		try {
-			return InetAddress.getByAddress(this.first).getHostAddress() + '/' + this.length;
+			return InetAddress.getByAddress(this.networkAddress).getHostAddress() + '/' + this.prefixLength;
 		}
 		catch (UnknownHostException ex) {
 			throw new IllegalStateException(ex);

@@ -79,13 +79,13 @@ public final class Encryption {
 
 	/**
 	 * Returns a copy with the same keys that uses and accepts only the given cipher.
-	 * @param changed the cipher for outgoing packets
+	 * @param newCipher the cipher for outgoing packets
 	 * @return the new settings
 	 * @throws IllegalArgumentException if the cipher requires a key and the key ring is
 	 * empty
 	 */
-	public Encryption withCipher(MembershipCipher changed) {
-		return new Encryption(changed, this.keys, Set.of());
+	public Encryption withCipher(MembershipCipher newCipher) {
+		return new Encryption(newCipher, this.keys, Set.of());
 	}
 
 	/**
@@ -100,13 +100,13 @@ public final class Encryption {
 
 	/**
 	 * Returns a copy with a different key ring.
-	 * @param changed the key ring, primary key first
+	 * @param newKeys the key ring, primary key first
 	 * @return the new settings
 	 * @throws IllegalArgumentException if a required key is missing, or there are more
 	 * than {@value #MOST_KEYS} keys
 	 */
-	public Encryption withKeys(List<EncryptionKey> changed) {
-		return new Encryption(this.cipher, distinct(changed), this.accepted);
+	public Encryption withKeys(List<EncryptionKey> newKeys) {
+		return new Encryption(this.cipher, distinct(newKeys), this.accepted);
 	}
 
 	/**
@@ -128,9 +128,9 @@ public final class Encryption {
 	 * @throws IllegalArgumentException if the key ring is full
 	 */
 	public Encryption install(EncryptionKey key) {
-		List<EncryptionKey> changed = new ArrayList<>(this.keys);
-		changed.add(key);
-		return withKeys(changed);
+		List<EncryptionKey> newKeys = new ArrayList<>(this.keys);
+		newKeys.add(key);
+		return withKeys(newKeys);
 	}
 
 	/**
@@ -142,11 +142,11 @@ public final class Encryption {
 	 * @throws IllegalArgumentException if the key is not in the key ring
 	 */
 	public Encryption use(String fingerprint) {
-		EncryptionKey key = required(fingerprint);
-		List<EncryptionKey> changed = new ArrayList<>(this.keys);
-		changed.remove(key);
-		changed.add(0, key);
-		return withKeys(changed);
+		EncryptionKey key = requireKey(fingerprint);
+		List<EncryptionKey> newKeys = new ArrayList<>(this.keys);
+		newKeys.remove(key);
+		newKeys.add(0, key);
+		return withKeys(newKeys);
 	}
 
 	/**
@@ -158,17 +158,17 @@ public final class Encryption {
 	 * primary key
 	 */
 	public Encryption remove(String fingerprint) {
-		EncryptionKey key = required(fingerprint);
+		EncryptionKey key = requireKey(fingerprint);
 		if (key.equals(this.keys.get(0))) {
 			throw new IllegalArgumentException(
 					"The key " + fingerprint + " is the primary key and cannot be removed: use another one first");
 		}
-		List<EncryptionKey> changed = new ArrayList<>(this.keys);
-		changed.remove(key);
-		return withKeys(changed);
+		List<EncryptionKey> newKeys = new ArrayList<>(this.keys);
+		newKeys.remove(key);
+		return withKeys(newKeys);
 	}
 
-	private EncryptionKey required(String fingerprint) {
+	private EncryptionKey requireKey(String fingerprint) {
 		return this.keys.stream()
 			.filter((key) -> key.fingerprint().equals(fingerprint))
 			.findFirst()

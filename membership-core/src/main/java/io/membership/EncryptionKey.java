@@ -44,7 +44,7 @@ public final class EncryptionKey {
 	 * The PBKDF2-HMAC-SHA256 iteration count (OWASP Password Storage Cheat Sheet, 2023).
 	 * Memory-hard functions are stronger, but the JDK provides none.
 	 */
-	private static final int ROUNDS = 600_000;
+	private static final int PBKDF2_ITERATIONS = 600_000;
 
 	/**
 	 * The salt is the same for all clusters. Users who need more protection should use a
@@ -54,14 +54,14 @@ public final class EncryptionKey {
 
 	private final byte[] secret;
 
-	private final boolean strong;
+	private final boolean raw;
 
 	private byte @Nullable [] masterKey;
 
-	private EncryptionKey(byte[] secret, boolean strong) {
+	private EncryptionKey(byte[] secret, boolean raw) {
 		this.secret = secret;
-		this.strong = strong;
-		this.masterKey = strong ? secret : null;
+		this.raw = raw;
+		this.masterKey = raw ? secret : null;
 	}
 
 	/**
@@ -128,13 +128,13 @@ public final class EncryptionKey {
 	 */
 	public synchronized byte[] toMasterKey() {
 		if (this.masterKey == null) {
-			this.masterKey = stretch(new String(this.secret, StandardCharsets.UTF_8).toCharArray());
+			this.masterKey = deriveKey(new String(this.secret, StandardCharsets.UTF_8).toCharArray());
 		}
 		return this.masterKey.clone();
 	}
 
-	private static byte[] stretch(char[] passPhrase) {
-		PBEKeySpec specification = new PBEKeySpec(passPhrase, SALT, ROUNDS, LENGTH * Byte.SIZE);
+	private static byte[] deriveKey(char[] passphrase) {
+		PBEKeySpec specification = new PBEKeySpec(passphrase, SALT, PBKDF2_ITERATIONS, LENGTH * Byte.SIZE);
 		try {
 			return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(specification).getEncoded();
 		}
@@ -143,7 +143,7 @@ public final class EncryptionKey {
 		}
 		finally {
 			specification.clearPassword();
-			Arrays.fill(passPhrase, '\0');
+			Arrays.fill(passphrase, '\0');
 		}
 	}
 
@@ -166,7 +166,7 @@ public final class EncryptionKey {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof EncryptionKey key && this.strong == key.strong
+		return other instanceof EncryptionKey key && this.raw == key.raw
 				&& MessageDigest.isEqual(this.secret, key.secret);
 	}
 

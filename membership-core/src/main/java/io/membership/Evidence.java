@@ -97,24 +97,25 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 
 	/**
 	 * Returns a copy with a different cause.
-	 * @param other the new cause
+	 * @param newCause the new cause
 	 * @return the copy
 	 */
-	public Evidence because(Cause other) {
-		return new Evidence(other, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
+	public Evidence because(Cause newCause) {
+		return new Evidence(newCause, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
 				this.accusers, this.refused, this.suspectedFor, this.restarted);
 	}
 
 	/**
 	 * Returns a copy that lists the suspecting members.
-	 * @param all the members that suspected the member
-	 * @param allRefused the suspecting members whose probe was refused
+	 * @param suspecting the members that suspected the member
+	 * @param suspectingWithRefusal the suspecting members whose probe was refused
 	 * @return the copy, or this instance if both lists are empty
 	 */
-	public Evidence accusedBy(List<MemberUri> all, List<MemberUri> allRefused) {
-		return (all.isEmpty() && allRefused.isEmpty()) ? this
+	public Evidence accusedBy(List<MemberUri> suspecting, List<MemberUri> suspectingWithRefusal) {
+		return (suspecting.isEmpty() && suspectingWithRefusal.isEmpty()) ? this
 				: new Evidence(this.cause, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
-						all.isEmpty() ? allRefused : all, allRefused, this.suspectedFor, this.restarted);
+						suspecting.isEmpty() ? suspectingWithRefusal : suspecting, suspectingWithRefusal,
+						this.suspectedFor, this.restarted);
 	}
 
 	/**
@@ -143,17 +144,18 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	 */
 	@Override
 	public String toString() {
-		return what() + ((this.suspectedFor != null) ? ", suspected for " + seconds(this.suspectedFor) : "")
-				+ (this.accusers.isEmpty() ? "" : ", suspected by " + names());
+		return describeCause()
+				+ ((this.suspectedFor != null) ? ", suspected for " + formatSeconds(this.suspectedFor) : "")
+				+ (this.accusers.isEmpty() ? "" : ", suspected by " + describeSuspectingMembers());
 	}
 
-	private String what() {
+	private String describeCause() {
 		if (this.cause == Cause.PROBE_FAILED || this.cause == Cause.REFUSED) {
 			return this.cause.description + switch (this.helpersAsked) {
 				case 0 -> ", no indirect prober available";
 				case 1 -> ", 1 indirect probe failed";
 				default -> ", " + this.helpersAsked + " indirect probes failed";
-			} + answers();
+			} + describeReplies();
 		}
 		String text = this.restarted ? "restart notice" : this.cause.description;
 		return (this.reporter != null) ? text + " from " + this.reporter : text;
@@ -163,7 +165,7 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	 * Describes the replies of the indirect probers. Probers without nack support are
 	 * omitted, because they never report a failure.
 	 */
-	private String answers() {
+	private String describeReplies() {
 		if (this.negativeAcks == 0 && this.silentHelpers == 0) {
 			return "";
 		}
@@ -173,13 +175,13 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 				+ ")";
 	}
 
-	private String names() {
+	private String describeSuspectingMembers() {
 		return this.accusers.stream()
 			.map((accuser) -> this.refused.contains(accuser) ? accuser + " (refused)" : accuser.toString())
 			.collect(Collectors.joining(", "));
 	}
 
-	private static String seconds(Duration duration) {
+	private static String formatSeconds(Duration duration) {
 		return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
 	}
 

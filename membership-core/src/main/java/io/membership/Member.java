@@ -75,12 +75,12 @@ public record Member(MemberUri uri, MemberStatus status, long incarnation, Map<S
 
 	/**
 	 * Returns a copy with a different {@link #via()}.
-	 * @param goBetween the indirect prober that relays the member's acks, or {@code null}
+	 * @param relay the indirect prober that relays the member's acks, or {@code null}
 	 * @return the copy
 	 */
-	public Member withVia(@Nullable MemberUri goBetween) {
+	public Member withVia(@Nullable MemberUri relay) {
 		return new Member(this.uri, this.status, this.incarnation, this.payload, this.timestamp, this.clockDelta,
-				this.roundTripTime, this.evidence, this.bootId, goBetween);
+				this.roundTripTime, this.evidence, this.bootId, relay);
 	}
 
 }

@@ -29,10 +29,10 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		.compile("\\[[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(?:%[A-Za-z0-9._-]+)?\\]");
 
 	/** The maximum number of digits in a port. */
-	private static final int PORT_DIGITS = 5;
+	private static final int MAX_PORT_DIGITS = 5;
 
 	/** The maximum length of a URI in characters. */
-	public static final int MAX_LENGTH = MAX_HOST_LENGTH + 1 + PORT_DIGITS;
+	public static final int MAX_LENGTH = MAX_HOST_LENGTH + 1 + MAX_PORT_DIGITS;
 
 	private static final int MALFORMED = -1;
 
@@ -40,9 +40,9 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 * 2^32 divided by the golden ratio, which spreads adjacent addresses (Knuth's
 	 * multiplicative hashing).
 	 */
-	private static final int SPREAD = 0x9E3779B9;
+	private static final int GOLDEN_RATIO_32 = 0x9E3779B9;
 
-	private static final long WIDE_SPREAD = 0x9E3779B97F4A7C15L;
+	private static final long GOLDEN_RATIO_64 = 0x9E3779B97F4A7C15L;
 
 	/** The highest valid port number. */
 	public static final int MAX_PORT = 65535;
@@ -79,8 +79,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 			throw new IllegalArgumentException("'" + host + "' is neither a host name nor an IP address");
 		}
 		byte[] ascii = wireHost.getBytes(StandardCharsets.ISO_8859_1);
-		long address = Ipv4.parse(ascii, 0, ascii.length);
-		return (address != Ipv4.NONE) ? new MemberUri(null, (int) address, checkPort(port))
+		long address = Ipv4Format.parse(ascii, 0, ascii.length);
+		return (address != Ipv4Format.NONE) ? new MemberUri(null, (int) address, checkPort(port))
 				: new MemberUri(wireHost + ':' + checkPort(port), 0, port);
 	}
 
@@ -148,8 +148,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		if (colon < begin || port == MALFORMED) {
 			return null;
 		}
-		long address = Ipv4.parse(ascii, begin, colon);
-		if (address != Ipv4.NONE) {
+		long address = Ipv4Format.parse(ascii, begin, colon);
+		if (address != Ipv4Format.NONE) {
 			return new MemberUri(null, (int) address, port);
 		}
 		String text = new String(ascii, begin, end - begin, StandardCharsets.ISO_8859_1);
@@ -171,7 +171,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 */
 	private static int port(byte[] ascii, int begin, int end) {
 		int digits = end - begin;
-		if (digits < 1 || digits > PORT_DIGITS || ascii[begin] == '0') {
+		if (digits < 1 || digits > MAX_PORT_DIGITS || ascii[begin] == '0') {
 			return MALFORMED;
 		}
 		int port = 0;
@@ -197,14 +197,14 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		for (int i = 0; i < host.length(); i++) {
 			char c = host.charAt(i);
 			boolean inside = (c == '.' && i > 0) || (c == '-' && i > 0 && i < host.length() - 1);
-			if (!inside && !isWord(c)) {
+			if (!inside && !isWordCharacter(c)) {
 				return false;
 			}
 		}
 		return !host.isEmpty();
 	}
 
-	private static boolean isWord(char c) {
+	private static boolean isWordCharacter(char c) {
 		return isDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
 	}
 
@@ -220,8 +220,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		if (this.text != null) {
 			return this.text.substring(0, this.text.lastIndexOf(':'));
 		}
-		byte[] ascii = new byte[Ipv4.length(this.ipv4)];
-		Ipv4.write(this.ipv4, ascii, 0);
+		byte[] ascii = new byte[Ipv4Format.length(this.ipv4)];
+		Ipv4Format.write(this.ipv4, ascii, 0);
 		return new String(ascii, StandardCharsets.ISO_8859_1);
 	}
 
@@ -244,7 +244,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		}
 		byte[] address = new byte[Integer.BYTES];
 		for (int part = 0; part < address.length; part++) {
-			address[part] = (byte) Ipv4.part(this.ipv4, part);
+			address[part] = (byte) Ipv4Format.octet(this.ipv4, part);
 		}
 		try {
 			return InetAddress.getByAddress(address);
@@ -259,7 +259,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 * @return the number of characters, which are all ASCII
 	 */
 	public int length() {
-		return (this.text != null) ? this.text.length() : Ipv4.length(this.ipv4) + 1 + Digits.count(this.port);
+		return (this.text != null) ? this.text.length()
+				: Ipv4Format.length(this.ipv4) + 1 + DecimalDigitWriter.count(this.port);
 	}
 
 	/**
@@ -270,9 +271,9 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 */
 	public int writeTo(byte[] target, int begin) {
 		if (this.text == null) {
-			int colon = Ipv4.write(this.ipv4, target, begin);
+			int colon = Ipv4Format.write(this.ipv4, target, begin);
 			target[colon] = ':';
-			return Digits.write(this.port, target, colon + 1);
+			return DecimalDigitWriter.write(this.port, target, colon + 1);
 		}
 		for (int i = 0; i < this.text.length(); i++) {
 			target[begin + i] = (byte) this.text.charAt(i);
@@ -292,7 +293,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		if (this.text == null) {
 			int colon = colon(ascii, begin, end);
 			return port(ascii, colon + 1, end) == this.port
-					&& Ipv4.parse(ascii, begin, colon) == Integer.toUnsignedLong(this.ipv4);
+					&& Ipv4Format.parse(ascii, begin, colon) == Integer.toUnsignedLong(this.ipv4);
 		}
 		if (end - begin != this.text.length()) {
 			return false;
@@ -318,7 +319,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 
 	@Override
 	public int hashCode() {
-		return (this.text != null) ? this.text.hashCode() : this.ipv4 * SPREAD + this.port;
+		return (this.text != null) ? this.text.hashCode() : this.ipv4 * GOLDEN_RATIO_32 + this.port;
 	}
 
 	/**
@@ -328,20 +329,20 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 * @return the hash code, which may differ between releases
 	 */
 	public int hashCode(long seed) {
-		long hash = scatter(seed ^ (((long) this.ipv4 << Integer.SIZE) | this.port));
+		long hash = mix(seed ^ (((long) this.ipv4 << Integer.SIZE) | this.port));
 		for (int begin = 0; this.text != null && begin < this.text.length(); begin += Long.BYTES) {
 			long block = 0;
 			for (int i = begin; i < Math.min(begin + Long.BYTES, this.text.length()); i++) {
 				block = (block << Byte.SIZE) | this.text.charAt(i);
 			}
-			hash = scatter(scatter(hash + seed) ^ block);
+			hash = mix(mix(hash + seed) ^ block);
 		}
-		return (int) (scatter(hash + seed) >>> Integer.SIZE);
+		return (int) (mix(hash + seed) >>> Integer.SIZE);
 	}
 
 	/** Mixes the bits of a number by XORing the two halves of a 128-bit product. */
-	private static long scatter(long number) {
-		return (number * WIDE_SPREAD) ^ Math.multiplyHigh(number, WIDE_SPREAD);
+	private static long mix(long number) {
+		return (number * GOLDEN_RATIO_64) ^ Math.multiplyHigh(number, GOLDEN_RATIO_64);
 	}
 
 	/**

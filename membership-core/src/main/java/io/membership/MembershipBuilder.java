@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.membership.net.HostChoice;
-import io.membership.net.NodeAddress;
+import io.membership.net.AdvertisedHostSelector;
+import io.membership.net.NodeAddressManager;
 import io.membership.net.Platform;
-import io.membership.node.LookupSettings;
 import io.membership.node.MembershipFacade;
 import io.membership.node.NodeSettings;
-import io.membership.node.Seeds;
-import io.membership.node.Visitor;
+import io.membership.node.SeedClient;
+import io.membership.node.SeedClientSettings;
+import io.membership.node.SeedSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,7 @@ public final class MembershipBuilder {
 
 	private @Nullable String advertisedHost;
 
-	private @Nullable HostChoice advertisedChoice;
+	private @Nullable AdvertisedHostSelector advertisedChoice;
 
 	private int advertisedPort;
 
@@ -126,7 +126,7 @@ public final class MembershipBuilder {
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedInterface(String name) {
-		advertisedHost(null).advertisedChoice = HostChoice.ofInterface(name);
+		advertisedHost(null).advertisedChoice = AdvertisedHostSelector.ofInterface(name);
 		return this;
 	}
 
@@ -137,7 +137,7 @@ public final class MembershipBuilder {
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedNetwork(CidrBlock network) {
-		advertisedHost(null).advertisedChoice = HostChoice.inNetwork(network);
+		advertisedHost(null).advertisedChoice = AdvertisedHostSelector.inNetwork(network);
 		return this;
 	}
 
@@ -501,31 +501,31 @@ public final class MembershipBuilder {
 	 * The lookup uses an ephemeral port and the configured transport. If no seed responds
 	 * within a second and an advertised host is set, the lookup also binds the node's
 	 * port, if it is free, until this method returns.
-	 * @param wanted selects the members to return
-	 * @param patience how long to wait for a matching member
+	 * @param filter selects the members to return
+	 * @param timeout how long to wait for a matching member
 	 * @return all matching members that are known when the first match is found, or an
 	 * empty list after the timeout
 	 * @throws MembershipException if no socket can be opened at the bind address
 	 */
-	public List<Member> find(Predicate<Member> wanted, Duration patience) {
+	public List<Member> find(Predicate<Member> filter, Duration timeout) {
 		MemberUri advertised = (this.advertisedHost != null)
 				? MemberUri.of(this.advertisedHost, (this.advertisedPort != 0) ? this.advertisedPort : this.port)
 				: null;
-		LookupSettings lookup = new LookupSettings(List.copyOf(this.seeds), this.bindAddress, this.port, advertised,
-				this.transport, this.encryption, this.clusterName, this.acceptedClusterNames);
-		try (Visitor visitor = new Visitor(lookup, this.platform.names())) {
-			return visitor.find(wanted, patience);
+		SeedClientSettings lookup = new SeedClientSettings(List.copyOf(this.seeds), this.bindAddress, this.port,
+				advertised, this.transport, this.encryption, this.clusterName, this.acceptedClusterNames);
+		try (SeedClient seedClient = new SeedClient(lookup, this.platform.names())) {
+			return seedClient.find(filter, timeout);
 		}
 	}
 
 	private NodeSettings settings() {
-		NodeAddress address = new NodeAddress(this.platform, this.bindAddress, this.port, this.portAutoIncrement,
-				this.advertisedHost, this.advertisedPort)
-			.advertise(this.advertisedChoice);
-		return new NodeSettings(this.platform, address, new Seeds(this.seeds, this.seedProviders, this.broadcastPort),
-				this.options, this.encryption, this.clusterName, this.acceptedClusterNames, this.payload,
-				this.allowedMembers, this.allowedNetworks, this.snapshotFile, this.observers, this.listeners,
-				this.transport, this.serversStarted);
+		NodeAddressManager address = new NodeAddressManager(this.platform, this.bindAddress, this.port,
+				this.portAutoIncrement, this.advertisedHost, this.advertisedPort)
+			.hostSelector(this.advertisedChoice);
+		return new NodeSettings(this.platform, address,
+				new SeedSettings(this.seeds, this.seedProviders, this.broadcastPort), this.options, this.encryption,
+				this.clusterName, this.acceptedClusterNames, this.payload, this.allowedMembers, this.allowedNetworks,
+				this.snapshotFile, this.observers, this.listeners, this.transport, this.serversStarted);
 	}
 
 }

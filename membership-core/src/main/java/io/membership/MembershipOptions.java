@@ -61,21 +61,21 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 	 * The smallest useful packet size. A probe must hold two URIs twice, plus its
 	 * timestamps.
 	 */
-	private static final int SMALLEST_PACKET = 256;
+	private static final int MIN_PACKET_SIZE = 256;
 
 	/** The maximum UDP payload over IPv4: 65,535 bytes minus the IP and UDP headers. */
-	private static final int LARGEST_PACKET = 65507;
+	private static final int MAX_PACKET_SIZE = 65507;
 
-	private static final int FEWEST_MEMBERS = 2;
+	private static final int MIN_MEMBERS = 2;
 
 	/** A lower rate limit would drop normal protocol traffic in a large cluster. */
-	private static final int FEWEST_DATAGRAMS = 100;
+	private static final int MIN_PACKETS_PER_SOURCE = 100;
 
-	private static final Duration SHORTEST_PERIOD = Duration.ofMillis(1);
+	private static final Duration MIN_PERIOD = Duration.ofMillis(1);
 
-	private static final Duration LONGEST = Duration.ofDays(1);
+	private static final Duration MAX_DURATION = Duration.ofDays(1);
 
-	private static final Duration LONGEST_MEMORY = Duration.ofDays(365);
+	private static final Duration MAX_FORGET_AFTER = Duration.ofDays(365);
 
 	/** The set of all extensions. */
 	public static final Set<MembershipExtension> ALL_EXTENSIONS = Collections
@@ -104,44 +104,44 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 	 * another option
 	 */
 	public MembershipOptions {
-		within("protocolPeriod", protocolPeriod, SHORTEST_PERIOD, "use a duration from 1ms to 1 day");
-		within("ackTimeout", ackTimeout, Duration.ZERO, "use a duration from 0 to the protocol period");
-		within("antiEntropyPeriod", antiEntropyPeriod, SHORTEST_PERIOD,
+		checkRange("protocolPeriod", protocolPeriod, MIN_PERIOD, "use a duration from 1ms to 1 day");
+		checkRange("ackTimeout", ackTimeout, Duration.ZERO, "use a duration from 0 to the protocol period");
+		checkRange("antiEntropyPeriod", antiEntropyPeriod, MIN_PERIOD,
 				"use a duration from the protocol period to 1 day");
-		within("suspectTimeout", suspectTimeout, SHORTEST_PERIOD, "use a duration from the protocol period to 1 day");
+		checkRange("suspectTimeout", suspectTimeout, MIN_PERIOD, "use a duration from the protocol period to 1 day");
 		if (ackTimeout.compareTo(protocolPeriod) > 0) {
 			throw new InvalidOptionException("ackTimeout", ackTimeout, "a probe ends after one protocol period ("
-					+ text(protocolPeriod) + "), so the ack timeout must not be longer");
+					+ formatMillis(protocolPeriod) + "), so the ack timeout must not be longer");
 		}
 		if (antiEntropyPeriod.compareTo(protocolPeriod) < 0) {
 			throw new InvalidOptionException("antiEntropyPeriod", antiEntropyPeriod,
-					"must not be shorter than the protocol period (" + text(protocolPeriod) + ")");
+					"must not be shorter than the protocol period (" + formatMillis(protocolPeriod) + ")");
 		}
 		if (suspectTimeout.compareTo(protocolPeriod) < 0) {
 			throw new InvalidOptionException("suspectTimeout", suspectTimeout,
-					"must not be shorter than the protocol period (" + text(protocolPeriod)
+					"must not be shorter than the protocol period (" + formatMillis(protocolPeriod)
 							+ "), or a suspect has no time to refute");
 		}
 		if (indirectProbes < 0) {
 			throw new InvalidOptionException("indirectProbes", indirectProbes, "must not be negative");
 		}
-		if (maxPacketSize < SMALLEST_PACKET || maxPacketSize > LARGEST_PACKET) {
+		if (maxPacketSize < MIN_PACKET_SIZE || maxPacketSize > MAX_PACKET_SIZE) {
 			throw new InvalidOptionException("maxPacketSize", maxPacketSize,
-					"use " + SMALLEST_PACKET + " to " + LARGEST_PACKET + " bytes; 1472 fits an Ethernet frame");
+					"use " + MIN_PACKET_SIZE + " to " + MAX_PACKET_SIZE + " bytes; 1472 fits an Ethernet frame");
 		}
-		within("refusedTimeout", refusedTimeout, SHORTEST_PERIOD, "use a duration from 1ms to 1 day");
-		within("gossipPeriod", gossipPeriod, SHORTEST_PERIOD, "use a duration from 1ms to 1 day");
-		if (forgetAfter.compareTo(suspectTimeout) < 0 || forgetAfter.compareTo(LONGEST_MEMORY) > 0) {
+		checkRange("refusedTimeout", refusedTimeout, MIN_PERIOD, "use a duration from 1ms to 1 day");
+		checkRange("gossipPeriod", gossipPeriod, MIN_PERIOD, "use a duration from 1ms to 1 day");
+		if (forgetAfter.compareTo(suspectTimeout) < 0 || forgetAfter.compareTo(MAX_FORGET_AFTER) > 0) {
 			throw new InvalidOptionException("forgetAfter", forgetAfter,
-					"use a duration from the suspect timeout (" + text(suspectTimeout) + ") to 365 days");
+					"use a duration from the suspect timeout (" + formatMillis(suspectTimeout) + ") to 365 days");
 		}
-		if (maxMembers < FEWEST_MEMBERS) {
+		if (maxMembers < MIN_MEMBERS) {
 			throw new InvalidOptionException("maxMembers", maxMembers,
-					"use " + FEWEST_MEMBERS + " or more, this node included");
+					"use " + MIN_MEMBERS + " or more, this node included");
 		}
-		if (maxDatagramsPerSource != 0 && maxDatagramsPerSource < FEWEST_DATAGRAMS) {
+		if (maxDatagramsPerSource != 0 && maxDatagramsPerSource < MIN_PACKETS_PER_SOURCE) {
 			throw new InvalidOptionException("maxDatagramsPerSource", maxDatagramsPerSource,
-					"use " + FEWEST_DATAGRAMS + " or more packets per second, or 0 for no limit");
+					"use " + MIN_PACKETS_PER_SOURCE + " or more packets per second, or 0 for no limit");
 		}
 		EnumSet<MembershipExtension> copy = EnumSet.noneOf(MembershipExtension.class);
 		copy.addAll(extensions);
@@ -187,13 +187,13 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		return this.extensions.contains(extension);
 	}
 
-	private static void within(String option, Duration value, Duration shortest, String remedy) {
-		if (value.compareTo(shortest) < 0 || value.compareTo(LONGEST) > 0) {
+	private static void checkRange(String option, Duration value, Duration min, String remedy) {
+		if (value.compareTo(min) < 0 || value.compareTo(MAX_DURATION) > 0) {
 			throw new InvalidOptionException(option, value, remedy);
 		}
 	}
 
-	private static String text(Duration duration) {
+	private static String formatMillis(Duration duration) {
 		return duration.toMillis() + " ms";
 	}
 

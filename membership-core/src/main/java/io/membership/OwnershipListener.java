@@ -18,8 +18,8 @@ public interface OwnershipListener {
 	/**
 	 * Called when the owner of any key may have changed. Changes that occur while a call
 	 * is queued or running are coalesced into one further call.
-	 * @param work the ownership to query for the current owners
+	 * @param ownership the ownership to query for the current owners
 	 */
-	void onOwnersChanged(Ownership work);
+	void onOwnersChanged(Ownership ownership);
 
 }

@@ -50,7 +50,7 @@ class ApiTests {
 		assertThat(api).extracting(JavaClass::getName).containsAll(listed);
 		assertThat(api.stream()
 			.filter((type) -> !type.getPackageName().equals("io.membership.swim"))
-			.flatMap(ApiTests::named))
+			.flatMap(ApiTests::referencedTypes))
 			.filteredOn((type) -> type.getPackageName().startsWith("io.membership") && !api.contains(type))
 			.as("types that appear in API signatures but are not listed in pom.xml")
 			.isEmpty();
@@ -68,15 +68,18 @@ class ApiTests {
 				ServiceSeed.class);
 	}
 
-	private static Stream<JavaClass> named(JavaClass type) {
-		Stream<JavaType> ofMembers = type.getMembers().stream().filter(ApiTests::isShown).flatMap(ApiTests::named);
+	private static Stream<JavaClass> referencedTypes(JavaClass type) {
+		Stream<JavaType> ofMembers = type.getMembers()
+			.stream()
+			.filter(ApiTests::isPublicOrProtected)
+			.flatMap(ApiTests::referencedTypes);
 		return Stream.concat(type.getInterfaces().stream(), ofMembers)
 			.map(JavaType::getAllInvolvedRawTypes)
 			.flatMap(Collection::stream)
 			.map(JavaClass::getBaseComponentType);
 	}
 
-	private static Stream<JavaType> named(JavaMember member) {
+	private static Stream<JavaType> referencedTypes(JavaMember member) {
 		if (member instanceof JavaField field) {
 			return Stream.of(field.getType());
 		}
@@ -87,10 +90,10 @@ class ApiTests {
 	}
 
 	private static boolean isAccessible(JavaClass type) {
-		return isShown(type) && type.getEnclosingClass().map(ApiTests::isAccessible).orElse(true);
+		return isPublicOrProtected(type) && type.getEnclosingClass().map(ApiTests::isAccessible).orElse(true);
 	}
 
-	private static boolean isShown(HasModifiers element) {
+	private static boolean isPublicOrProtected(HasModifiers element) {
 		return element.getModifiers().contains(JavaModifier.PUBLIC)
 				|| element.getModifiers().contains(JavaModifier.PROTECTED);
 	}

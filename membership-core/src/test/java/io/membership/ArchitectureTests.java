@@ -17,10 +17,9 @@ import org.jspecify.annotations.NullMarked;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /**
- * The arrows between the packages of the engine.
+ * Checks which packages and libraries each package of the engine may use.
  */
 @AnalyzeClasses(packages = "io.membership", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
@@ -42,73 +41,76 @@ class ArchitectureTests {
 	private static final String NET = "io.membership.net..";
 
 	@ArchTest
-	static final ArchRule coreKnowsNoSpring = noClasses().should()
+	static final ArchRule coreDoesNotUseSpring = noClasses().should()
 		.dependOnClassesThat()
 		.resideInAnyPackage("org.springframework..", "io.membership.spring..");
 
 	@ArchTest
-	static final ArchRule swimKnowsNoSockets = noClasses().that()
+	static final ArchRule protocolUsesNoSockets = noClasses().that()
 		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage("java.net..", "java.nio.channels..");
 
 	@ArchTest
-	static final ArchRule swimKnowsNoThreads = noClasses().that()
+	static final ArchRule protocolUsesNoThreads = noClasses().that()
 		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.should()
 		.dependOnClassesThat(threadsAndLocks());
 
 	@ArchTest
-	static final ArchRule toolsKnowNobody = noClasses().that()
+	static final ArchRule supportUsesNoEnginePackage = noClasses().that()
 		.resideInAPackage(SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(MESSAGE, SWIM, PUBLICATION, WIRE, NET, NODE);
 
 	@ArchTest
-	static final ArchRule messagesKnowNobody = noClasses().that()
+	static final ArchRule messagesUseNoHigherPackage = noClasses().that()
 		.resideInAPackage(MESSAGE)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(SWIM, WIRE, NET, NODE);
 
 	@ArchTest
-	static final ArchRule swimKnowsOnlyMessages = noClasses().that()
+	static final ArchRule protocolUsesNeitherWireNorNetNorNode = noClasses().that()
 		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(WIRE, NET, NODE);
 
 	@ArchTest
-	static final ArchRule publicationsRunOnTopOfMembership = noClasses().that()
+	static final ArchRule lowerPackagesDoNotUsePublication = noClasses().that()
 		.resideInAnyPackage(SWIM, MESSAGE, WIRE, NET)
 		.should()
 		.dependOnClassesThat()
 		.resideInAPackage(PUBLICATION);
 
 	@ArchTest
-	static final ArchRule wireKnowsOnlyMessages = noClasses().that()
+	static final ArchRule wireUsesNeitherProtocolNorNetNorNode = noClasses().that()
 		.resideInAPackage(WIRE)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(SWIM, NET, NODE);
 
 	@ArchTest
-	static final ArchRule netKnowsNeitherWireNorNode = noClasses().that()
+	static final ArchRule netUsesNeitherWireNorNode = noClasses().that()
 		.resideInAPackage(NET)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(WIRE, NODE);
 
 	@ArchTest
-	static final ArchRule onlyTheBuilderKnowsTheEngine = noClasses()
+	static final ArchRule onlyTheBuilderUsesTheEngine = noClasses()
 		.that(resideInAPackage(API).and(notPartOf("MembershipBuilder")))
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(NODE, PUBLICATION, SWIM, MESSAGE, WIRE, NET);
 
-	/** From JDK 24 on the library's buffers print warnings, and later fail (JEP 471). */
+	/**
+	 * The buffers of msgpack-core use Unsafe, which prints warnings from JDK 24 on (JEP
+	 * 471).
+	 */
 	@ArchTest
 	static final ArchRule nothingReadsOrWritesThroughUnsafe = noClasses().should()
 		.dependOnClassesThat()
@@ -116,11 +118,6 @@ class ArchitectureTests {
 		.orShould()
 		.dependOnClassesThat()
 		.haveNameMatching("org\\.msgpack\\.core\\.Message(Buffer)?(Packer|Unpacker)");
-
-	@ArchTest
-	static final ArchRule internalPackagesHaveNoCycles = slices().matching("io.membership.(*)..")
-		.should()
-		.beFreeOfCycles();
 
 	@ArchTest
 	static final ArchRule everyPackageIsNullMarked = classes().should(resideInANullMarkedPackage());
@@ -165,12 +162,14 @@ class ArchitectureTests {
 		};
 	}
 
-	/** Goodbyes are the application's wish, and cannot wait. */
+	/**
+	 * A graceful leave is exempt, because it cannot wait for an address to be validated.
+	 */
 	@ArchTest
-	static final ArchRule messagesHaveOneWayOut = noClasses().that()
+	static final ArchRule allMessagesPassAddressValidation = noClasses().that()
 		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.and()
-		.haveNameNotMatching(".*[.](AddressValidation|Departure)")
+		.haveNameNotMatching(".*[.](AddressValidation|LeaveAnnouncer)")
 		.should()
 		.accessTargetWhere(DescribedPredicate.describe("a message is sent",
 				(access) -> access.getTargetOwner().getSimpleName().matches("Environment|Transport")

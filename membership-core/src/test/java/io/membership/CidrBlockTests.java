@@ -26,8 +26,9 @@ class CidrBlockTests {
 			"fd00::/8, fe00::1, false", "2001:db8::/33, 2001:db8:7fff::1, true",
 			"2001:db8::/33, 2001:db8:8000::1, false", "::/0, 2001:db8::1, true", "::1, ::1, true", "::1, ::2, false",
 			"2001:db8::1/128, 2001:db8::1, true" })
-	void containsAddressesWithTheSamePrefix(String network, String address, boolean isIn) throws UnknownHostException {
-		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isEqualTo(isIn);
+	void containsAddressesWithTheSamePrefix(String network, String address, boolean expected)
+			throws UnknownHostException {
+		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isEqualTo(expected);
 	}
 
 	@ParameterizedTest
@@ -40,8 +41,8 @@ class CidrBlockTests {
 	@CsvSource({ "10.0.0.0/8, ::ffff:10.1.2.3, true", "10.0.0.0/8, ::ffff:11.1.2.3, false",
 			"::ffff:10.0.0.0/104, 10.1.2.3, true", "::ffff:10.0.0.0/104, 11.1.2.3, false",
 			"::ffff:10.1.2.3, 10.1.2.3, true" })
-	void mappedAddressIsTreatedAsIpv4(String network, String address, boolean isIn) throws UnknownHostException {
-		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isEqualTo(isIn);
+	void mappedAddressIsTreatedAsIpv4(String network, String address, boolean expected) throws UnknownHostException {
+		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isEqualTo(expected);
 	}
 
 	@ParameterizedTest

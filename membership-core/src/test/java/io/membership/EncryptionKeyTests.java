@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
  */
 class EncryptionKeyTests {
 
-	private static final String STRETCHED = "0806fdd1de5f9de23cd355ddcdcb1e30701a181d3b86d56cff0a7e42853f4028";
+	private static final String DERIVED_KEY = "0806fdd1de5f9de23cd355ddcdcb1e30701a181d3b86d56cff0a7e42853f4028";
 
 	private static final String FINGERPRINT_OF_ZEROS = "2c3767ec";
 
@@ -106,7 +106,7 @@ class EncryptionKeyTests {
 	/** The expected value was computed with Python's {@code hashlib.pbkdf2_hmac}. */
 	@Test
 	void masterKeyIsDerivedWithPbkdf2() {
-		assertThat(HexFormat.of().formatHex(EncryptionKey.of("sécret").toMasterKey())).isEqualTo(STRETCHED);
+		assertThat(HexFormat.of().formatHex(EncryptionKey.of("sécret").toMasterKey())).isEqualTo(DERIVED_KEY);
 	}
 
 	@Test

@@ -30,8 +30,8 @@ class EvidenceTests {
 			3 | 0 | 1 | no ack, 3 indirect probes failed (1 without a reply)
 			3 | 1 | 2 | no ack, 3 indirect probes failed (1 with a nack, 2 without a reply)
 			""")
-	void failedProbeSummarizesIndirectProbes(int helpers, int negativeAcks, int silent, String text) {
-		assertThat(Evidence.ofProbe(Cause.PROBE_FAILED, helpers, negativeAcks, silent)).hasToString(text);
+	void failedProbeSummarizesIndirectProbes(int indirectProbers, int negativeAcks, int silent, String text) {
+		assertThat(Evidence.ofProbe(Cause.PROBE_FAILED, indirectProbers, negativeAcks, silent)).hasToString(text);
 	}
 
 	@Test
@@ -72,9 +72,9 @@ class EvidenceTests {
 
 	@Test
 	void listOfSuspectingMembersIsCopied() {
-		List<MemberUri> accusers = new ArrayList<>(List.of(ONE));
-		Evidence evidence = Evidence.own(Cause.SUSPICION_TIMED_OUT).accusedBy(accusers, List.of());
-		accusers.add(OTHER);
+		List<MemberUri> suspecting = new ArrayList<>(List.of(ONE));
+		Evidence evidence = Evidence.own(Cause.SUSPICION_TIMED_OUT).accusedBy(suspecting, List.of());
+		suspecting.add(OTHER);
 		assertThat(evidence.accusers()).containsExactly(ONE);
 	}
 

@@ -42,28 +42,28 @@ class MembershipOptionsTests {
 	}
 
 	static Stream<Arguments> invalidValues() {
-		return Stream.of(mistake("refusedTimeout", (builder) -> builder.refusedTimeout(Duration.ZERO)),
-				mistake("gossipPeriod", (builder) -> builder.gossipPeriod(Duration.ZERO)),
-				mistake("forgetAfter", (builder) -> builder.forgetAfter(Duration.ofSeconds(2))),
-				mistake("forgetAfter", (builder) -> builder.forgetAfter(Duration.ofDays(366))),
-				mistake("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ZERO)),
-				mistake("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofSeconds(-1))),
-				mistake("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofNanos(999_999))),
-				mistake("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofDays(2))),
-				mistake("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofSeconds(Long.MAX_VALUE))),
-				mistake("ackTimeout", (builder) -> builder.ackTimeout(Duration.ofNanos(-1))),
-				mistake("ackTimeout", (builder) -> builder.ackTimeout(Duration.ofMillis(1001))),
-				mistake("ackTimeout", (builder) -> builder.protocolPeriod(Duration.ofMillis(199))),
-				mistake("antiEntropyPeriod", (builder) -> builder.antiEntropyPeriod(Duration.ofMillis(999))),
-				mistake("antiEntropyPeriod", (builder) -> builder.antiEntropyPeriod(Duration.ofDays(2))),
-				mistake("suspectTimeout", (builder) -> builder.suspectTimeout(Duration.ofMillis(999))),
-				mistake("suspectTimeout", (builder) -> builder.suspectTimeout(Duration.ofDays(2))),
-				mistake("indirectProbes", (builder) -> builder.indirectProbes(-1)),
-				mistake("maxPacketSize", (builder) -> builder.maxPacketSize(255)),
-				mistake("maxPacketSize", (builder) -> builder.maxPacketSize(65508)),
-				mistake("maxMembers", (builder) -> builder.maxMembers(1)),
-				mistake("maxDatagramsPerSource", (builder) -> builder.maxDatagramsPerSource(99)),
-				mistake("maxDatagramsPerSource", (builder) -> builder.maxDatagramsPerSource(-1)));
+		return Stream.of(invalid("refusedTimeout", (builder) -> builder.refusedTimeout(Duration.ZERO)),
+				invalid("gossipPeriod", (builder) -> builder.gossipPeriod(Duration.ZERO)),
+				invalid("forgetAfter", (builder) -> builder.forgetAfter(Duration.ofSeconds(2))),
+				invalid("forgetAfter", (builder) -> builder.forgetAfter(Duration.ofDays(366))),
+				invalid("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ZERO)),
+				invalid("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofSeconds(-1))),
+				invalid("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofNanos(999_999))),
+				invalid("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofDays(2))),
+				invalid("protocolPeriod", (builder) -> builder.protocolPeriod(Duration.ofSeconds(Long.MAX_VALUE))),
+				invalid("ackTimeout", (builder) -> builder.ackTimeout(Duration.ofNanos(-1))),
+				invalid("ackTimeout", (builder) -> builder.ackTimeout(Duration.ofMillis(1001))),
+				invalid("ackTimeout", (builder) -> builder.protocolPeriod(Duration.ofMillis(199))),
+				invalid("antiEntropyPeriod", (builder) -> builder.antiEntropyPeriod(Duration.ofMillis(999))),
+				invalid("antiEntropyPeriod", (builder) -> builder.antiEntropyPeriod(Duration.ofDays(2))),
+				invalid("suspectTimeout", (builder) -> builder.suspectTimeout(Duration.ofMillis(999))),
+				invalid("suspectTimeout", (builder) -> builder.suspectTimeout(Duration.ofDays(2))),
+				invalid("indirectProbes", (builder) -> builder.indirectProbes(-1)),
+				invalid("maxPacketSize", (builder) -> builder.maxPacketSize(255)),
+				invalid("maxPacketSize", (builder) -> builder.maxPacketSize(65508)),
+				invalid("maxMembers", (builder) -> builder.maxMembers(1)),
+				invalid("maxDatagramsPerSource", (builder) -> builder.maxDatagramsPerSource(99)),
+				invalid("maxDatagramsPerSource", (builder) -> builder.maxDatagramsPerSource(-1)));
 	}
 
 	@ParameterizedTest
@@ -100,7 +100,7 @@ class MembershipOptionsTests {
 		assertThat(options.toBuilder().build()).isEqualTo(options);
 	}
 
-	private static Arguments mistake(String option, UnaryOperator<MembershipOptions.Builder> change) {
+	private static Arguments invalid(String option, UnaryOperator<MembershipOptions.Builder> change) {
 		return arguments(option, change);
 	}
 

@@ -8,7 +8,7 @@ package io.membership.message;
 public final class Hash64 {
 
 	/** 2^64 divided by the golden ratio, as in splitmix64. */
-	private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+	private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
 	private static final long FNV_OFFSET = 0xCBF29CE484222325L;
 
@@ -37,7 +37,7 @@ public final class Hash64 {
 	 * @return the combined hash
 	 */
 	public static long fold(long hash, long next) {
-		return mix(hash * GOLDEN + next);
+		return mix(hash * GOLDEN_RATIO + next);
 	}
 
 	/**
@@ -63,28 +63,31 @@ public final class Hash64 {
 		long hash = FNV_OFFSET;
 		int index = 0;
 		while (index < text.length()) {
-			int point = text.codePointAt(index);
-			index += Character.charCount(point);
-			hash = addPoint(hash, (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) ? '?' : point);
+			int codePoint = text.codePointAt(index);
+			index += Character.charCount(codePoint);
+			hash = addCodePoint(hash,
+					(codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) ? '?' : codePoint);
 		}
 		return mix(hash);
 	}
 
-	private static long addPoint(long hash, int point) {
-		if (point < 0x80) {
-			return add(hash, point);
+	private static long addCodePoint(long hash, int codePoint) {
+		if (codePoint < 0x80) {
+			return add(hash, codePoint);
 		}
-		if (point < 0x800) {
-			return addRest(add(hash, 0xC0 | (point >> 6)), point);
+		if (codePoint < 0x800) {
+			return addContinuationByte(add(hash, 0xC0 | (codePoint >> 6)), codePoint);
 		}
-		if (point < 0x10000) {
-			return addRest(addRest(add(hash, 0xE0 | (point >> 12)), point >> 6), point);
+		if (codePoint < 0x10000) {
+			return addContinuationByte(addContinuationByte(add(hash, 0xE0 | (codePoint >> 12)), codePoint >> 6),
+					codePoint);
 		}
-		return addRest(addRest(addRest(add(hash, 0xF0 | (point >> 18)), point >> 12), point >> 6), point);
+		return addContinuationByte(addContinuationByte(
+				addContinuationByte(add(hash, 0xF0 | (codePoint >> 18)), codePoint >> 12), codePoint >> 6), codePoint);
 	}
 
 	/** Adds a UTF-8 continuation byte. */
-	private static long addRest(long hash, int bits) {
+	private static long addContinuationByte(long hash, int bits) {
 		return add(hash, 0x80 | (bits & 0x3F));
 	}
 

@@ -42,7 +42,7 @@ public sealed interface Message {
 	 * @param millis the time spent in the queue
 	 * @return the adjusted copy, or this message if it contains no ages
 	 */
-	default Message olderBy(long millis) {
+	default Message withQueueDelay(long millis) {
 		return this;
 	}
 
@@ -382,9 +382,10 @@ public sealed interface Message {
 		}
 
 		@Override
-		public Message olderBy(long millis) {
+		public Message withQueueDelay(long millis) {
 			return new Published(this.sender,
-					this.published.stream().map((each) -> each.aged(each.ageMillis() + millis)).toList(), this.rumors);
+					this.published.stream().map((each) -> each.withAge(each.ageMillis() + millis)).toList(),
+					this.rumors);
 		}
 
 		@Override
@@ -403,20 +404,20 @@ public sealed interface Message {
 	 * milliseconds
 	 * @param rumors the piggybacked rumors
 	 */
-	record RecentlyPublished(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
+	record EventOffer(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
 
 		@Override
 		public Message withRumors(List<Rumor> others) {
-			return new RecentlyPublished(this.sender, this.recent, others);
+			return new EventOffer(this.sender, this.recent, others);
 		}
 
 		@Override
-		public Message olderBy(long millis) {
+		public Message withQueueDelay(long millis) {
 			List<Long> older = new ArrayList<>(this.recent);
 			for (int age = 1; age < older.size(); age += 2) {
 				older.set(age, older.get(age) + millis);
 			}
-			return new RecentlyPublished(this.sender, older, this.rumors);
+			return new EventOffer(this.sender, older, this.rumors);
 		}
 
 		@Override
@@ -433,11 +434,11 @@ public sealed interface Message {
 	 * @param missed the {@linkplain Publication#id() ids} of the events
 	 * @param rumors the piggybacked rumors
 	 */
-	record MissedPublished(@Nullable MemberUri sender, List<Long> missed, List<Rumor> rumors) implements Message {
+	record EventRequest(@Nullable MemberUri sender, List<Long> missed, List<Rumor> rumors) implements Message {
 
 		@Override
 		public Message withRumors(List<Rumor> others) {
-			return new MissedPublished(this.sender, this.missed, others);
+			return new EventRequest(this.sender, this.missed, others);
 		}
 
 		@Override
@@ -455,22 +456,22 @@ public sealed interface Message {
 	 * @param sender the sender
 	 * @param number the random number that matches the invitation to the request
 	 * @param port the TCP port on which the sender listens, or 0 in a request
-	 * @param word the secret token that authenticates the TCP connection
+	 * @param token the secret token that authenticates the TCP connection
 	 * @param rumors the piggybacked rumors
 	 */
-	record Lifeline(@Nullable MemberUri sender, long number, int port, long word,
+	record Lifeline(@Nullable MemberUri sender, long number, int port, long token,
 			List<Rumor> rumors) implements Message {
 
 		@Override
 		public Message withRumors(List<Rumor> others) {
-			return new Lifeline(this.sender, this.number, this.port, this.word, others);
+			return new Lifeline(this.sender, this.number, this.port, this.token, others);
 		}
 
 		/**
 		 * Returns whether this message is a request.
 		 * @return {@code true} for a request, {@code false} for an invitation
 		 */
-		public boolean isQuestion() {
+		public boolean isRequest() {
 			return this.port == 0;
 		}
 
@@ -507,7 +508,7 @@ public sealed interface Message {
 	 * value 8 is reserved, because an earlier release uses it for lifelines on a fixed
 	 * port.
 	 */
-	enum Ability {
+	enum Capability {
 
 		/** The node sends and accepts nacks. */
 		NEGATIVE_ACKS(1, MembershipExtension.NEGATIVE_ACKS, Nack.class),
@@ -523,9 +524,9 @@ public sealed interface Message {
 		LIFELINES(32, null),
 
 		/** The node forwards published events and requests missed events. */
-		PUBLICATIONS(16, MembershipExtension.GOSSIP, Published.class, RecentlyPublished.class, MissedPublished.class);
+		PUBLICATIONS(16, MembershipExtension.GOSSIP, Published.class, EventOffer.class, EventRequest.class);
 
-		private static final Ability[] ALL = values();
+		private static final Capability[] ALL = values();
 
 		private final int bit;
 
@@ -534,17 +535,17 @@ public sealed interface Message {
 		@SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
 		private final List<Class<?>> messages;
 
-		Ability(int bit, @Nullable MembershipExtension extension, Class<?>... messages) {
+		Capability(int bit, @Nullable MembershipExtension extension, Class<?>... messages) {
 			this.messages = List.of(messages);
 			this.extension = extension;
 			this.bit = bit;
 		}
 
 		/** Returns the capability that a message requires, or {@code null} if none. */
-		public static @Nullable Ability neededFor(Message message) {
-			for (Ability ability : ALL) {
-				if (ability.messages.contains(message.getClass())) {
-					return ability;
+		public static @Nullable Capability requiredFor(Message message) {
+			for (Capability capability : ALL) {
+				if (capability.messages.contains(message.getClass())) {
+					return capability;
 				}
 			}
 			return null;
@@ -562,8 +563,8 @@ public sealed interface Message {
 			return this.bit;
 		}
 
-		public boolean isIn(int abilities) {
-			return abilities != Supplement.UNKNOWN && (abilities & this.bit) != 0;
+		public boolean isIn(int capabilities) {
+			return capabilities != RumorSupplement.UNKNOWN && (capabilities & this.bit) != 0;
 		}
 
 	}

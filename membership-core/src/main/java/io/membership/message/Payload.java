@@ -3,9 +3,8 @@ package io.membership.message;
 import java.util.Collections;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.InvalidPayloadException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member's metadata in encoded form. The protocol forwards a payload unchanged and
@@ -39,7 +38,7 @@ public interface Payload {
 	 * @return the size in bytes, or 0 for any other map
 	 */
 	static int bytesOf(Map<String, ?> content) {
-		return (content instanceof Content encoded) ? encoded.bytes() : 0;
+		return (content instanceof EncodedMap encoded) ? encoded.bytes() : 0;
 	}
 
 	/**
@@ -78,7 +77,7 @@ public interface Payload {
 	}
 
 	/** A map view that retains only the encoded bytes of a payload. */
-	interface Content extends Map<String, @Nullable Object> {
+	interface EncodedMap extends Map<String, @Nullable Object> {
 
 		/**
 		 * Returns the encoded size.

@@ -30,11 +30,11 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 	/** The wire key of {@link #answeredAt}. */
 	public static final String ANSWERED_AT = "ats";
 
-	/** The wire key of the source's {@link Introduction}. */
-	public static final String SOURCE_INTRODUCTION = "x";
+	/** The wire key of the source's {@link CapabilityAnnouncement}. */
+	public static final String SOURCE_ANNOUNCEMENT = "x";
 
-	/** The wire key of the target's {@link Introduction}. */
-	public static final String TARGET_INTRODUCTION = "y";
+	/** The wire key of the target's {@link CapabilityAnnouncement}. */
+	public static final String TARGET_ANNOUNCEMENT = "y";
 
 	/**
 	 * The wire key that marks the target of an indirect PING as probably crashed. The
@@ -63,7 +63,7 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 		return Duration.ofNanos((long) nanos);
 	}
 
-	public ProbeData answered(long now) {
+	public ProbeData withAnsweredAt(long now) {
 		Map<?, ?> others = this.extra;
 		if (others.containsKey(ANSWERED_AT)) {
 			others = new LinkedHashMap<>(others);

@@ -38,7 +38,7 @@ public record Publication(MemberUri origin, long bootId, long number, long ageMi
 	 * @param newAgeMillis the new age
 	 * @return the copy
 	 */
-	public Publication aged(long newAgeMillis) {
+	public Publication withAge(long newAgeMillis) {
 		return new Publication(this.origin, this.bootId, this.number, newAgeMillis, this.content);
 	}
 

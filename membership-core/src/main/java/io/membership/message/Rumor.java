@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one member at one incarnation. The same record serves as a piggybacked
@@ -27,7 +26,7 @@ import io.membership.MemberUri;
  * 0 to use the boot id of the supplement
  */
 public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
-		Supplement supplement, int separateBootId) {
+		RumorSupplement supplement, int separateBootId) {
 
 	/**
 	 * The maximum incarnation. Tarantool's Lua numbers cannot represent larger integers
@@ -36,9 +35,9 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	public static final long MAX_INCARNATION = (1L << 53) - 1;
 
 	/** The estimated heap size of a queued rumor, without its URI and payload. */
-	private static final int UPKEEP = 200;
+	private static final int OVERHEAD_BYTES = 200;
 
-	private static final int UPKEEP_OF_URI = 64;
+	private static final int URI_OVERHEAD_BYTES = 64;
 
 	/**
 	 * Creates a rumor with extension fields.
@@ -50,7 +49,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param supplement the extension fields, including the boot id
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
-			Supplement supplement) {
+			RumorSupplement supplement) {
 		this(uri, status, incarnation, payload, timeToLive, supplement, 0);
 	}
 
@@ -63,7 +62,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param timeToLive the number of remaining retransmissions
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive) {
-		this(uri, status, incarnation, payload, timeToLive, Supplement.NONE);
+		this(uri, status, incarnation, payload, timeToLive, RumorSupplement.NONE);
 	}
 
 	/**
@@ -85,7 +84,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * Returns whether this rumor supersedes another rumor about the same member.
 	 * @param other the current state of the member, or {@code null} if it is unknown
 	 */
-	public boolean isNewsTo(@Nullable Rumor other) {
+	public boolean supersedes(@Nullable Rumor other) {
 		return other == null || supersedes(this.status, this.incarnation, other.status, other.incarnation);
 	}
 
@@ -121,7 +120,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/**
 	 * Returns the random id of the member's process, which changes when it restarts.
-	 * @return 1 to 2<sup>32</sup>−1, or {@link Supplement#UNKNOWN}
+	 * @return 1 to 2<sup>32</sup>−1, or {@link RumorSupplement#UNKNOWN}
 	 */
 	public long bootId() {
 		return (this.separateBootId != 0) ? Integer.toUnsignedLong(this.separateBootId) : this.supplement.bootId();
@@ -133,26 +132,26 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param other the fields to compare
 	 * @return {@code true} if the fields are equal
 	 */
-	public boolean says(Supplement other) {
-		return this.supplement.isLike(other) && bootId() == other.bootId();
+	public boolean hasSupplement(RumorSupplement other) {
+		return this.supplement.equalsIgnoringProcess(other) && bootId() == other.bootId();
 	}
 
 	/**
 	 * Merges this rumor into the member's previous table entry and returns the new entry.
 	 * Fields that this rumor omits keep their previous values.
-	 * @param before the previous entry, or {@code null}
-	 * @param shared the interner that deduplicates the extension fields
+	 * @param previous the previous entry, or {@code null}
+	 * @param interner the interner that deduplicates the extension fields
 	 */
 	@SuppressWarnings("ReferenceEquality") // Only the interned instance can be reused
-	public Rumor asKnownAfter(@Nullable Rumor before, SharedSupplements shared) {
-		Payload newest = (this.payload != null || before == null) ? this.payload : before.payload;
-		Supplement traits = shared
-			.share(this.supplement.traits((before != null) ? before.supplement : Supplement.NONE));
-		long bootId = (bootId() != Supplement.UNKNOWN || before == null) ? bootId() : before.bootId();
-		int separate = (bootId != Supplement.UNKNOWN) ? (int) bootId : 0;
-		return (newest == this.payload && this.timeToLive == 0 && traits == this.supplement
+	public Rumor mergeInto(@Nullable Rumor previous, SupplementInterner interner) {
+		Payload newest = (this.payload != null || previous == null) ? this.payload : previous.payload;
+		RumorSupplement retained = interner
+			.intern(this.supplement.retainedFields((previous != null) ? previous.supplement : RumorSupplement.NONE));
+		long bootId = (bootId() != RumorSupplement.UNKNOWN || previous == null) ? bootId() : previous.bootId();
+		int separate = (bootId != RumorSupplement.UNKNOWN) ? (int) bootId : 0;
+		return (newest == this.payload && this.timeToLive == 0 && retained == this.supplement
 				&& separate == this.separateBootId) ? this
-						: new Rumor(this.uri, this.status, this.incarnation, newest, 0, traits, separate);
+						: new Rumor(this.uri, this.status, this.incarnation, newest, 0, retained, separate);
 	}
 
 	/**
@@ -160,8 +159,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @return the size in bytes
 	 */
 	public int bytes() {
-		int bytes = UPKEEP + this.uri.length() + ((this.payload != null) ? this.payload.bytes() : 0);
-		return bytes + bytesOf(this.supplement.accusers()) + bytesOf(this.supplement.refused());
+		int bytes = OVERHEAD_BYTES + this.uri.length() + ((this.payload != null) ? this.payload.bytes() : 0);
+		return bytes + bytesOf(this.supplement.suspectedBy()) + bytesOf(this.supplement.refused());
 	}
 
 	/**
@@ -172,7 +171,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	public static int bytesOf(List<MemberUri> uris) {
 		int bytes = 0;
 		for (int i = 0; i < uris.size(); i++) {
-			bytes += UPKEEP_OF_URI + uris.get(i).length();
+			bytes += URI_OVERHEAD_BYTES + uris.get(i).length();
 		}
 		return bytes;
 	}
@@ -187,11 +186,12 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns a copy with a different boot id, which may be {@link Supplement#UNKNOWN}.
+	 * Returns a copy with a different boot id, which may be
+	 * {@link RumorSupplement#UNKNOWN}.
 	 */
 	public Rumor withBootId(long bootId) {
 		return new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive,
-				this.supplement.withoutBootId(), (bootId != Supplement.UNKNOWN) ? (int) bootId : 0);
+				this.supplement.withoutBootId(), (bootId != RumorSupplement.UNKNOWN) ? (int) bootId : 0);
 	}
 
 	public Rumor withTimeToLive(double timeToLive) {
@@ -199,8 +199,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 				timeToLive, this.supplement, this.separateBootId);
 	}
 
-	public Rumor with(Supplement supplement) {
-		return says(supplement) ? this
+	public Rumor with(RumorSupplement supplement) {
+		return hasSupplement(supplement) ? this
 				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, supplement);
 	}
 
@@ -209,8 +209,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	public boolean equals(@Nullable Object other) {
 		return other instanceof Rumor that && this.uri.equals(that.uri) && this.status == that.status
 				&& this.incarnation == that.incarnation && Objects.equals(this.payload, that.payload)
-				&& Double.compare(this.timeToLive, that.timeToLive) == 0 && this.supplement.isLike(that.supplement)
-				&& bootId() == that.bootId();
+				&& Double.compare(this.timeToLive, that.timeToLive) == 0
+				&& this.supplement.equalsIgnoringProcess(that.supplement) && bootId() == that.bootId();
 	}
 
 	@Override

@@ -47,14 +47,14 @@ public interface WireFormat {
 	 * may be forged.
 	 * @return {@code true} if every accepted packet is authenticated
 	 */
-	boolean isAuthentic();
+	boolean isAuthenticated();
 
 	/**
 	 * Records that the last decoded packet responds to a request from this process. This
 	 * proves that the sender's later packets were also encrypted after that request.
-	 * @param askedNanos the time at which the request was sent
+	 * @param requestNanos the time at which the request was sent
 	 */
-	default void markSenderFresh(long askedNanos) {
+	default void markSenderFresh(long requestNanos) {
 	}
 
 	/**
@@ -64,7 +64,7 @@ public interface WireFormat {
 	 * @return {@code true} if that is proven, or if the packet's cipher has no replay
 	 * protection
 	 */
-	default boolean isSaidSince(long nanos) {
+	default boolean wasSentSince(long nanos) {
 		return true;
 	}
 
@@ -72,7 +72,7 @@ public interface WireFormat {
 	 * Switches to a new session key for outgoing packets. If this process was restored
 	 * from a memory snapshot, peers would otherwise drop its packets as replays.
 	 */
-	default void renew() {
+	default void renewSessionKey() {
 	}
 
 	/**

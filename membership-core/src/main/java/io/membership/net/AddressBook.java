@@ -21,19 +21,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-import io.membership.MemberUri;
-
 /**
  * Resolves member URIs to socket addresses and caches the results. DNS lookups block, so
  * they run on separate threads; everything else runs on the owner's thread. A cached
  * address stays in use while DNS fails. While a member's address is uncertain (see
- * {@link Whereabouts}), each message triggers a lookup and is sent to several addresses.
- * A URI with an IPv4 literal needs no cache entry.
+ * {@link PeerAddresses}), each message triggers a lookup and is sent to several
+ * addresses. A URI with an IPv4 literal needs no cache entry.
  * <p>
  * Tarantool resolves names in its receive loop, where a slow DNS server delays all
  * members. The repeated lookups are necessary because DNS does not report changes.
@@ -56,10 +55,10 @@ public final class AddressBook implements AutoCloseable {
 	/**
 	 * Limits the memory that unknown senders can fill, to about 40,000 typical names.
 	 */
-	private static final int MOST_BYTES = 12 << 20;
+	private static final int MAX_BYTES = 12 << 20;
 
 	/** The approximate size of an entry in bytes, excluding its URI. */
-	private static final int UPKEEP = 256;
+	private static final int ENTRY_OVERHEAD_BYTES = 256;
 
 	/**
 	 * The maximum number of messages that wait for one lookup. A burst from a new peer is
@@ -70,7 +69,7 @@ public final class AddressBook implements AutoCloseable {
 	/**
 	 * The maximum number of messages that wait for all lookups, a few megabytes in total.
 	 */
-	private static final int MAX_WAITING_IN_ALL = 8192;
+	private static final int MAX_WAITING_TOTAL = 8192;
 
 	private final Executor owner;
 
@@ -78,19 +77,19 @@ public final class AddressBook implements AutoCloseable {
 
 	private final BiConsumer<String, Throwable> onError;
 
-	private final LookupThreads threads;
+	private final LookupExecutor threads;
 
-	private final LineLimit failures = new LineLimit(System.nanoTime());
+	private final LogRateLimiter failureLogLimiter = new LogRateLimiter(System.nanoTime());
 
-	private final Map<MemberUri, Listing> entries = new LinkedHashMap<>(16, 0.75f, true);
+	private final Map<MemberUri, CacheEntry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
 	private int bytes;
 
-	private final Map<InetSocketAddress, Set<MemberUri>> uris = new HashMap<>();
+	private final Map<InetSocketAddress, Set<MemberUri>> urisByAddress = new HashMap<>();
 
-	private int waitingInAll;
+	private int waitingTotal;
 
-	private int moves;
+	private int changeCount;
 
 	/**
 	 * The most recently parsed URI, cached because each packet needs its address several
@@ -112,7 +111,7 @@ public final class AddressBook implements AutoCloseable {
 		this.owner = owner;
 		this.lookup = lookup;
 		this.onError = onError;
-		this.threads = LookupThreads.withQueue(threadName, THREADS, MOST_BYTES / UPKEEP);
+		this.threads = LookupExecutor.withQueue(threadName, THREADS, MAX_BYTES / ENTRY_OVERHEAD_BYTES);
 	}
 
 	/**
@@ -120,42 +119,42 @@ public final class AddressBook implements AutoCloseable {
 	 * If the address is unknown or uncertain, more addresses may follow after a lookup.
 	 * @param uri the URI
 	 * @param uncertain whether to treat the cached address as uncertain, see
-	 * {@link #recheck}
+	 * {@link #markUncertain}
 	 * @param route receives the addresses; it receives none if the name does not resolve
 	 * or too many messages are waiting
 	 */
 	public void find(MemberUri uri, boolean uncertain, Route route) {
 		InetSocketAddress ipv4 = ipv4(uri);
 		if (ipv4 != null) {
-			route.to(ipv4);
-			route.end();
+			route.sendTo(ipv4);
+			route.complete();
 			return;
 		}
-		Listing entry = list(uri);
-		if (uncertain && entry.isNamed) {
-			entry.whereabouts.recheck();
+		CacheEntry entry = getOrCreateEntry(uri);
+		if (uncertain && entry.isHostName) {
+			entry.peerAddresses.markUncertain();
 		}
-		InetSocketAddress literal = (entry.whereabouts.home() == null) ? literal(uri) : null;
+		InetSocketAddress literal = (entry.peerAddresses.primary() == null) ? literal(uri) : null;
 		if (literal != null) {
-			change(uri, entry, (whereabouts) -> whereabouts.found(List.of(literal)));
+			updateAddresses(uri, entry, (peer) -> peer.onResolved(List.of(literal)));
 		}
-		InetSocketAddress home = route.isRetriedIfLost() ? entry.whereabouts.askHomeIfDue() : null;
-		if (home != null) {
-			route.to(home);
-			route.end();
+		InetSocketAddress primary = route.isRetriedIfLost() ? entry.peerAddresses.primaryIfTestDue() : null;
+		if (primary != null) {
+			route.sendTo(primary);
+			route.complete();
 			return;
 		}
-		List<InetSocketAddress> known = entry.whereabouts.ask();
-		known.forEach(route::to);
-		boolean isCertain = !known.isEmpty() && !entry.whereabouts.isUncertain();
-		if (isCertain || entry.waiting.size() == MAX_WAITING || this.waitingInAll == MAX_WAITING_IN_ALL) {
-			route.end();
+		List<InetSocketAddress> destinations = entry.peerAddresses.nextDestinations();
+		destinations.forEach(route::sendTo);
+		boolean isCertain = !destinations.isEmpty() && !entry.peerAddresses.isUncertain();
+		if (isCertain || entry.waiting.size() == MAX_WAITING || this.waitingTotal == MAX_WAITING_TOTAL) {
+			route.complete();
 			return;
 		}
-		entry.await(new Waiting(route, known));
-		this.waitingInAll++;
-		if (!entry.isLookedUp) {
-			lookUp(uri, entry);
+		entry.enqueue(new PendingMessage(route, destinations));
+		this.waitingTotal++;
+		if (!entry.isLookupRunning) {
+			startLookup(uri, entry);
 		}
 	}
 
@@ -164,10 +163,10 @@ public final class AddressBook implements AutoCloseable {
 	 * new lookup. Does nothing if the URI is not cached or its host is an IP literal.
 	 * @param uri the member's URI
 	 */
-	public void recheck(MemberUri uri) {
-		Listing entry = listing(uri);
+	public void markUncertain(MemberUri uri) {
+		CacheEntry entry = hostNameEntry(uri);
 		if (entry != null) {
-			entry.whereabouts.recheck();
+			entry.peerAddresses.markUncertain();
 		}
 	}
 
@@ -177,10 +176,10 @@ public final class AddressBook implements AutoCloseable {
 	 * @param uri the claimed sender
 	 * @param from the source address
 	 */
-	public void heard(MemberUri uri, InetSocketAddress from) {
-		Listing entry = listing(uri);
+	public void onPacket(MemberUri uri, InetSocketAddress from) {
+		CacheEntry entry = hostNameEntry(uri);
 		if (entry != null) {
-			entry.whereabouts.heard(from);
+			entry.peerAddresses.onPacket(from);
 		}
 	}
 
@@ -191,9 +190,9 @@ public final class AddressBook implements AutoCloseable {
 	 * @param uri the member's URI
 	 * @param ipv4 an IPv4 address as an unsigned number
 	 */
-	public void told(MemberUri uri, int ipv4) {
-		if (!HostLiteral.is(uri.host())) {
-			list(uri).whereabouts.told(new InetSocketAddress(address(ipv4), uri.port()));
+	public void onGossipedAddress(MemberUri uri, int ipv4) {
+		if (!IpLiterals.isLiteral(uri.host())) {
+			getOrCreateEntry(uri).peerAddresses.onGossipedAddress(new InetSocketAddress(address(ipv4), uri.port()));
 		}
 	}
 
@@ -211,10 +210,10 @@ public final class AddressBook implements AutoCloseable {
 	 * @param uri the member's URI
 	 * @param from the source address of the ACK
 	 */
-	public void answered(MemberUri uri, InetSocketAddress from) {
-		Listing entry = listing(uri);
+	public void onAck(MemberUri uri, InetSocketAddress from) {
+		CacheEntry entry = hostNameEntry(uri);
 		if (entry != null) {
-			change(uri, entry, (whereabouts) -> whereabouts.answered(from));
+			updateAddresses(uri, entry, (peer) -> peer.onAck(from));
 		}
 	}
 
@@ -222,9 +221,9 @@ public final class AddressBook implements AutoCloseable {
 	 * Returns the entry of a URI, or {@code null} if it has none or its host is an IP
 	 * literal.
 	 */
-	private @Nullable Listing listing(MemberUri uri) {
-		Listing entry = this.entries.isEmpty() ? null : this.entries.get(uri);
-		return (entry != null && entry.isNamed) ? entry : null;
+	private @Nullable CacheEntry hostNameEntry(MemberUri uri) {
+		CacheEntry entry = this.entries.isEmpty() ? null : this.entries.get(uri);
+		return (entry != null && entry.isHostName) ? entry : null;
 	}
 
 	/**
@@ -232,18 +231,19 @@ public final class AddressBook implements AutoCloseable {
 	 * @param uri the URI
 	 * @return the most likely address, or {@code null} if the URI has not been resolved
 	 */
-	public @Nullable InetSocketAddress known(MemberUri uri) {
+	public @Nullable InetSocketAddress cachedAddress(MemberUri uri) {
 		InetSocketAddress ipv4 = ipv4(uri);
-		Listing entry = (ipv4 == null) ? this.entries.get(uri) : null;
-		return (entry != null) ? entry.whereabouts.home() : ipv4;
+		CacheEntry entry = (ipv4 == null) ? this.entries.get(uri) : null;
+		return (entry != null) ? entry.peerAddresses.primary() : ipv4;
 	}
 
 	/**
-	 * Returns a counter that increases whenever a result of {@link #known} changes.
+	 * Returns a counter that increases whenever a result of {@link #cachedAddress}
+	 * changes.
 	 * @return the number of changes
 	 */
-	public int moves() {
-		return this.moves;
+	public int changeCount() {
+		return this.changeCount;
 	}
 
 	/**
@@ -255,29 +255,29 @@ public final class AddressBook implements AutoCloseable {
 		if (ipv4(uri) != null) {
 			return false;
 		}
-		InetSocketAddress known = known(uri);
-		InetSocketAddress address = (known != null) ? known : literal(uri);
+		InetSocketAddress cached = cachedAddress(uri);
+		InetSocketAddress address = (cached != null) ? cached : literal(uri);
 		return address != null && address.getAddress() instanceof Inet6Address;
 	}
 
-	private void lookUp(MemberUri uri, Listing entry) {
-		entry.isLookedUp = true;
+	private void startLookup(MemberUri uri, CacheEntry entry) {
+		entry.isLookupRunning = true;
 		try {
 			Executor lookups = this.lookup.isImmediate() ? Runnable::run : this.threads;
-			lookups.execute(LookupThreads.lookup(() -> resolve(uri, entry), List.of(), this.owner,
-					(List<InetSocketAddress> addresses) -> lookedUp(uri, entry, addresses)));
+			lookups.execute(LookupExecutor.lookup(() -> resolve(uri, entry), List.of(), this.owner,
+					(List<InetSocketAddress> addresses) -> onLookupComplete(uri, entry, addresses)));
 		}
 		catch (RejectedExecutionException ex) {
-			lookedUp(uri, entry, List.of());
+			onLookupComplete(uri, entry, List.of());
 		}
 		catch (Throwable ex) {
 			// For example, there is no memory for a new thread
-			lookedUp(uri, entry, List.of());
+			onLookupComplete(uri, entry, List.of());
 			this.onError.accept("starting the DNS lookup of " + uri, ex);
 		}
 	}
 
-	private List<InetSocketAddress> resolve(MemberUri uri, Listing entry) {
+	private List<InetSocketAddress> resolve(MemberUri uri, CacheEntry entry) {
 		try {
 			InetAddress[] addresses = this.lookup.allByName(uri.host());
 			entry.failureLogged = false;
@@ -304,36 +304,36 @@ public final class AddressBook implements AutoCloseable {
 	 * members.
 	 */
 	private void logFailure(MemberUri uri, Exception ex) {
-		int number = this.failures.next(System.nanoTime());
-		logger.atLevel((number <= LineLimit.MOST) ? Level.WARN : Level.DEBUG)
+		int number = this.failureLogLimiter.next(System.nanoTime());
+		logger.atLevel((number <= LogRateLimiter.MAX_LINES) ? Level.WARN : Level.DEBUG)
 			.log("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri,
 					ex.getMessage());
-		if (number == LineLimit.MOST + 1) {
+		if (number == LogRateLimiter.MAX_LINES + 1) {
 			logger.warn(
 					"More host names do not resolve. Further failures are logged at DEBUG level for up to 10 seconds");
 		}
 	}
 
-	private void lookedUp(MemberUri uri, Listing entry, List<InetSocketAddress> addresses) {
-		entry.isLookedUp = false;
+	private void onLookupComplete(MemberUri uri, CacheEntry entry, List<InetSocketAddress> addresses) {
+		entry.isLookupRunning = false;
 		if (!addresses.isEmpty()) {
-			change(uri, entry, (whereabouts) -> whereabouts.found(addresses));
+			updateAddresses(uri, entry, (peer) -> peer.onResolved(addresses));
 		}
-		List<Waiting> waiting = entry.waiting;
+		List<PendingMessage> waiting = entry.waiting;
 		entry.waiting = List.of();
-		this.waitingInAll -= waiting.size();
-		List<InetSocketAddress> known = waiting.isEmpty() ? List.of() : entry.whereabouts.ask();
-		waiting.forEach((message) -> message.goOn(known));
+		this.waitingTotal -= waiting.size();
+		List<InetSocketAddress> destinations = waiting.isEmpty() ? List.of() : entry.peerAddresses.nextDestinations();
+		waiting.forEach((message) -> message.resume(destinations));
 	}
 
-	private void change(MemberUri uri, Listing entry, Consumer<Whereabouts> change) {
-		InetSocketAddress before = entry.whereabouts.home();
-		change.accept(entry.whereabouts);
-		InetSocketAddress after = entry.whereabouts.home();
-		this.moves += Objects.equals(before, after) ? 0 : 1;
+	private void updateAddresses(MemberUri uri, CacheEntry entry, Consumer<PeerAddresses> update) {
+		InetSocketAddress before = entry.peerAddresses.primary();
+		update.accept(entry.peerAddresses);
+		InetSocketAddress after = entry.peerAddresses.primary();
+		this.changeCount += Objects.equals(before, after) ? 0 : 1;
 		if (after != null && !after.equals(before) && this.entries.get(uri) == entry) {
-			unlist(uri, before);
-			this.uris.compute(after, (key, sharing) -> with(sharing, uri));
+			removeFromIndex(uri, before);
+			this.urisByAddress.compute(after, (key, sharing) -> with(sharing, uri));
 		}
 	}
 
@@ -341,11 +341,11 @@ public final class AddressBook implements AutoCloseable {
 	 * Adds a URI to a set. Most addresses have one URI, so a compact singleton set is
 	 * used first.
 	 */
-	private static Set<MemberUri> with(@Nullable Set<MemberUri> sharing, MemberUri uri) {
-		if (sharing == null) {
+	private static Set<MemberUri> with(@Nullable Set<MemberUri> existing, MemberUri uri) {
+		if (existing == null) {
 			return Set.of(uri);
 		}
-		Set<MemberUri> more = (sharing instanceof HashSet) ? sharing : new HashSet<>(sharing);
+		Set<MemberUri> more = (existing instanceof HashSet) ? existing : new HashSet<>(existing);
 		more.add(uri);
 		return more;
 	}
@@ -354,29 +354,29 @@ public final class AddressBook implements AutoCloseable {
 	 * Returns the entry of a URI, creating it if necessary. A new entry may evict the
 	 * least recently used entries.
 	 */
-	private Listing list(MemberUri uri) {
-		Listing entry = this.entries.get(uri);
+	private CacheEntry getOrCreateEntry(MemberUri uri) {
+		CacheEntry entry = this.entries.get(uri);
 		if (entry == null) {
-			entry = new Listing(!HostLiteral.is(uri.host()));
+			entry = new CacheEntry(!IpLiterals.isLiteral(uri.host()));
 			this.entries.put(uri, entry);
-			this.bytes += UPKEEP + uri.length();
-			while (this.bytes > MOST_BYTES) {
-				forget(this.entries.keySet().iterator().next());
+			this.bytes += ENTRY_OVERHEAD_BYTES + uri.length();
+			while (this.bytes > MAX_BYTES) {
+				remove(this.entries.keySet().iterator().next());
 			}
 		}
 		return entry;
 	}
 
-	private void unlist(MemberUri uri, @Nullable InetSocketAddress address) {
-		Set<MemberUri> sharing = this.uris.get(address);
-		if (sharing == null || !sharing.contains(uri)) {
+	private void removeFromIndex(MemberUri uri, @Nullable InetSocketAddress address) {
+		Set<MemberUri> sameAddress = this.urisByAddress.get(address);
+		if (sameAddress == null || !sameAddress.contains(uri)) {
 			return;
 		}
-		if (sharing.size() > 1) {
-			sharing.remove(uri);
+		if (sameAddress.size() > 1) {
+			sameAddress.remove(uri);
 		}
 		else {
-			this.uris.remove(address);
+			this.urisByAddress.remove(address);
 		}
 	}
 
@@ -385,8 +385,8 @@ public final class AddressBook implements AutoCloseable {
 	 * @param address the address
 	 * @return the URIs, usually one or none
 	 */
-	public Set<MemberUri> at(InetSocketAddress address) {
-		return new HashSet<>(this.uris.getOrDefault(address, Set.of()));
+	public Set<MemberUri> urisAt(InetSocketAddress address) {
+		return new HashSet<>(this.urisByAddress.getOrDefault(address, Set.of()));
 	}
 
 	/**
@@ -395,8 +395,8 @@ public final class AddressBook implements AutoCloseable {
 	 * @param address the address
 	 * @return the URIs, usually one or two
 	 */
-	public Set<MemberUri> allAt(InetSocketAddress address) {
-		Set<MemberUri> all = new HashSet<>(at(address));
+	public Set<MemberUri> allUrisAt(InetSocketAddress address) {
+		Set<MemberUri> all = new HashSet<>(urisAt(address));
 		all.add(MemberUri.of(address));
 		return all;
 	}
@@ -406,22 +406,22 @@ public final class AddressBook implements AutoCloseable {
 	 * @param uri the URI, which need not be cached
 	 * @return the URIs, including the given URI; empty if its address is unknown
 	 */
-	public Set<MemberUri> sharing(MemberUri uri) {
-		InetSocketAddress address = known(uri);
+	public Set<MemberUri> urisSharingAddress(MemberUri uri) {
+		InetSocketAddress address = cachedAddress(uri);
 		InetSocketAddress shared = (address != null) ? address : literal(uri);
-		return (shared != null) ? allAt(shared) : Set.of();
+		return (shared != null) ? allUrisAt(shared) : Set.of();
 	}
 
 	/**
 	 * Removes a URI from the cache.
 	 * @param uri the URI
 	 */
-	public void forget(MemberUri uri) {
-		Listing entry = this.entries.remove(uri);
+	public void remove(MemberUri uri) {
+		CacheEntry entry = this.entries.remove(uri);
 		if (entry != null) {
-			this.moves++;
-			this.bytes -= UPKEEP + uri.length();
-			unlist(uri, entry.whereabouts.home());
+			this.changeCount++;
+			this.bytes -= ENTRY_OVERHEAD_BYTES + uri.length();
+			removeFromIndex(uri, entry.peerAddresses.primary());
 		}
 	}
 
@@ -447,7 +447,7 @@ public final class AddressBook implements AutoCloseable {
 	 * Returns the address of a URI whose host is an IP literal, otherwise {@code null}.
 	 */
 	private static @Nullable InetSocketAddress literal(MemberUri uri) {
-		InetAddress address = HostLiteral.address(uri.host());
+		InetAddress address = IpLiterals.parse(uri.host());
 		return (address != null) ? new InetSocketAddress(address, uri.port()) : null;
 	}
 
@@ -497,10 +497,10 @@ public final class AddressBook implements AutoCloseable {
 		 * Sends the message to one address.
 		 * @param address a possible address of the recipient
 		 */
-		void to(InetSocketAddress address);
+		void sendTo(InetSocketAddress address);
 
 		/** Called after the last address. */
-		default void end() {
+		default void complete() {
 		}
 
 		/**
@@ -519,37 +519,37 @@ public final class AddressBook implements AutoCloseable {
 	 * A message that waits for a lookup.
 	 *
 	 * @param route sends the message
-	 * @param before the addresses that the message was already sent to
+	 * @param alreadySentTo the addresses that the message was already sent to
 	 */
-	private record Waiting(Route route, List<InetSocketAddress> before) {
+	private record PendingMessage(Route route, List<InetSocketAddress> alreadySentTo) {
 
-		void goOn(List<InetSocketAddress> all) {
-			all.stream().filter((address) -> !this.before.contains(address)).forEach(this.route::to);
-			this.route.end();
+		void resume(List<InetSocketAddress> all) {
+			all.stream().filter((address) -> !this.alreadySentTo.contains(address)).forEach(this.route::sendTo);
+			this.route.complete();
 		}
 
 	}
 
 	/** The cache entry of one URI. */
-	private static final class Listing {
+	private static final class CacheEntry {
 
 		/** Replaced by a mutable list when the first message waits. */
-		private List<Waiting> waiting = List.of();
+		private List<PendingMessage> waiting = List.of();
 
-		private final Whereabouts whereabouts = new Whereabouts();
+		private final PeerAddresses peerAddresses = new PeerAddresses();
 
-		private final boolean isNamed;
+		private final boolean isHostName;
 
-		private boolean isLookedUp;
+		private boolean isLookupRunning;
 
 		/** Written by the lookup thread. Only one lookup per entry runs at a time. */
 		private volatile boolean failureLogged;
 
-		Listing(boolean isNamed) {
-			this.isNamed = isNamed;
+		CacheEntry(boolean isHostName) {
+			this.isHostName = isHostName;
 		}
 
-		void await(Waiting message) {
+		void enqueue(PendingMessage message) {
 			if (this.waiting.isEmpty()) {
 				this.waiting = new ArrayList<>();
 			}

@@ -28,11 +28,12 @@ final class CloseOnExec {
 
 	private static final int FD_CLOEXEC = 1;
 
-	private static final boolean IS_NEEDED = Runtime.version().feature() >= JAVA_WITH_FOREIGN_FUNCTIONS && hasCommand();
+	private static final boolean IS_NEEDED = Runtime.version().feature() >= JAVA_WITH_FOREIGN_FUNCTIONS
+			&& hasErrorCommand();
 
-	private static final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
+	private static final Set<Integer> pendingPorts = ConcurrentHashMap.newKeySet();
 
-	private static final LookupThreads thread = LookupThreads.withQueue("membership-close-on-exec", 1, 1);
+	private static final LookupExecutor executor = LookupExecutor.withQueue("membership-close-on-exec", 1, 1);
 
 	private CloseOnExec() {
 	}
@@ -50,11 +51,11 @@ final class CloseOnExec {
 	 * Marks the sockets on a background thread. Pending ports are batched, because
 	 * finding a descriptor reads the socket tables of the whole host.
 	 */
-	static void markSoon(int port) {
+	static void markAsync(int port) {
 		try {
 			if (IS_NEEDED) {
-				waiting.add(port);
-				thread.execute(CloseOnExec::markWaiting);
+				pendingPorts.add(port);
+				executor.execute(CloseOnExec::markPending);
 			}
 		}
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
@@ -62,9 +63,9 @@ final class CloseOnExec {
 		}
 	}
 
-	private static void markWaiting() {
-		Set<Integer> ports = Set.copyOf(waiting);
-		if (waiting.removeAll(ports)) {
+	private static void markPending() {
+		Set<Integer> ports = Set.copyOf(pendingPorts);
+		if (pendingPorts.removeAll(ports)) {
 			mark(ports);
 		}
 	}
@@ -84,7 +85,7 @@ final class CloseOnExec {
 		}
 	}
 
-	private static boolean hasCommand() {
+	private static boolean hasErrorCommand() {
 		try {
 			return ManagementFactory.getRuntimeMXBean()
 				.getInputArguments()
@@ -103,26 +104,26 @@ final class CloseOnExec {
 	 * compiled for Java 17.
 	 */
 	private static MethodHandle fcntl() throws ReflectiveOperationException {
-		Class<?> linkers = foreign("Linker");
+		Class<?> linkers = foreignApiClass("Linker");
 		Object linker = linkers.getMethod("nativeLinker").invoke(null);
 		Object library = linkers.getMethod("defaultLookup").invoke(linker);
-		Optional<?> address = (Optional<?>) foreign("SymbolLookup").getMethod("find", String.class)
+		Optional<?> address = (Optional<?>) foreignApiClass("SymbolLookup").getMethod("find", String.class)
 			.invoke(library, "fcntl");
 
-		Class<?> layouts = foreign("MemoryLayout");
-		Class<?> signatures = foreign("FunctionDescriptor");
-		Object integer = foreign("ValueLayout").getField("JAVA_INT").get(null);
+		Class<?> layouts = foreignApiClass("MemoryLayout");
+		Class<?> signatures = foreignApiClass("FunctionDescriptor");
+		Object integer = foreignApiClass("ValueLayout").getField("JAVA_INT").get(null);
 		Object signature = signatures.getMethod("of", layouts, layouts.arrayType())
 			.invoke(null, integer, array(layouts, integer, integer, integer));
 
-		Class<?> options = foreign("Linker$Option");
+		Class<?> options = foreignApiClass("Linker$Option");
 		Object variadic = options.getMethod("firstVariadicArg", int.class).invoke(null, 2);
 		return (MethodHandle) linkers
-			.getMethod("downcallHandle", foreign("MemorySegment"), signatures, options.arrayType())
+			.getMethod("downcallHandle", foreignApiClass("MemorySegment"), signatures, options.arrayType())
 			.invoke(linker, address.orElseThrow(), signature, array(options, variadic));
 	}
 
-	private static Class<?> foreign(String name) throws ClassNotFoundException {
+	private static Class<?> foreignApiClass(String name) throws ClassNotFoundException {
 		return Class.forName("java.lang.foreign." + name);
 	}
 

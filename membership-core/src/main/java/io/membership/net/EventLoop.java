@@ -34,23 +34,23 @@ final class EventLoop implements AutoCloseable {
 	 * The maximum number of read passes before due timers run. The passes are enough to
 	 * drain a full receive buffer, so only a flood reaches the limit.
 	 */
-	private static final int MOST_READS = 16;
+	private static final int MAX_READ_PASSES = 16;
 
-	private static final long PAUSE_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(10);
+	private static final long FAILURE_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	/** The receive buffer that all sockets of this loop share. */
-	private final ByteBuffer buffer = ByteBuffer.allocate(UdpSocket.LARGEST_DATAGRAM);
+	private final ByteBuffer buffer = ByteBuffer.allocate(UdpSocket.MAX_PACKET_BYTES);
 
 	private final Thread thread;
 
 	private final Consumer<SelectionKey> reader = this::read;
 
-	private final Predicate<Task> worker = this::run;
+	private final Predicate<Task> taskRunner = this::run;
 
 	private final Set<EventLoopTenant> tenants = ConcurrentHashMap.newKeySet();
 
 	/** The head of the linked list of tenants that ran a task in this iteration. */
-	private @Nullable EventLoopTenant busy;
+	private @Nullable EventLoopTenant activeTenants;
 
 	private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
 
@@ -125,8 +125,8 @@ final class EventLoop implements AutoCloseable {
 	 * @param operations the {@link SelectionKey} interest set, which replaces the
 	 * previous set
 	 */
-	void register(SelectableChannel channel, int operations, Task whenReady) throws IOException {
-		channel.register(this.selector, operations, whenReady);
+	void register(SelectableChannel channel, int operations, Task onReady) throws IOException {
+		channel.register(this.selector, operations, onReady);
 	}
 
 	/** Deregisters closed channels immediately. */
@@ -137,12 +137,12 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/** Adds a tenant, which is then notified of selector failures. */
-	void admit(EventLoopTenant tenant) {
+	void addTenant(EventLoopTenant tenant) {
 		this.tenants.add(tenant);
 	}
 
 	/** Removes a tenant and deregisters its channels. Must be called from a task. */
-	void evict(EventLoopTenant tenant) throws IOException {
+	void removeTenant(EventLoopTenant tenant) throws IOException {
 		this.tenants.remove(tenant);
 		for (SelectionKey key : this.selector.keys()) {
 			if (((Task) key.attachment()).tenant() == tenant) {
@@ -153,9 +153,9 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/** Runs the shutdown task of each tenant and waits for it. */
-	void dismissAll() {
+	void shutDownTenants() {
 		for (EventLoopTenant tenant : this.tenants) {
-			tenant.dismiss();
+			tenant.runShutdownTask();
 		}
 	}
 
@@ -191,13 +191,13 @@ final class EventLoop implements AutoCloseable {
 			}
 		}
 		catch (IOException ex) {
-			tellAll(ex);
+			reportToAllTenants(ex);
 		}
 	}
 
-	private void tellAll(Throwable error) {
+	private void reportToAllTenants(Throwable error) {
 		for (EventLoopTenant tenant : this.tenants) {
-			tenant.tell(error);
+			tenant.reportError(error);
 		}
 	}
 
@@ -205,9 +205,9 @@ final class EventLoop implements AutoCloseable {
 		while (!this.closed) {
 			try {
 				runTasks();
-				endTurn();
+				endIteration();
 				if (!this.closed) {
-					turnGuarded();
+					iterateSafely();
 				}
 			}
 			catch (Throwable ex) {
@@ -215,19 +215,19 @@ final class EventLoop implements AutoCloseable {
 			}
 		}
 		runTasks();
-		endTurn();
+		endIteration();
 	}
 
-	private void turnGuarded() {
+	private void iterateSafely() {
 		// Clear a stray interrupt, which would stop the selector from ever blocking
 		Thread.interrupted();
 		try {
-			turn();
+			iterate();
 		}
 		catch (Throwable ex) {
 			// Back off, because an exhausted resource does not recover immediately
-			LockSupport.parkNanos(PAUSE_AFTER_FAILURE);
-			tellAll(ex);
+			LockSupport.parkNanos(FAILURE_BACKOFF_NANOS);
+			reportToAllTenants(ex);
 		}
 	}
 
@@ -236,7 +236,7 @@ final class EventLoop implements AutoCloseable {
 	 * that arrived before it was found due have been read, even if this thread was paused
 	 * between two steps.
 	 */
-	private void turn() throws IOException {
+	private void iterate() throws IOException {
 		long wait = this.tasks.isEmpty() ? this.timers.millisToNext(System.nanoTime()) : -1;
 		if (wait < 0) {
 			this.selector.selectNow(this.reader);
@@ -246,17 +246,17 @@ final class EventLoop implements AutoCloseable {
 		}
 		long now = System.nanoTime();
 		int reads = 0;
-		while (this.timers.isDue(now) && reads < MOST_READS && this.selector.selectNow(this.reader) > 0) {
+		while (this.timers.isDue(now) && reads < MAX_READ_PASSES && this.selector.selectNow(this.reader) > 0) {
 			reads++;
 		}
-		this.timers.run(now, this.worker);
+		this.timers.run(now, this.taskRunner);
 	}
 
-	private void endTurn() {
-		while (this.busy != null) {
-			EventLoopTenant tenant = this.busy;
-			this.busy = tenant.leaveTurn();
-			tenant.endTurn();
+	private void endIteration() {
+		while (this.activeTenants != null) {
+			EventLoopTenant tenant = this.activeTenants;
+			this.activeTenants = tenant.markInactive();
+			tenant.endIteration();
 		}
 	}
 
@@ -275,20 +275,20 @@ final class EventLoop implements AutoCloseable {
 
 	/** Runs a task. Returns {@code false} if the task should be retried. */
 	private boolean run(Task task) {
-		if (!task.tenant().isInTurn()) {
-			task.tenant().enterTurn(this.busy);
-			this.busy = task.tenant();
+		if (!task.tenant().isActive()) {
+			task.tenant().markActive(this.activeTenants);
+			this.activeTenants = task.tenant();
 		}
-		return task.tenant().run(task.work());
+		return task.tenant().run(task.action());
 	}
 
 	/**
 	 * A task of one tenant.
 	 *
 	 * @param tenant the tenant that owns the task
-	 * @param work the code to run
+	 * @param action the code to run
 	 */
-	record Task(EventLoopTenant tenant, Runnable work) {
+	record Task(EventLoopTenant tenant, Runnable action) {
 
 	}
 

@@ -60,7 +60,7 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 		if (loop.isClosed()) {
 			throw new MembershipException("The event loop group of this node is closed", null);
 		}
-		return EventLoopTenant.of(loop, afterEachTurn, onError);
+		return EventLoopTenant.shared(loop, afterEachTurn, onError);
 	}
 
 	/**
@@ -69,7 +69,7 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	 */
 	@Override
 	public void close() {
-		this.loops.forEach(EventLoop::dismissAll);
+		this.loops.forEach(EventLoop::shutDownTenants);
 		this.loops.forEach(EventLoop::close);
 	}
 

@@ -25,79 +25,80 @@ final class EventLoopTenant implements ProtocolThread {
 
 	private final EventLoop loop;
 
-	private final boolean isAlone;
+	private final boolean ownsLoop;
 
-	private final Runnable afterEachTurn;
+	private final Runnable afterEachIteration;
 
 	private final Consumer<Throwable> onError;
 
-	private volatile Runnable lastWords = () -> {
+	private volatile Runnable shutdownTask = () -> {
 	};
 
 	/** Tasks that were submitted before {@link #start()}. */
-	private final List<EventLoop.Task> early = new ArrayList<>();
+	private final List<EventLoop.Task> pendingTasks = new ArrayList<>();
 
 	private volatile boolean started;
 
 	private volatile boolean closed;
 
 	/** Whether this tenant ran a task in the loop's current iteration. */
-	private boolean inTurn;
+	private boolean active;
 
 	/** The next element in the loop's linked list of active tenants. */
-	private @Nullable EventLoopTenant before;
+	private @Nullable EventLoopTenant nextActive;
 
 	/** Whether this tenant was removed from the loop. */
-	private volatile boolean gone;
+	private volatile boolean removed;
 
-	private EventLoopTenant(EventLoop loop, boolean isAlone, Runnable afterEachTurn, Consumer<Throwable> onError) {
+	private EventLoopTenant(EventLoop loop, boolean ownsLoop, Runnable afterEachIteration,
+			Consumer<Throwable> onError) {
 		this.loop = loop;
-		this.isAlone = isAlone;
-		this.afterEachTurn = afterEachTurn;
+		this.ownsLoop = ownsLoop;
+		this.afterEachIteration = afterEachIteration;
 		this.onError = onError;
 	}
 
 	/**
 	 * Creates a tenant with a dedicated loop, which starts and stops with the tenant.
 	 * @param threadName the name of the thread
-	 * @param afterEachTurn called on the thread after each iteration that ran a task of
-	 * this tenant
+	 * @param afterEachIteration called on the thread after each iteration that ran a task
+	 * of this tenant
 	 * @param onError called on the thread with any exception from a task; the loop
 	 * continues
 	 */
-	static EventLoopTenant alone(String threadName, Runnable afterEachTurn, Consumer<Throwable> onError) {
-		return new EventLoopTenant(new EventLoop(threadName), true, afterEachTurn, onError);
+	static EventLoopTenant dedicated(String threadName, Runnable afterEachIteration, Consumer<Throwable> onError) {
+		return new EventLoopTenant(new EventLoop(threadName), true, afterEachIteration, onError);
 	}
 
 	/**
 	 * Creates a tenant of a running, shared loop. The callbacks are those of
-	 * {@link #alone}.
+	 * {@link #dedicated}.
 	 */
-	static EventLoopTenant of(EventLoop loop, Runnable afterEachTurn, Consumer<Throwable> onError) {
-		return new EventLoopTenant(loop, false, afterEachTurn, onError);
+	static EventLoopTenant shared(EventLoop loop, Runnable afterEachIteration, Consumer<Throwable> onError) {
+		return new EventLoopTenant(loop, false, afterEachIteration, onError);
 	}
 
 	@Override
 	public void start() {
-		this.loop.admit(this);
-		if (this.isAlone) {
+		this.loop.addTenant(this);
+		if (this.ownsLoop) {
 			this.loop.start();
 		}
-		synchronized (this.early) {
-			this.early.forEach(this.loop::execute);
-			this.early.clear();
+		synchronized (this.pendingTasks) {
+			this.pendingTasks.forEach(this.loop::execute);
+			this.pendingTasks.clear();
 			this.started = true;
 		}
 	}
 
 	@Override
-	public void whenDismissed(Runnable work) {
-		this.lastWords = work;
+	public void whenDismissed(Runnable action) {
+		this.shutdownTask = action;
 	}
 
-	void dismiss() {
+	void runShutdownTask() {
 		try {
-			call(() -> run(this.lastWords));
+			call(() -> run(this.shutdownTask));
 		}
 		catch (RejectedExecutionException ex) {
 			// The tenant was closed concurrently
@@ -115,12 +116,12 @@ final class EventLoopTenant implements ProtocolThread {
 	}
 
 	@Override
-	public void execute(Runnable work) {
-		EventLoop.Task task = new EventLoop.Task(this, work);
+	public void execute(Runnable action) {
+		EventLoop.Task task = new EventLoop.Task(this, action);
 		if (this.closed) {
 			throw new RejectedExecutionException("This node is closed");
 		}
-		if (isEarly(task)) {
+		if (queueIfNotStarted(task)) {
 			return;
 		}
 		this.loop.execute(task);
@@ -129,47 +130,47 @@ final class EventLoopTenant implements ProtocolThread {
 		}
 	}
 
-	private boolean isEarly(EventLoop.Task task) {
+	private boolean queueIfNotStarted(EventLoop.Task task) {
 		if (this.started) {
 			return false;
 		}
-		synchronized (this.early) {
-			return !this.started && this.early.add(task);
+		synchronized (this.pendingTasks) {
+			return !this.started && this.pendingTasks.add(task);
 		}
 	}
 
 	@Override
-	public Cancellable schedule(Duration delay, Runnable work) {
-		return this.loop.schedule(delay, new EventLoop.Task(this, work));
+	public Cancellable schedule(Duration delay, Runnable action) {
+		return this.loop.schedule(delay, new EventLoop.Task(this, action));
 	}
 
 	@Override
-	public void register(DatagramPort port, Runnable whenReadable) {
+	public void register(DatagramPort port, Runnable onReadable) {
 		UdpSocket socket = (UdpSocket) port;
-		socket.readInto(this.loop.buffer());
+		socket.useReceiveBuffer(this.loop.buffer());
 		DatagramChannel channel = socket.channel();
 		if (isCurrentThread()) {
-			register(channel, whenReadable);
+			register(channel, onReadable);
 		}
 		else {
-			execute(() -> register(channel, whenReadable));
+			execute(() -> register(channel, onReadable));
 		}
 	}
 
 	/**
 	 * Runs a task whenever a channel is readable. Must be called on the loop's thread.
 	 */
-	void register(DatagramChannel channel, Runnable whenReadable) {
-		register(channel, SelectionKey.OP_READ, whenReadable);
+	void register(DatagramChannel channel, Runnable onReadable) {
+		register(channel, SelectionKey.OP_READ, onReadable);
 	}
 
 	/**
 	 * Runs a task whenever a channel is ready for the given operations. Must be called on
 	 * the loop's thread.
 	 */
-	void register(SelectableChannel channel, int operations, Runnable whenReady) {
+	void register(SelectableChannel channel, int operations, Runnable onReady) {
 		try {
-			this.loop.register(channel, operations, new EventLoop.Task(this, whenReady));
+			this.loop.register(channel, operations, new EventLoop.Task(this, onReady));
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -189,7 +190,7 @@ final class EventLoopTenant implements ProtocolThread {
 
 	@Override
 	public StreamPort createStreams(Predicate<InetAddress> isAllowed) {
-		return new TcpStreams(this, isAllowed);
+		return new TcpPacketTransport(this, isAllowed);
 	}
 
 	@Override
@@ -206,71 +207,71 @@ final class EventLoopTenant implements ProtocolThread {
 	public void close() {
 		boolean wasClosed = this.closed;
 		this.closed = true;
-		if (this.isAlone) {
+		if (this.ownsLoop) {
 			this.loop.close();
 		}
 		else if (this.started && !wasClosed) {
-			moveOut();
+			leaveSharedLoop();
 		}
 	}
 
 	/**
 	 * Removes this node's channels and timers from a shared loop, which keeps running.
 	 */
-	private void moveOut() {
-		Call<Boolean> leaving = new Call<>(this::evict);
+	private void leaveSharedLoop() {
+		BlockingCall<Boolean> removal = new BlockingCall<>(this::removeFromLoop);
 		try {
-			this.loop.execute(new EventLoop.Task(this, leaving));
+			this.loop.execute(new EventLoop.Task(this, removal));
 		}
 		catch (RejectedExecutionException ex) {
 			// The loop is already closed, and so are its channels
 			return;
 		}
 		if (!isCurrentThread()) {
-			leaving.await();
+			removal.await();
 		}
 	}
 
-	private boolean evict() {
-		this.gone = true;
+	private boolean removeFromLoop() {
+		this.removed = true;
 		try {
-			this.loop.evict(this);
+			this.loop.removeTenant(this);
 		}
 		catch (IOException ex) {
-			tell(ex);
+			reportError(ex);
 		}
 		return true;
 	}
 
 	// Methods for the event loop
 
-	boolean isGone() {
-		return this.gone;
+	boolean isRemoved() {
+		return this.removed;
 	}
 
-	boolean isInTurn() {
-		return this.inTurn;
+	boolean isActive() {
+		return this.active;
 	}
 
 	/**
 	 * Marks this tenant as active in the current iteration and links it to the previously
 	 * active tenant.
 	 */
-	void enterTurn(@Nullable EventLoopTenant another) {
-		this.before = another;
-		this.inTurn = true;
+	void markActive(@Nullable EventLoopTenant next) {
+		this.nextActive = next;
+		this.active = true;
 	}
 
 	/** Marks this tenant as inactive, and returns the next tenant in the list. */
-	@Nullable EventLoopTenant leaveTurn() {
-		EventLoopTenant another = this.before;
-		this.before = null;
-		this.inTurn = false;
-		return another;
+	@Nullable EventLoopTenant markInactive() {
+		EventLoopTenant next = this.nextActive;
+		this.nextActive = null;
+		this.active = false;
+		return next;
 	}
 
-	void endTurn() {
-		run(this.afterEachTurn);
+	void endIteration() {
+		run(this.afterEachIteration);
 	}
 
 	/**
@@ -278,18 +279,18 @@ final class EventLoopTenant implements ProtocolThread {
 	 * @return {@code false} if the task should be retried, because it ran out of memory
 	 * or stack
 	 */
-	boolean run(Runnable work) {
+	boolean run(Runnable action) {
 		try {
-			work.run();
+			action.run();
 			return true;
 		}
 		catch (Throwable ex) {
-			tell(ex);
+			reportError(ex);
 			return !(ex instanceof VirtualMachineError);
 		}
 	}
 
-	void tell(Throwable error) {
+	void reportError(Throwable error) {
 		try {
 			this.onError.accept(error);
 		}

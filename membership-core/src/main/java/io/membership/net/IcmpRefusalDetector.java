@@ -24,13 +24,13 @@ import org.slf4j.LoggerFactory;
 public final class IcmpRefusalDetector implements RefusalDetector {
 
 	/** The maximum number of open sockets. Further probes are skipped. */
-	public static final int MOST_OPEN = 16;
+	public static final int MAX_OPEN_SOCKETS = 16;
 
 	private static final Logger logger = LoggerFactory.getLogger(IcmpRefusalDetector.class);
 
 	private final EventLoopTenant loop;
 
-	private final Set<RefusalProbe> open = new HashSet<>();
+	private final Set<RefusalProbe> openProbes = new HashSet<>();
 
 	private boolean closed;
 
@@ -49,8 +49,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 	 * address is the wildcard.
 	 */
 	@Override
-	public boolean send(byte[] datagram, InetSocketAddress from, InetSocketAddress to, Runnable onRefused) {
-		if (this.closed || this.open.size() == MOST_OPEN) {
+	public boolean send(byte[] packet, InetSocketAddress from, InetSocketAddress to, Runnable onRefused) {
+		if (this.closed || this.openProbes.size() == MAX_OPEN_SOCKETS) {
 			return false;
 		}
 		DatagramChannel channel = connect(from, to);
@@ -58,8 +58,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 			return false;
 		}
 		RefusalProbe probe = new RefusalProbe(channel, onRefused);
-		this.open.add(probe);
-		return probe.send(datagram);
+		this.openProbes.add(probe);
+		return probe.send(packet);
 	}
 
 	private static @Nullable DatagramChannel connect(InetSocketAddress from, InetSocketAddress to) {
@@ -67,7 +67,7 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 		try {
 			channel = DatagramChannel.open();
 			channel.configureBlocking(false);
-			Sockets.share(channel, from);
+			Sockets.bindToNodeAddress(channel, from);
 			channel.connect(to);
 			return channel;
 		}
@@ -79,14 +79,14 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 	}
 
 	/** Returns the number of open sockets. */
-	int open() {
-		return this.open.size();
+	int openProbes() {
+		return this.openProbes.size();
 	}
 
 	@Override
 	public void close() {
 		this.closed = true;
-		Set.copyOf(this.open).forEach(RefusalProbe::end);
+		Set.copyOf(this.openProbes).forEach(RefusalProbe::end);
 	}
 
 	/**
@@ -106,10 +106,10 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 			this.timeout = IcmpRefusalDetector.this.loop.schedule(PATIENCE, this::end);
 		}
 
-		boolean send(byte[] datagram) {
+		boolean send(byte[] packet) {
 			try {
 				IcmpRefusalDetector.this.loop.register(this.channel, this::read);
-				this.channel.write(ByteBuffer.wrap(datagram));
+				this.channel.write(ByteBuffer.wrap(packet));
 				return true;
 			}
 			catch (IOException | RuntimeException ex) {
@@ -145,7 +145,7 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 		private void end() {
 			this.timeout.cancel();
 			Sockets.close(this.channel);
-			IcmpRefusalDetector.this.open.remove(this);
+			IcmpRefusalDetector.this.openProbes.remove(this);
 		}
 
 	}

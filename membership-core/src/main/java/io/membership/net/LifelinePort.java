@@ -25,9 +25,9 @@ public interface LifelinePort extends AutoCloseable {
 	/**
 	 * Listens on an ephemeral port until a peer presents the secret or {@link #PATIENCE}
 	 * has passed.
-	 * @param own the address that this node is bound to
-	 * @param word the secret for this connection
-	 * @param whenListening receives the port before this method returns; not called if no
+	 * @param localAddress the address that this node is bound to
+	 * @param secret the secret for this connection
+	 * @param onListening receives the port before this method returns; not called if no
 	 * port can be opened
 	 * @param listener notified later when the connection opens or ends
 	 * @return a handle that closes the connection gracefully, after which the listener is
@@ -35,31 +35,33 @@ public interface LifelinePort extends AutoCloseable {
 	 * @throws UnsupportedOperationException if the implementation does not support
 	 * lifelines
 	 */
-	default Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening, LifelineListener listener) {
+	default Cancellable invite(InetSocketAddress localAddress, long secret, IntConsumer onListening,
+			LifelineListener listener) {
 		throw new UnsupportedOperationException("This platform does not support lifelines");
 	}
 
 	/**
 	 * Connects to a node that called {@link #invite}.
-	 * @param own the address that this node is bound to
+	 * @param localAddress the address that this node is bound to
 	 * @param to the address on which the other node listens
-	 * @param word the secret that the other node sent
+	 * @param secret the secret that the other node sent
 	 * @param listener notified later when the connection opens or ends
 	 * @return a handle that closes the connection gracefully, after which the listener is
 	 * not called
 	 * @throws UnsupportedOperationException if the implementation does not support
 	 * lifelines
 	 */
-	default Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
+	default Cancellable connect(InetSocketAddress localAddress, InetSocketAddress to, long secret,
+			LifelineListener listener) {
 		throw new UnsupportedOperationException("This platform does not support lifelines");
 	}
 
 	/**
 	 * Starts checking whether the peer of an open lifeline is still connected. The
 	 * listener is notified only if the connection is lost.
-	 * @param line the handle that {@link #invite} or {@link #connect} returned
+	 * @param lifeline the handle that {@link #invite} or {@link #connect} returned
 	 */
-	default void check(Cancellable line) {
+	default void check(Cancellable lifeline) {
 	}
 
 	/**
@@ -85,12 +87,12 @@ public interface LifelinePort extends AutoCloseable {
 	 * Connects to the fixed port of another node.
 	 * @param from the address that this node is bound to
 	 * @param to the address on which the other node listens
-	 * @param whenOver notified when the connection breaks or cannot be opened
+	 * @param listener notified when the connection breaks or cannot be opened
 	 * @return a handle that closes the connection
 	 * @deprecated nodes no longer call this method; implement {@link #connect}
 	 */
 	@Deprecated
-	default Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
+	default Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener listener) {
 		return () -> {
 		};
 	}

@@ -12,7 +12,7 @@ public record LocalAddress(String networkInterface, InetAddress address) {
 
 	@Override
 	public String toString() {
-		return this.networkInterface + " " + LocalNetworks.withoutScope(this.address).getHostAddress();
+		return this.networkInterface + " " + LocalNetworkInterfaces.withoutScope(this.address).getHostAddress();
 	}
 
 }

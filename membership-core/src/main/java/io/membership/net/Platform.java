@@ -27,7 +27,7 @@ public interface Platform {
 	 * The default platform, which uses real clocks and sockets and one protocol thread
 	 * per node.
 	 */
-	Platform REAL = new RealPlatform(new SystemNames(SystemNames.SYSTEM_SERVERS));
+	Platform REAL = new RealPlatform(new SystemNameResolver(SystemNameResolver.SYSTEM_SERVERS));
 
 	/**
 	 * Returns the wall-clock time.

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class PortHolders {
 
-	private static final Path PROCESSES = Path.of("/proc");
+	private static final Path PROC = Path.of("/proc");
 
 	private static final String INHERITED_SOCKET_ADVICE = ". The process inherited the socket from a JVM,"
 			+ " probably as its -XX:OnOutOfMemoryError or -XX:OnError command. Stop the process."
@@ -33,12 +33,12 @@ final class PortHolders {
 	 * Adds the processes that hold a UDP port to a bind failure. Returns the failure
 	 * unchanged if they are unknown or one of them is a JVM.
 	 */
-	static BindException explain(BindException failure, int port) {
+	static BindException describeHolders(BindException failure, int port) {
 		try {
 			Set<String> sockets = sockets(Set.of(port), "udp", "udp6");
 			List<String> holders = new ArrayList<>();
 			boolean inherited = false;
-			for (Path process : sockets.isEmpty() ? List.<Path>of() : entries(PROCESSES)) {
+			for (Path process : sockets.isEmpty() ? List.<Path>of() : numericEntries(PROC)) {
 				if (!descriptors(process, sockets).isEmpty()) {
 					if (Files.readString(process.resolve("maps"), StandardCharsets.ISO_8859_1).contains("/libjvm.so")) {
 						return failure;
@@ -47,7 +47,7 @@ final class PortHolders {
 					inherited |= hasJvmDescriptors(process);
 				}
 			}
-			return holders.isEmpty() ? failure : explained(failure, holders, inherited);
+			return holders.isEmpty() ? failure : withHolders(failure, holders, inherited);
 		}
 		catch (IOException | RuntimeException ex) {
 			return failure;
@@ -60,12 +60,12 @@ final class PortHolders {
 	 * inherit that descriptor along with the sockets.
 	 */
 	private static boolean hasJvmDescriptors(Path process) {
-		return entries(process.resolve("fd")).stream()
-			.map(PortHolders::target)
+		return numericEntries(process.resolve("fd")).stream()
+			.map(PortHolders::linkTarget)
 			.anyMatch((file) -> file.endsWith("/lib/modules") || file.endsWith("/lib/modules (deleted)"));
 	}
 
-	private static BindException explained(BindException failure, List<String> holders, boolean inherited) {
+	private static BindException withHolders(BindException failure, List<String> holders, boolean inherited) {
 		BindException explained = new BindException(failure.getMessage() + " by process " + String.join(", ", holders)
 				+ (inherited ? INHERITED_SOCKET_ADVICE : ""));
 		explained.initCause(failure);
@@ -74,12 +74,12 @@ final class PortHolders {
 
 	/** Returns this process's file descriptors for the given UDP and TCP ports. */
 	static List<Integer> ownDescriptors(Set<Integer> ports) throws IOException {
-		return descriptors(PROCESSES.resolve("self"), sockets(ports, "udp", "udp6", "tcp", "tcp6"));
+		return descriptors(PROC.resolve("self"), sockets(ports, "udp", "udp6", "tcp", "tcp6"));
 	}
 
 	private static List<Integer> descriptors(Path process, Set<String> sockets) {
-		return entries(process.resolve("fd")).stream()
-			.filter((file) -> sockets.contains(target(file)))
+		return numericEntries(process.resolve("fd")).stream()
+			.filter((file) -> sockets.contains(linkTarget(file)))
 			.map((file) -> Integer.valueOf(file.getFileName().toString()))
 			.toList();
 	}
@@ -92,7 +92,7 @@ final class PortHolders {
 		List<String> suffixes = ports.stream().map(":%04X"::formatted).toList();
 		Set<String> sockets = new HashSet<>();
 		for (String protocol : protocols) {
-			Path table = PROCESSES.resolve("net").resolve(protocol);
+			Path table = PROC.resolve("net").resolve(protocol);
 			if (Files.isReadable(table)) {
 				Files.readAllLines(table)
 					.stream()
@@ -108,7 +108,7 @@ final class PortHolders {
 	 * Returns the numeric entries of a directory; none if the process has exited or
 	 * belongs to another user.
 	 */
-	private static List<Path> entries(Path directory) {
+	private static List<Path> numericEntries(Path directory) {
 		try (Stream<Path> all = Files.list(directory)) {
 			return all.filter((entry) -> Character.isDigit(entry.getFileName().toString().charAt(0))).toList();
 		}
@@ -117,7 +117,7 @@ final class PortHolders {
 		}
 	}
 
-	private static String target(Path descriptor) {
+	private static String linkTarget(Path descriptor) {
 		try {
 			return Files.readSymbolicLink(descriptor).toString();
 		}

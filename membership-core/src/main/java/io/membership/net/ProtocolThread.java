@@ -24,9 +24,9 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 	 * Sets a task to run when the thread's owner, such as an {@link EventLoopGroup},
 	 * shuts down. The task does not run on {@link #close()}. Must be called before
 	 * {@link #start()}.
-	 * @param work the final task
+	 * @param task the final task
 	 */
-	default void whenDismissed(Runnable work) {
+	default void whenDismissed(Runnable task) {
 	}
 
 	/**
@@ -62,7 +62,7 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 		if (isCurrentThread()) {
 			return task.get();
 		}
-		Call<T> call = new Call<>(task);
+		BlockingCall<T> call = new BlockingCall<>(task);
 		execute(call);
 		return call.await();
 	}
@@ -80,9 +80,9 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 	 * Runs a task whenever a socket is readable. Must be called on this thread or before
 	 * it starts.
 	 * @param port a socket of the same platform
-	 * @param whenReadable reads from the socket
+	 * @param onReadable reads from the socket
 	 */
-	void register(DatagramPort port, Runnable whenReadable);
+	void register(DatagramPort port, Runnable onReadable);
 
 	/**
 	 * Closes a registered socket, so that its port is free when this method returns. Must

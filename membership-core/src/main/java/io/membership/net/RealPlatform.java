@@ -60,7 +60,7 @@ class RealPlatform implements Platform {
 
 	@Override
 	public ProtocolThread createProtocolThread(String name, Runnable afterEachTurn, Consumer<Throwable> onError) {
-		return EventLoopTenant.alone(name, afterEachTurn, onError);
+		return EventLoopTenant.dedicated(name, afterEachTurn, onError);
 	}
 
 	@Override
@@ -88,22 +88,22 @@ class RealPlatform implements Platform {
 
 	@Override
 	public Optional<String> ownHost() {
-		return LocalNetworks.ownAddress().map(InetAddress::getHostAddress);
+		return LocalNetworkInterfaces.ownAddress().map(InetAddress::getHostAddress);
 	}
 
 	@Override
 	public List<LocalAddress> ownAddresses() {
-		return LocalNetworks.ownAddresses();
+		return LocalNetworkInterfaces.ownAddresses();
 	}
 
 	@Override
 	public boolean isRoutable(InetAddress address) {
-		return LocalNetworks.isRoutable(address);
+		return LocalNetworkInterfaces.isRoutable(address);
 	}
 
 	@Override
 	public List<InetAddress> broadcastAddresses() {
-		return LocalNetworks.broadcastAddresses();
+		return LocalNetworkInterfaces.broadcastAddresses();
 	}
 
 }

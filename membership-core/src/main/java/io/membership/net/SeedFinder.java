@@ -41,7 +41,7 @@ public final class SeedFinder implements AutoCloseable {
 	 * The maximum number of concurrent queries. A source that gets no thread is queried
 	 * in the next round.
 	 */
-	static final int MOST_THREADS = 32;
+	static final int MAX_THREADS = 32;
 
 	private final Executor owner;
 
@@ -51,34 +51,35 @@ public final class SeedFinder implements AutoCloseable {
 
 	private final BiConsumer<String, Throwable> onError;
 
-	private final LookupThreads threads;
+	private final LookupExecutor threads;
 
-	private final List<Seed> given;
+	private final List<Seed> configuredSeeds;
 
 	private final List<Source> providers;
 
 	/** The DNS names in use, whether configured or returned by a provider. */
-	private final Map<Seed, Source> lookedUp = new HashMap<>();
+	private final Map<Seed, Source> dnsSources = new HashMap<>();
 
 	/**
 	 * Creates a finder. No query starts until {@link #find} is called.
 	 * @param threadName the name of the query threads
 	 * @param owner runs tasks on the owner's thread
 	 * @param names resolves names, and may block
-	 * @param given the configured DNS names
+	 * @param configuredSeeds the configured DNS names
 	 * @param providers supply further seeds, and may block
 	 * @param onFailure called on any thread when a query fails
 	 * @param onError called on any thread after an unexpected error, with a description
 	 * of the operation and the error
 	 */
-	public SeedFinder(String threadName, Executor owner, AddressBook.Lookup names, Collection<? extends Seed> given,
-			Collection<? extends SeedProvider> providers, Runnable onFailure, BiConsumer<String, Throwable> onError) {
+	public SeedFinder(String threadName, Executor owner, AddressBook.Lookup names,
+			Collection<? extends Seed> configuredSeeds, Collection<? extends SeedProvider> providers,
+			Runnable onFailure, BiConsumer<String, Throwable> onError) {
 		this.owner = owner;
 		this.names = names;
 		this.onFailure = onFailure;
 		this.onError = onError;
-		this.threads = LookupThreads.withoutQueue(threadName, MOST_THREADS);
-		this.given = List.copyOf(given);
+		this.threads = LookupExecutor.withoutQueue(threadName, MAX_THREADS);
+		this.configuredSeeds = List.copyOf(configuredSeeds);
 		this.providers = providers.stream()
 			.map((provider) -> new Source("the seed provider " + provider, provider))
 			.toList();
@@ -87,74 +88,74 @@ public final class SeedFinder implements AutoCloseable {
 	/**
 	 * Queries every source that has no query in progress, without blocking. Must be
 	 * called on the owner's thread.
-	 * @param whenFound called on the owner's thread after each result, with all seed
+	 * @param onFound called on the owner's thread after each result, with all seed
 	 * members known so far
 	 */
-	public void find(Consumer<Collection<MemberUri>> whenFound) {
-		this.providers.forEach((provider) -> ask(provider, whenFound));
-		askForNames(listed(), whenFound);
+	public void find(Consumer<Collection<MemberUri>> onFound) {
+		this.providers.forEach((provider) -> startQuery(provider, onFound));
+		queryNames(allSeeds(), onFound);
 	}
 
-	private void askForNames(Collection<Seed> seeds, Consumer<Collection<MemberUri>> whenFound) {
+	private void queryNames(Collection<Seed> seeds, Consumer<Collection<MemberUri>> onFound) {
 		for (Seed seed : seeds) {
 			if (!(seed instanceof MemberUri)) {
-				ask(this.lookedUp.computeIfAbsent(seed, (name) -> new Source(name.toString(), () -> resolve(name))),
-						whenFound);
+				startQuery(this.dnsSources.computeIfAbsent(seed,
+						(name) -> new Source(name.toString(), () -> resolve(name))), onFound);
 			}
 		}
 	}
 
-	private void ask(Source source, Consumer<Collection<MemberUri>> whenFound) {
-		if (source.isAsked) {
+	private void startQuery(Source source, Consumer<Collection<MemberUri>> onFound) {
+		if (source.isQueryRunning) {
 			return;
 		}
-		source.isAsked = true;
+		source.isQueryRunning = true;
 		try {
 			Executor executor = this.names.isImmediate() ? Runnable::run : this.threads;
-			executor.execute(LookupThreads.lookup(() -> answer(source), source.answer, this.owner,
-					(answer) -> answered(source, answer, whenFound)));
+			executor.execute(LookupExecutor.lookup(() -> query(source), source.lastResult, this.owner,
+					(result) -> onResult(source, result, onFound)));
 		}
 		catch (RejectedExecutionException ex) {
-			source.isAsked = false;
+			source.isQueryRunning = false;
 			logger.debug("Postponing the seed lookup of {} because all lookup threads are busy", source.name);
 		}
 		catch (Throwable ex) {
 			// For example, there is no memory for a new thread
-			source.isAsked = false;
+			source.isQueryRunning = false;
 			this.onError.accept("starting the seed lookup", ex);
 		}
 	}
 
 	/** Queries a source, and returns its previous result if the query fails. */
-	private Collection<Seed> answer(Source source) {
+	private Collection<Seed> query(Source source) {
 		try {
-			List<Seed> answer = List.copyOf(source.provider.seeds());
-			source.failure = null;
-			return answer;
+			List<Seed> result = List.copyOf(source.provider.seeds());
+			source.lastFailureType = null;
+			return result;
 		}
 		catch (Exception ex) {
-			failed(source, ex);
+			reportFailure(source, ex);
 		}
 		catch (Throwable ex) {
 			this.onError.accept("the seed lookup of " + source.name, ex);
 		}
-		return source.answer;
+		return source.lastResult;
 	}
 
 	/**
 	 * Logs a failure, unless the source's previous query failed with the same exception
 	 * type. An interruption by {@link #close()} does not count as a failure.
 	 */
-	private void failed(Source source, Exception failure) {
+	private void reportFailure(Source source, Exception failure) {
 		if (this.threads.isClosed()) {
 			logger.debug("The seed lookup of {} was canceled because the node is stopping", source.name, failure);
 			return;
 		}
 		this.onFailure.run();
-		if (failure.getClass() == source.failure) {
+		if (failure.getClass() == source.lastFailureType) {
 			return;
 		}
-		source.failure = failure.getClass();
+		source.lastFailureType = failure.getClass();
 		if (failure instanceof UnknownHostException) {
 			logger.warn("No seeds from {} because the name does not resolve: {}. Check the DNS record. Still retrying",
 					source.name, failure.getMessage());
@@ -164,29 +165,29 @@ public final class SeedFinder implements AutoCloseable {
 		}
 	}
 
-	private void answered(Source source, Collection<Seed> answer, Consumer<Collection<MemberUri>> whenFound) {
-		source.isAsked = false;
-		source.answer = answer;
-		Set<Seed> listed = listed();
-		this.lookedUp.keySet().retainAll(listed);
-		askForNames(listed.stream().filter((seed) -> !this.lookedUp.containsKey(seed)).toList(), whenFound);
+	private void onResult(Source source, Collection<Seed> result, Consumer<Collection<MemberUri>> onFound) {
+		source.isQueryRunning = false;
+		source.lastResult = result;
+		Set<Seed> seeds = allSeeds();
+		this.dnsSources.keySet().retainAll(seeds);
+		queryNames(seeds.stream().filter((seed) -> !this.dnsSources.containsKey(seed)).toList(), onFound);
 		Set<MemberUri> found = new LinkedHashSet<>();
-		for (Seed seed : listed) {
+		for (Seed seed : seeds) {
 			if (seed instanceof MemberUri uri) {
 				found.add(uri);
 			}
 			else {
-				Source name = this.lookedUp.get(seed);
-				((name != null) ? name.answer : List.<Seed>of()).forEach((member) -> found.add((MemberUri) member));
+				Source name = this.dnsSources.get(seed);
+				((name != null) ? name.lastResult : List.<Seed>of()).forEach((member) -> found.add((MemberUri) member));
 			}
 		}
-		whenFound.accept(found);
+		onFound.accept(found);
 	}
 
-	private Set<Seed> listed() {
-		Set<Seed> listed = new LinkedHashSet<>(this.given);
-		this.providers.forEach((provider) -> listed.addAll(provider.answer));
-		return listed;
+	private Set<Seed> allSeeds() {
+		Set<Seed> seeds = new LinkedHashSet<>(this.configuredSeeds);
+		this.providers.forEach((provider) -> seeds.addAll(provider.lastResult));
+		return seeds;
 	}
 
 	/** Resolves a DNS name to member URIs. */
@@ -206,8 +207,9 @@ public final class SeedFinder implements AutoCloseable {
 	 * @return {@code true} if there may be undiscovered seeds
 	 */
 	public boolean isFailing() {
-		return Stream.concat(this.providers.stream(), this.lookedUp.values().stream())
-			.anyMatch((source) -> (source.isAsked || source.failure != null) && source.answer.isEmpty());
+		return Stream.concat(this.providers.stream(), this.dnsSources.values().stream())
+			.anyMatch((source) -> (source.isQueryRunning || source.lastFailureType != null)
+					&& source.lastResult.isEmpty());
 	}
 
 	/**
@@ -215,8 +217,8 @@ public final class SeedFinder implements AutoCloseable {
 	 * the owner's thread.
 	 * @return {@code true} if such a name exists
 	 */
-	public boolean isNameMissing() {
-		return this.lookedUp.values().stream().anyMatch((name) -> name.answer.isEmpty());
+	public boolean hasUnresolvedName() {
+		return this.dnsSources.values().stream().anyMatch((name) -> name.lastResult.isEmpty());
 	}
 
 	/** Stops all queries and waits briefly for the threads. */
@@ -232,16 +234,16 @@ public final class SeedFinder implements AutoCloseable {
 
 		private final SeedProvider provider;
 
-		private boolean isAsked;
+		private boolean isQueryRunning;
 
 		/** Written by the owner's thread while no query is in progress. */
-		private volatile Collection<Seed> answer = List.of();
+		private volatile Collection<Seed> lastResult = List.of();
 
 		/**
 		 * The type of the latest exception. Written by the query thread; only one query
 		 * per source runs at a time.
 		 */
-		private volatile @Nullable Class<?> failure;
+		private volatile @Nullable Class<?> lastFailureType;
 
 		Source(String name, SeedProvider provider) {
 			this.name = name;

@@ -25,7 +25,7 @@ final class Sockets {
 	private static final Logger logger = LoggerFactory.getLogger(Sockets.class);
 
 	/** How long to stop accepting connections after file descriptors run out. */
-	private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+	private static final Duration ACCEPT_BACKOFF = Duration.ofSeconds(1);
 
 	private static final int BACKLOG = 256;
 
@@ -35,17 +35,17 @@ final class Sockets {
 	/**
 	 * Listens on a TCP port. Accepts one connection per loop iteration, so that a flood
 	 * of connections cannot starve other tasks.
-	 * @param welcome handles each accepted connection, which is closed if the handler
+	 * @param handler handles each accepted connection, which is closed if the handler
 	 * throws
 	 */
-	static ServerSocketChannel listen(EventLoopTenant loop, InetSocketAddress address, Taker welcome)
+	static ServerSocketChannel listen(EventLoopTenant loop, InetSocketAddress address, ConnectionHandler handler)
 			throws IOException {
 		ServerSocketChannel server = ServerSocketChannel.open();
 		try {
 			server.configureBlocking(false);
 			server.bind(address, BACKLOG);
-			CloseOnExec.markSoon(server.socket().getLocalPort());
-			watch(loop, server, welcome);
+			CloseOnExec.markAsync(server.socket().getLocalPort());
+			registerAccept(loop, server, handler);
 			return server;
 		}
 		catch (IOException | RuntimeException ex) {
@@ -54,19 +54,19 @@ final class Sockets {
 		}
 	}
 
-	private static void watch(EventLoopTenant loop, ServerSocketChannel server, Taker welcome) {
+	private static void registerAccept(EventLoopTenant loop, ServerSocketChannel server, ConnectionHandler handler) {
 		if (server.isOpen()) {
-			loop.register(server, SelectionKey.OP_ACCEPT, () -> accept(loop, server, welcome));
+			loop.register(server, SelectionKey.OP_ACCEPT, () -> accept(loop, server, handler));
 		}
 	}
 
-	private static void accept(EventLoopTenant loop, ServerSocketChannel server, Taker welcome) {
+	private static void accept(EventLoopTenant loop, ServerSocketChannel server, ConnectionHandler handler) {
 		SocketChannel next = null;
 		try {
 			next = server.accept();
 			if (next != null) {
 				next.configureBlocking(false);
-				welcome.take(next);
+				handler.handle(next);
 			}
 		}
 		catch (IOException | RuntimeException ex) {
@@ -77,7 +77,7 @@ final class Sockets {
 				// busy loop
 				loop.register(server, 0, () -> {
 				});
-				loop.schedule(PAUSE_AFTER_FAILURE, () -> watch(loop, server, welcome));
+				loop.schedule(ACCEPT_BACKOFF, () -> registerAccept(loop, server, handler));
 			}
 		}
 	}
@@ -86,21 +86,21 @@ final class Sockets {
 	 * Starts connecting. One of the two callbacks runs later, unless the socket is closed
 	 * first.
 	 * @param from the address that the node is bound to
-	 * @param whenConnected called on success; must register the channel for its next
+	 * @param onConnected called on success; must register the channel for its next
 	 * operation
-	 * @param whenFailed called with the cause after the socket was closed
+	 * @param onFailure called with the cause after the socket was closed
 	 * @throws IOException if no file descriptor or no route is available
 	 */
 	static SocketChannel connect(EventLoopTenant loop, InetSocketAddress from, InetSocketAddress to,
-			Taker whenConnected, Consumer<Exception> whenFailed) throws IOException {
+			ConnectionHandler onConnected, Consumer<Exception> onFailure) throws IOException {
 		SocketChannel channel = SocketChannel.open();
 		try {
 			channel.configureBlocking(false);
 			// Without this option, no server could bind this socket's ephemeral port
 			channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-			share(channel, from);
+			bindToNodeAddress(channel, from);
 			loop.register(channel, channel.connect(to) ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT,
-					() -> finish(channel, whenConnected, whenFailed));
+					() -> finishConnect(channel, onConnected, onFailure));
 			return channel;
 		}
 		catch (IOException | RuntimeException ex) {
@@ -109,7 +109,8 @@ final class Sockets {
 		}
 	}
 
-	private static void finish(SocketChannel channel, Taker whenConnected, Consumer<Exception> whenFailed) {
+	private static void finishConnect(SocketChannel channel, ConnectionHandler onConnected,
+			Consumer<Exception> onFailure) {
 		try {
 			if (channel.finishConnect()) {
 				// A connection to a closed local port can connect to itself if its
@@ -117,12 +118,12 @@ final class Sockets {
 				if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
 					throw new ConnectException("The socket connected to itself");
 				}
-				whenConnected.take(channel);
+				onConnected.handle(channel);
 			}
 		}
 		catch (IOException | RuntimeException ex) {
 			close(channel);
-			whenFailed.accept(ex);
+			onFailure.accept(ex);
 		}
 	}
 
@@ -130,9 +131,9 @@ final class Sockets {
 	 * Binds a socket to the node's address and an ephemeral port, unless the address is
 	 * the wildcard.
 	 */
-	static void share(NetworkChannel channel, InetSocketAddress own) throws IOException {
-		if (!own.getAddress().isAnyLocalAddress()) {
-			channel.bind(new InetSocketAddress(own.getAddress(), 0));
+	static void bindToNodeAddress(NetworkChannel channel, InetSocketAddress nodeAddress) throws IOException {
+		if (!nodeAddress.getAddress().isAnyLocalAddress()) {
+			channel.bind(new InetSocketAddress(nodeAddress.getAddress(), 0));
 		}
 	}
 
@@ -149,9 +150,9 @@ final class Sockets {
 
 	/** Handles a new connection. */
 	@FunctionalInterface
-	interface Taker {
+	interface ConnectionHandler {
 
-		void take(SocketChannel connection) throws IOException;
+		void handle(SocketChannel connection) throws IOException;
 
 	}
 

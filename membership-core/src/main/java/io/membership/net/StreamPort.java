@@ -27,12 +27,12 @@ public interface StreamPort extends AutoCloseable {
 	 * Starts connecting to another node, without a timeout.
 	 * @param from the address that this node is bound to
 	 * @param to the address on which the other node listens
-	 * @param whenOpen called later, when the other node has completed the handshake
-	 * @param whenOver called later, when the other end refuses or closes the connection
+	 * @param onOpen called later, when the other node has completed the handshake
+	 * @param onClosed called later, when the other end refuses or closes the connection
 	 * @return the connection
 	 * @throws IOException if no file descriptor or no route is available
 	 */
-	default Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver)
+	default Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable onOpen, Runnable onClosed)
 			throws IOException {
 		throw new IOException("This platform does not support TCP connections");
 	}

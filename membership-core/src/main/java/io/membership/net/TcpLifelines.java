@@ -38,7 +38,7 @@ final class TcpLifelines implements LifelinePort {
 	 * The maximum number of accepted connections that have not sent the secret yet. The
 	 * oldest is closed first.
 	 */
-	static final int MOST_CALLERS = 16;
+	static final int MAX_PENDING_CONNECTIONS = 16;
 
 	private static final Logger logger = LoggerFactory.getLogger(TcpLifelines.class);
 
@@ -47,69 +47,73 @@ final class TcpLifelines implements LifelinePort {
 	 * firewall tables, from which Azure removes it after four minutes. Kernel timers may
 	 * fire up to an eighth late.
 	 */
-	private static final Duration GUEST_SILENCE = Duration.ofSeconds(210);
+	private static final Duration CLIENT_KEEPALIVE_IDLE = Duration.ofSeconds(210);
 
 	/**
 	 * The TCP keepalive idle time of the server. It can be long, because a client reports
 	 * a lost lifeline in a packet.
 	 */
-	private static final Duration HOST_SILENCE = Duration.ofHours(2);
+	private static final Duration SERVER_KEEPALIVE_IDLE = Duration.ofHours(2);
 
 	/** The interval between TCP keepalive probes. */
-	private static final Duration REPETITION = Duration.ofSeconds(10);
+	private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(10);
 
 	/** The number of unanswered keepalive probes that ends a connection. */
-	private static final int QUESTIONS = 3;
+	private static final int KEEPALIVE_COUNT = 3;
 
 	private final EventLoopTenant loop;
 
 	private final Predicate<InetAddress> isAllowed;
 
-	private final Duration patience;
+	private final Duration handshakeTimeout;
 
-	private final Set<Line> lines = new HashSet<>();
+	private final Set<Lifeline> lifelines = new HashSet<>();
 
 	/**
 	 * Creates the transport.
 	 * @param loop the event loop that watches the sockets
 	 * @param isAllowed tests whether an address may connect to this node
-	 * @param patience the handshake timeout
+	 * @param handshakeTimeout the handshake timeout
 	 */
-	TcpLifelines(EventLoopTenant loop, Predicate<InetAddress> isAllowed, Duration patience) {
+	TcpLifelines(EventLoopTenant loop, Predicate<InetAddress> isAllowed, Duration handshakeTimeout) {
 		this.loop = loop;
 		this.isAllowed = isAllowed;
-		this.patience = patience;
+		this.handshakeTimeout = handshakeTimeout;
 	}
 
 	@Override
-	public Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening, LifelineListener listener) {
-		Line line = new Line((int) word, (int) (word >>> Integer.SIZE), HOST_SILENCE, listener);
-		line.attempt(() -> whenListening.accept(line.listen(own.getAddress())));
-		return line;
+	public Cancellable invite(InetSocketAddress localAddress, long secret, IntConsumer onListening,
+			LifelineListener listener) {
+		Lifeline lifeline = new Lifeline((int) secret, (int) (secret >>> Integer.SIZE), SERVER_KEEPALIVE_IDLE,
+				listener);
+		lifeline.runOrFail(() -> onListening.accept(lifeline.listen(localAddress.getAddress())));
+		return lifeline;
 	}
 
 	@Override
-	public Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
-		Line line = new Line((int) (word >>> Integer.SIZE), (int) word, GUEST_SILENCE, listener);
-		line.attempt(() -> line.dial(own, to));
-		return line;
+	public Cancellable connect(InetSocketAddress localAddress, InetSocketAddress to, long secret,
+			LifelineListener listener) {
+		Lifeline lifeline = new Lifeline((int) (secret >>> Integer.SIZE), (int) secret, CLIENT_KEEPALIVE_IDLE,
+				listener);
+		lifeline.runOrFail(() -> lifeline.dial(localAddress, to));
+		return lifeline;
 	}
 
 	@Override
-	public void check(Cancellable line) {
-		if (line instanceof Line open && this.lines.contains(open)) {
-			open.attempt(open::check);
+	public void check(Cancellable lifeline) {
+		if (lifeline instanceof Lifeline open && this.lifelines.contains(open)) {
+			open.runOrFail(open::check);
 		}
 	}
 
 	@Override
 	public void close() {
-		Set.copyOf(this.lines).forEach(Line::end);
+		Set.copyOf(this.lifelines).forEach(Lifeline::end);
 	}
 
-	private static void keepAlive(SocketChannel channel, Duration silence) throws IOException {
-		Map<String, Integer> values = Map.of("TCP_KEEPIDLE", (int) silence.toSeconds(), "TCP_KEEPINTERVAL",
-				(int) REPETITION.toSeconds(), "TCP_KEEPCOUNT", QUESTIONS);
+	private static void keepAlive(SocketChannel channel, Duration keepAliveIdle) throws IOException {
+		Map<String, Integer> values = Map.of("TCP_KEEPIDLE", (int) keepAliveIdle.toSeconds(), "TCP_KEEPINTERVAL",
+				(int) KEEPALIVE_INTERVAL.toSeconds(), "TCP_KEEPCOUNT", KEEPALIVE_COUNT);
 		channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
 		for (SocketOption<?> option : channel.supportedOptions()) {
 			Integer value = values.get(option.name());
@@ -129,24 +133,24 @@ final class TcpLifelines implements LifelinePort {
 	}
 
 	@FunctionalInterface
-	private interface SocketWork {
+	private interface SocketAction {
 
 		void run() throws IOException;
 
 	}
 
 	/** One end of a lifeline, from the start of the handshake until it is closed. */
-	private final class Line implements Cancellable {
+	private final class Lifeline implements Cancellable {
 
-		private final int toSay;
+		private final int secretToSend;
 
-		private final int toHear;
+		private final int expectedSecret;
 
-		private final Duration silence;
+		private final Duration keepAliveIdle;
 
 		private final LifelineListener listener;
 
-		private final List<SocketChannel> callers = new ArrayList<>();
+		private final List<SocketChannel> pendingConnections = new ArrayList<>();
 
 		private @Nullable ServerSocketChannel server;
 
@@ -154,86 +158,88 @@ final class TcpLifelines implements LifelinePort {
 
 		private Cancellable timeout;
 
-		private boolean isChecked;
+		private boolean isCheckRunning;
 
-		Line(int toSay, int toHear, Duration silence, LifelineListener listener) {
-			this.toSay = toSay;
-			this.toHear = toHear;
-			this.silence = silence;
+		Lifeline(int secretToSend, int expectedSecret, Duration keepAliveIdle, LifelineListener listener) {
+			this.secretToSend = secretToSend;
+			this.expectedSecret = expectedSecret;
+			this.keepAliveIdle = keepAliveIdle;
 			this.listener = listener;
-			this.timeout = TcpLifelines.this.loop.schedule(TcpLifelines.this.patience, () -> over(false));
-			TcpLifelines.this.lines.add(this);
+			this.timeout = TcpLifelines.this.loop.schedule(TcpLifelines.this.handshakeTimeout,
+					() -> closeAndNotify(false));
+			TcpLifelines.this.lifelines.add(this);
 		}
 
-		int listen(InetAddress own) throws IOException {
-			this.server = Sockets.listen(TcpLifelines.this.loop, new InetSocketAddress(own, 0), this::accept);
+		int listen(InetAddress localAddress) throws IOException {
+			this.server = Sockets.listen(TcpLifelines.this.loop, new InetSocketAddress(localAddress, 0), this::accept);
 			return this.server.socket().getLocalPort();
 		}
 
-		private void accept(SocketChannel caller) {
-			if (!TcpLifelines.this.isAllowed.test(caller.socket().getInetAddress())) {
-				Sockets.close(caller);
+		private void accept(SocketChannel client) {
+			if (!TcpLifelines.this.isAllowed.test(client.socket().getInetAddress())) {
+				Sockets.close(client);
 				return;
 			}
-			this.callers.add(caller);
-			if (this.callers.size() > MOST_CALLERS) {
-				Sockets.close(this.callers.remove(0));
+			this.pendingConnections.add(client);
+			if (this.pendingConnections.size() > MAX_PENDING_CONNECTIONS) {
+				Sockets.close(this.pendingConnections.remove(0));
 			}
-			awaitWord(caller, () -> welcome(caller), () -> {
-				this.callers.remove(caller);
-				Sockets.close(caller);
+			awaitSecret(client, () -> completeHandshake(client), () -> {
+				this.pendingConnections.remove(client);
+				Sockets.close(client);
 			});
 		}
 
-		private void welcome(SocketChannel caller) throws IOException {
-			this.callers.remove(caller);
-			this.connection = caller;
-			sayWord(caller);
-			watch(caller);
+		private void completeHandshake(SocketChannel client) throws IOException {
+			this.pendingConnections.remove(client);
+			this.connection = client;
+			sendSecret(client);
+			monitor(client);
 		}
 
-		void dial(InetSocketAddress own, InetSocketAddress to) throws IOException {
-			this.connection = Sockets.connect(TcpLifelines.this.loop, own, to, (channel) -> {
-				sayWord(channel);
-				awaitWord(channel, () -> watch(channel), () -> over(false));
+		void dial(InetSocketAddress localAddress, InetSocketAddress to) throws IOException {
+			this.connection = Sockets.connect(TcpLifelines.this.loop, localAddress, to, (channel) -> {
+				sendSecret(channel);
+				awaitSecret(channel, () -> monitor(channel), () -> closeAndNotify(false));
 			}, this::fail);
 		}
 
-		private void sayWord(SocketChannel channel) throws IOException {
-			channel.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, this.toSay));
+		private void sendSecret(SocketChannel channel) throws IOException {
+			channel.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, this.secretToSend));
 		}
 
-		private void awaitWord(SocketChannel channel, SocketWork whenRight, Runnable otherwise) {
-			ByteBuffer heard = ByteBuffer.allocate(Integer.BYTES);
+		private void awaitSecret(SocketChannel channel, SocketAction onMatch, Runnable onMismatch) {
+			ByteBuffer received = ByteBuffer.allocate(Integer.BYTES);
 			TcpLifelines.this.loop.register(channel, SelectionKey.OP_READ, () -> {
 				try {
-					if (channel.read(heard) >= 0 && heard.hasRemaining()) {
+					if (channel.read(received) >= 0 && received.hasRemaining()) {
 						return;
 					}
 				}
 				catch (IOException ex) {
 					logger.debug("Failed to read the handshake secret of a lifeline", ex);
 				}
-				attempt((!heard.hasRemaining() && heard.getInt(0) == this.toHear) ? whenRight : otherwise::run);
+				runOrFail((!received.hasRemaining() && received.getInt(0) == this.expectedSecret) ? onMatch
+						: onMismatch::run);
 			});
 		}
 
-		private void watch(SocketChannel channel) throws IOException {
-			stopWaiting();
-			keepAlive(channel, this.silence);
-			CloseOnExec.markSoon(channel.socket().getLocalPort());
+		private void monitor(SocketChannel channel) throws IOException {
+			endHandshake();
+			keepAlive(channel, this.keepAliveIdle);
+			CloseOnExec.markAsync(channel.socket().getLocalPort());
 			TcpLifelines.this.loop.register(channel, SelectionKey.OP_READ, () -> {
 				try {
 					int read = channel.read(ByteBuffer.allocate(1));
 					if (read != 0) {
-						over(read < 0);
+						closeAndNotify(read < 0);
 					}
 				}
 				catch (IOException ex) {
 					logger.debug("A lifeline failed", ex);
 					// A reset comes from the peer, but a timeout proves nothing about the
 					// peer
-					over(ex instanceof SocketException);
+					closeAndNotify(ex instanceof SocketException);
 				}
 			});
 			this.listener.opened();
@@ -245,19 +251,20 @@ final class TcpLifelines implements LifelinePort {
 		 */
 		void check() throws IOException {
 			SocketChannel channel = this.connection;
-			if (channel != null && !this.isChecked) {
-				keepAlive(channel, REPETITION);
-				this.timeout = TcpLifelines.this.loop.schedule(REPETITION.multipliedBy(QUESTIONS + 2), () -> {
-					this.isChecked = false;
-					attempt(() -> keepAlive(channel, this.silence));
-				});
-				this.isChecked = true;
+			if (channel != null && !this.isCheckRunning) {
+				keepAlive(channel, KEEPALIVE_INTERVAL);
+				this.timeout = TcpLifelines.this.loop.schedule(KEEPALIVE_INTERVAL.multipliedBy(KEEPALIVE_COUNT + 2),
+						() -> {
+							this.isCheckRunning = false;
+							runOrFail(() -> keepAlive(channel, this.keepAliveIdle));
+						});
+				this.isCheckRunning = true;
 			}
 		}
 
-		void attempt(SocketWork work) {
+		void runOrFail(SocketAction action) {
 			try {
-				work.run();
+				action.run();
 			}
 			catch (IOException | RuntimeException ex) {
 				fail(ex);
@@ -268,15 +275,15 @@ final class TcpLifelines implements LifelinePort {
 		 * Closes the lifeline. The listener is notified later, because the caller may not
 		 * have received the handle yet.
 		 */
-		private void fail(Exception why) {
-			logger.debug("Failed to set up a lifeline", why);
+		private void fail(Exception cause) {
+			logger.debug("Failed to set up a lifeline", cause);
 			cancel();
 			this.timeout = TcpLifelines.this.loop.schedule(Duration.ZERO, () -> this.listener.over(false));
 		}
 
-		private void over(boolean broke) {
+		private void closeAndNotify(boolean broken) {
 			cancel();
-			this.listener.over(broke);
+			this.listener.over(broken);
 		}
 
 		@Override
@@ -293,17 +300,17 @@ final class TcpLifelines implements LifelinePort {
 		}
 
 		void end() {
-			stopWaiting();
+			endHandshake();
 			Sockets.close(this.connection);
-			TcpLifelines.this.lines.remove(this);
+			TcpLifelines.this.lifelines.remove(this);
 		}
 
-		private void stopWaiting() {
+		private void endHandshake() {
 			this.timeout.cancel();
 			Sockets.close(this.server);
 			this.server = null;
-			this.callers.forEach(Sockets::close);
-			this.callers.clear();
+			this.pendingConnections.forEach(Sockets::close);
+			this.pendingConnections.clear();
 		}
 
 	}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class TimerQueue {
 
 	/** The minimum retry delay, so that a failing task does not cause a busy loop. */
-	private static final Duration SHORTEST_PAUSE_AFTER_FAILURE = Duration.ofMillis(10);
+	private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(10);
 
 	private final PriorityQueue<Timer> timers = new PriorityQueue<>();
 
@@ -48,13 +48,13 @@ final class TimerQueue {
 
 	/**
 	 * Runs all due tasks.
-	 * @param worker runs a task, and returns {@code false} to have it retried after the
+	 * @param runner runs a task, and returns {@code false} to have it retried after the
 	 * same delay
 	 */
-	void run(long nowNanos, Predicate<EventLoop.Task> worker) {
+	void run(long nowNanos, Predicate<EventLoop.Task> runner) {
 		while (isDue(nowNanos)) {
 			Timer first = this.timers.element();
-			boolean done = worker.test(first.task);
+			boolean done = runner.test(first.task);
 			// Tasks that were added during the run are due later, so the head is
 			// unchanged
 			this.timers.remove();
@@ -85,7 +85,7 @@ final class TimerQueue {
 
 		private final long delayNanos;
 
-		private final long number;
+		private final long sequence;
 
 		private final EventLoop.Task task;
 
@@ -93,20 +93,20 @@ final class TimerQueue {
 
 		private boolean canceled;
 
-		Timer(long nowNanos, long delayNanos, long number, EventLoop.Task task) {
+		Timer(long nowNanos, long delayNanos, long sequence, EventLoop.Task task) {
 			this.dueNanos = nowNanos + delayNanos;
 			this.delayNanos = delayNanos;
-			this.number = number;
+			this.sequence = sequence;
 			this.task = task;
 		}
 
 		void postpone(long nowNanos) {
-			this.dueNanos = nowNanos + Math.max(this.delayNanos, SHORTEST_PAUSE_AFTER_FAILURE.toNanos());
+			this.dueNanos = nowNanos + Math.max(this.delayNanos, MIN_RETRY_DELAY.toNanos());
 		}
 
 		/** A timer also counts as canceled once its tenant has left the loop. */
 		boolean isCanceled() {
-			return this.canceled || this.task.tenant().isGone();
+			return this.canceled || this.task.tenant().isRemoved();
 		}
 
 		@Override
@@ -117,7 +117,7 @@ final class TimerQueue {
 		@Override
 		public int compareTo(Timer other) {
 			long difference = this.dueNanos - other.dueNanos;
-			return (difference != 0) ? Long.signum(difference) : Long.compare(this.number, other.number);
+			return (difference != 0) ? Long.signum(difference) : Long.compare(this.sequence, other.sequence);
 		}
 
 	}

@@ -28,11 +28,11 @@ public final class UdpSocket implements DatagramPort {
 	 */
 	private static final int BUFFER_BYTES = 1 << 20;
 
-	static final int LAST_PORT = 65535;
+	static final int MAX_PORT = 65535;
 
-	private static final int MOST_DRAWS = 16;
+	private static final int MAX_EPHEMERAL_ATTEMPTS = 16;
 
-	static final int LARGEST_DATAGRAM = 65535;
+	static final int MAX_PACKET_BYTES = 65535;
 
 	private final DatagramChannel channel;
 
@@ -83,26 +83,26 @@ public final class UdpSocket implements DatagramPort {
 	 */
 	public static UdpSocket bindFirstFree(@Nullable InetAddress address, int firstPort, int attempts)
 			throws IOException {
-		int lastPort = Math.min(firstPort + attempts - 1, LAST_PORT);
+		int lastPort = Math.min(firstPort + attempts - 1, MAX_PORT);
 		BindException inUse = null;
 		for (int port = firstPort; port <= lastPort; port++) {
 			try {
-				return (port != 0) ? bind(address, port) : bindAny(address);
+				return (port != 0) ? bind(address, port) : bindEphemeral(address);
 			}
 			catch (BindException ex) {
 				inUse = ex;
 			}
 		}
-		throw PortHolders.explain(Objects.requireNonNull(inUse), firstPort);
+		throw PortHolders.describeHolders(Objects.requireNonNull(inUse), firstPort);
 	}
 
 	/**
 	 * Binds an ephemeral port, preferring a number that is also free for TCP. The node
 	 * may need both, and the kernel considers only UDP.
 	 */
-	private static UdpSocket bindAny(@Nullable InetAddress address) throws IOException {
+	private static UdpSocket bindEphemeral(@Nullable InetAddress address) throws IOException {
 		UdpSocket socket = bind(address, 0);
-		for (int draws = 1; draws < MOST_DRAWS && !isFreeForTcp(socket.localAddress); draws++) {
+		for (int attempts = 1; attempts < MAX_EPHEMERAL_ATTEMPTS && !isFreeForTcp(socket.localAddress); attempts++) {
 			socket.close();
 			socket = bind(address, 0);
 		}
@@ -141,14 +141,14 @@ public final class UdpSocket implements DatagramPort {
 	 * Sets a receive buffer that is shared with other sockets on the same thread.
 	 * @param shared a buffer that fits the largest packet
 	 */
-	void readInto(ByteBuffer shared) {
+	void useReceiveBuffer(ByteBuffer shared) {
 		this.buffer = shared;
 	}
 
 	@Override
 	public boolean receive(Receiver receiver) {
 		if (this.buffer == null) {
-			this.buffer = ByteBuffer.allocate(LARGEST_DATAGRAM);
+			this.buffer = ByteBuffer.allocate(MAX_PACKET_BYTES);
 		}
 		this.buffer.clear();
 		InetSocketAddress from;
@@ -166,8 +166,8 @@ public final class UdpSocket implements DatagramPort {
 	}
 
 	@Override
-	public void send(byte[] datagram, InetSocketAddress to) throws IOException {
-		ByteBuffer content = ByteBuffer.wrap(datagram);
+	public void send(byte[] packet, InetSocketAddress to) throws IOException {
+		ByteBuffer content = ByteBuffer.wrap(packet);
 		try {
 			this.channel.send(content, to);
 		}

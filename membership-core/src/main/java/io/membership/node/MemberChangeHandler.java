@@ -8,7 +8,14 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.net.AddressBook;
-import io.membership.swim.Sighting;
+import io.membership.node.events.ListenerRegistry;
+import io.membership.node.state.MemberView;
+import io.membership.node.transport.LargePacketLossDetector;
+import io.membership.node.transport.LifelineHandshake;
+import io.membership.node.transport.NodeEncryption;
+import io.membership.node.transport.RejectedSenderTracker;
+import io.membership.node.transport.TcpFallback;
+import io.membership.swim.state.MemberSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,26 +29,26 @@ final class MemberChangeHandler {
 
 	private final AddressBook addresses;
 
-	private final Strangers rejectedSenders;
+	private final RejectedSenderTracker rejectedSenders;
 
-	private final Detours tcpFallback;
+	private final TcpFallback tcpFallback;
 
-	private final LostDatagrams lossDetector;
+	private final LargePacketLossDetector lossDetector;
 
-	private final Invitations lifelines;
+	private final LifelineHandshake lifelines;
 
 	private final NodeEncryption encryption;
 
-	private final MemberLog log;
+	private final MemberChangeLogger log;
 
-	private final Listeners listeners;
+	private final ListenerRegistry listeners;
 
 	/** A field, so that an update does not allocate a lambda. */
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
-	MemberChangeHandler(MemberView view, AddressBook addresses, Strangers rejectedSenders, Detours tcpFallback,
-			LostDatagrams lossDetector, Invitations lifelines, NodeEncryption encryption, MemberLog log,
-			Listeners listeners) {
+	MemberChangeHandler(MemberView view, AddressBook addresses, RejectedSenderTracker rejectedSenders,
+			TcpFallback tcpFallback, LargePacketLossDetector lossDetector, LifelineHandshake lifelines,
+			NodeEncryption encryption, MemberChangeLogger log, ListenerRegistry listeners) {
 		this.view = view;
 		this.addresses = addresses;
 		this.rejectedSenders = rejectedSenders;
@@ -51,29 +58,29 @@ final class MemberChangeHandler {
 		this.encryption = encryption;
 		this.log = log;
 		this.listeners = listeners;
-		this.addressOf = addresses::known;
+		this.addressOf = addresses::cachedAddress;
 	}
 
-	void update(Sighting member) {
+	void update(MemberSnapshot member) {
 		if (this.view.put(member)) {
 			this.lifelines.markStale();
 		}
-		if (member.known().status() != MemberStatus.ALIVE) {
-			this.addresses.recheck(member.known().uri());
+		if (member.state().status() != MemberStatus.ALIVE) {
+			this.addresses.markUncertain(member.state().uri());
 		}
 		else {
-			this.rejectedSenders.joined(member.known().uri(), this.addressOf);
+			this.rejectedSenders.recordAlive(member.state().uri(), this.addressOf);
 		}
 	}
 
 	void remove(MemberUri uri) {
 		this.view.remove(uri);
 		this.lifelines.markStale();
-		InetSocketAddress address = this.addresses.known(uri);
-		if (address != null && this.addresses.allAt(address).stream().noneMatch(this.view::contains)) {
+		InetSocketAddress address = this.addresses.cachedAddress(uri);
+		if (address != null && this.addresses.allUrisAt(address).stream().noneMatch(this.view::contains)) {
 			this.tcpFallback.forget(address);
 		}
-		this.addresses.forget(uri);
+		this.addresses.remove(uri);
 		this.lossDetector.forget(uri);
 		this.tcpFallback.forget(uri);
 		this.encryption.forget(uri);
@@ -81,9 +88,9 @@ final class MemberChangeHandler {
 
 	void publish(MembershipEvent event) {
 		if (event instanceof MemberStatusChangedEvent && event.member().status() == MemberStatus.DEAD) {
-			this.tcpFallback.died(this.addresses.known(event.member().uri()));
+			this.tcpFallback.onDeclaredDead(this.addresses.cachedAddress(event.member().uri()));
 		}
-		this.log.write(() -> event);
+		this.log.log(() -> event);
 		this.listeners.publish(event);
 	}
 

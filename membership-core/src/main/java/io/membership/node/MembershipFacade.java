@@ -39,17 +39,23 @@ import io.membership.PublishedEventListener;
 import io.membership.Stranger;
 import io.membership.Subscription;
 import io.membership.ViewDifference;
+import io.membership.message.PacketSizeValidator;
 import io.membership.message.Payload;
-import io.membership.message.Room;
+import io.membership.net.AdvertisedHostValidator;
 import io.membership.net.DatagramPort;
-import io.membership.net.NodeAddress;
+import io.membership.net.HostAddressSnapshot;
+import io.membership.net.NodeAddressManager;
 import io.membership.net.Platform;
-import io.membership.net.SelfCheck;
-import io.membership.net.Survey;
-import io.membership.ownership.SharedWork;
-import io.membership.publication.Publications;
+import io.membership.node.events.ListenerRegistry;
+import io.membership.node.snapshot.NodeSnapshot;
+import io.membership.node.snapshot.SnapshotPersister;
+import io.membership.node.state.ErrorReporter;
+import io.membership.node.state.MemberView;
+import io.membership.node.transport.NodeEncryption;
+import io.membership.ownership.OwnershipRegistry;
+import io.membership.publication.EventBroadcaster;
 import io.membership.swim.SwimProtocol;
-import io.membership.wire.DatagramCodec;
+import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,14 +63,14 @@ import org.jspecify.annotations.Nullable;
  * the protocol thread. While it is stopped, changes are stored for the next start.
  * <p>
  * Spring injects beans before it starts them, and can restart a context. This object
- * therefore outlives each {@link NodeRun}: every start creates a new one, and protocol
- * state is never reset. Closing leaves the cluster gracefully, because a closed resource
- * should not look like a crash.
+ * therefore outlives each {@link RunningNode}: every start creates a new one, and
+ * protocol state is never reset. Closing leaves the cluster gracefully, because a closed
+ * resource should not look like a crash.
  */
 public final class MembershipFacade implements Membership {
 
 	/** How long closing waits for the listeners. */
-	private static final Duration PATIENCE = Duration.ofSeconds(2);
+	private static final Duration LISTENER_SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
 	private static final ProbeResult NOT_PROBED = new ProbeResult.NotSent("an unexpected error occurred; see the log");
 
@@ -72,31 +78,31 @@ public final class MembershipFacade implements Membership {
 
 	private final Platform platform;
 
-	private final NodeAddress address;
+	private final NodeAddressManager address;
 
 	private final MembershipTransport transport;
 
 	private final BooleanSupplier serversStarted;
 
-	private final Seeds seeds;
+	private final SeedSettings seeds;
 
-	private final SharedWork work;
+	private final OwnershipRegistry work;
 
 	private final MembershipObserver observer;
 
-	private final Failures failures;
+	private final ErrorReporter failures;
 
-	private final Listeners listeners;
+	private final ListenerRegistry listeners;
 
 	private final MemberView view;
 
-	private final NextRun nextRun;
+	private final StoppedNodeState stoppedState;
 
 	private final String clusterName;
 
 	private final Set<String> acceptedNames;
 
-	private final SnapshotKeeper snapshots;
+	private final SnapshotPersister snapshots;
 
 	private volatile MembershipOptions options;
 
@@ -104,7 +110,7 @@ public final class MembershipFacade implements Membership {
 
 	private volatile Set<CidrBlock> allowedNetworks;
 
-	private volatile @Nullable NodeRun node;
+	private volatile @Nullable RunningNode node;
 
 	/**
 	 * Creates a stopped node.
@@ -114,24 +120,26 @@ public final class MembershipFacade implements Membership {
 	 */
 	public MembershipFacade(NodeSettings settings) {
 		this.platform = settings.platform();
-		this.address = settings.address().needTcp(settings.transport() == MembershipTransport.TCP);
+		this.address = settings.address().requireTcp(settings.transport() == MembershipTransport.TCP);
 		this.transport = settings.transport();
 		this.serversStarted = settings.serversStarted();
 		this.seeds = settings.seeds();
-		this.failures = new Failures(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
-		this.work = new SharedWork(this, this.platform::nanoTime, this::isReliable);
-		this.observer = new Observers(Stream.concat(Stream.of(this.work), settings.observers().stream()).toList(),
-				this.failures);
-		this.listeners = new Listeners(this.observer, this.failures, this.platform::createEventThread, this.work);
+		this.failures = new ErrorReporter(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
+		this.work = new OwnershipRegistry(this, this.platform::nanoTime, this::isReliable);
+		this.observer = new CompositeObserver(
+				Stream.concat(Stream.of(this.work), settings.observers().stream()).toList(), this.failures);
+		this.listeners = new ListenerRegistry(this.observer, this.failures, this.platform::createEventThread,
+				this.work);
 		this.options = settings.options();
 		this.encryption = settings.encryption();
 		this.clusterName = settings.clusterName();
 		this.acceptedNames = settings.acceptedClusterNames();
 		this.allowedNetworks = settings.allowedNetworks();
-		this.nextRun = new NextRun(NodeEncryption.format(this.encryption).emptyPayload(), settings.allowedMembers());
-		this.view = new MemberView(this.nextRun.stopped(this.address.expectedUri()),
+		this.stoppedState = new StoppedNodeState(NodeEncryption.format(this.encryption).emptyPayload(),
+				settings.allowedMembers());
+		this.view = new MemberView(this.stoppedState.stoppedMember(this.address.expectedUri()),
 				this.platform.createRandom().nextLong());
-		this.snapshots = new SnapshotKeeper(settings.snapshotFile(), this.failures);
+		this.snapshots = new SnapshotPersister(settings.snapshotFile(), this.failures);
 		setPayload(settings.payload());
 		settings.listeners().forEach(this::subscribe);
 	}
@@ -153,23 +161,24 @@ public final class MembershipFacade implements Membership {
 
 	private void startNode() {
 		DatagramPort socket = this.address.bind();
-		NodeRun starting = null;
+		RunningNode starting = null;
 		try {
 			MemberUri self = this.address.boundUri();
-			new SelfCheck(this.platform).requireReachable(self, this.seeds.listed());
-			starting = new NodeRun(this.platform, this.transport, socket, this.address, self, this.options,
+			new AdvertisedHostValidator(this.platform).requireReachable(self, this.seeds.listed());
+			starting = new RunningNode(this.platform, this.transport, socket, this.address, self, this.options,
 					this.encryption, this.clusterName, this.acceptedNames, this.seeds, this.view, this.listeners,
 					this.observer, this.failures);
 			starting.setAllowedNetworks(this.allowedNetworks);
 			starting.tcpPort().deferUntil(this.serversStarted);
-			this.nextRun.recall(this.snapshots, self);
+			this.stoppedState.restore(this.snapshots, self);
 			this.listeners.start("membership-" + self.port());
-			this.view.keepOnly(this.nextRun.stopped(self));
-			starting.share(this.work, this.seeds.leadElsewhere(self));
+			this.view.reset(this.stoppedState.stoppedMember(self));
+			starting.attachOwnership(this.work, this.seeds.mayFindOthers(self));
 			starting.start();
 			this.node = starting;
-			starting.begin(this::begin);
-			this.snapshots.start("membership-" + self.port() + "-snapshot", () -> this.nextRun.snapshot(this.view));
+			starting.initialize(this::begin);
+			this.snapshots.start("membership-" + self.port() + "-snapshot",
+					() -> this.stoppedState.snapshot(this.view));
 		}
 		catch (Throwable ex) {
 			this.node = null;
@@ -177,15 +186,15 @@ public final class MembershipFacade implements Membership {
 				starting.close();
 			}
 			socket.close();
-			this.snapshots.release(null);
+			this.snapshots.stop(null);
 			this.snapshots.await();
-			this.listeners.release().await(PATIENCE);
+			this.listeners.shutdown().await(LISTENER_SHUTDOWN_TIMEOUT);
 			throw ex;
 		}
 	}
 
 	private void begin(SwimProtocol protocol) {
-		this.nextRun.begin(protocol);
+		this.stoppedState.startProtocol(protocol);
 		protocol.join(this.seeds.members(), this.seeds.broadcastPort());
 	}
 
@@ -196,38 +205,38 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void close() {
-		end(SwimProtocol::leave, true);
+		shutdown(SwimProtocol::leave, true);
 	}
 
 	@Override
 	public void crash() {
-		end(SwimProtocol::stop, false);
+		shutdown(SwimProtocol::stop, false);
 	}
 
 	/**
 	 * Stops the node and its listener threads. Only the wait happens outside the lock, so
 	 * that a concurrent start does not have its listener threads shut down.
 	 */
-	private void end(Consumer<SwimProtocol> goodbye, boolean orderly) {
+	private void shutdown(Consumer<SwimProtocol> stopAction, boolean graceful) {
 		locked(() -> {
-			stopNode(goodbye, orderly);
-			return this.listeners.release();
-		}).await(PATIENCE);
+			stopNode(stopAction, graceful);
+			return this.listeners.shutdown();
+		}).await(LISTENER_SHUTDOWN_TIMEOUT);
 	}
 
-	private boolean stopNode(Consumer<SwimProtocol> goodbye, boolean orderly) {
+	private boolean stopNode(Consumer<SwimProtocol> stopAction, boolean graceful) {
 		return locked(() -> {
-			NodeRun running = this.node;
+			RunningNode running = this.node;
 			if (running == null) {
 				return false;
 			}
-			sayGoodbye(running, goodbye, orderly);
+			stopProtocol(running, stopAction, graceful);
 			this.node = null;
 			running.close();
 			this.snapshots.await();
-			this.nextRun.rememberIncarnation(this.view);
-			this.view.keepOnly(this.nextRun.stopped(this.view.self().uri()));
-			this.work.end();
+			this.stoppedState.saveIncarnation(this.view);
+			this.view.reset(this.stoppedState.stoppedMember(this.view.self().uri()));
+			this.work.stop();
 			this.listeners.checkOwners();
 			return true;
 		});
@@ -237,17 +246,17 @@ public final class MembershipFacade implements Membership {
 	 * Saves the state for the next start and stops the protocol. Errors are reported, not
 	 * thrown, so that the shutdown always completes.
 	 */
-	private void sayGoodbye(NodeRun running, Consumer<SwimProtocol> goodbye, boolean orderly) {
+	private void stopProtocol(RunningNode running, Consumer<SwimProtocol> stopAction, boolean graceful) {
 		try {
-			Snapshot last = this.nextRun.snapshot(this.view);
-			this.nextRun.rememberContacts(last);
-			this.snapshots.release(orderly ? last : null);
+			NodeSnapshot last = this.stoppedState.snapshot(this.view);
+			this.stoppedState.saveContacts(last);
+			this.snapshots.stop(graceful ? last : null);
 			running.call((protocol) -> {
-				this.nextRun.setPayload(protocol.payload());
-				goodbye.accept(protocol);
+				this.stoppedState.setPayload(protocol.payload());
+				stopAction.accept(protocol);
 				return true;
 			});
-			running.awaitGoodbyes();
+			running.awaitLeaveSent();
 		}
 		catch (RejectedExecutionException ex) {
 			// The protocol thread has ended, for example with its event loop group, so
@@ -260,22 +269,22 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void reinit(String host, int port) {
-		MemberUri wish = MemberUri.of(host, port);
+		MemberUri requested = MemberUri.of(host, port);
 		locked(() -> {
-			NodeRun running = this.node;
+			RunningNode running = this.node;
 			if (running != null) {
-				Survey survey = Survey.of(this.platform, wish.host());
-				return running.call((protocol) -> move(wish, survey, running, protocol));
+				HostAddressSnapshot survey = HostAddressSnapshot.of(this.platform, requested.host());
+				return running.call((protocol) -> move(requested, survey, running, protocol));
 			}
-			this.address.moveTo(wish, null);
-			this.view.keepOnly(this.nextRun.stopped(this.address.expectedUri()));
+			this.address.moveTo(requested, null);
+			this.view.reset(this.stoppedState.stoppedMember(this.address.expectedUri()));
 			return true;
 		});
 	}
 
-	private boolean move(MemberUri wish, Survey survey, NodeRun running, SwimProtocol protocol) {
-		Room.checkPayload(protocol.payload(), wish, running.format(), this.options);
-		DatagramPort socket = this.address.moveTo(wish, running.socket());
+	private boolean move(MemberUri requested, HostAddressSnapshot survey, RunningNode running, SwimProtocol protocol) {
+		PacketSizeValidator.checkPayload(protocol.payload(), requested, running.format(), this.options);
+		DatagramPort socket = this.address.moveTo(requested, running.socket());
 		try {
 			if (socket != null) {
 				running.listenOn(socket);
@@ -315,13 +324,13 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public Map<MemberUri, MembershipCipher> ciphers() {
-		NodeRun running = this.node;
+		RunningNode running = this.node;
 		return (running != null) ? running.ciphers() : Map.of();
 	}
 
 	@Override
 	public Map<MemberUri, Boolean> agreement() {
-		NodeRun running = this.node;
+		RunningNode running = this.node;
 		try {
 			return (running != null) ? running.agreement() : Map.of();
 		}
@@ -333,21 +342,21 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public Set<MemberUri> reachedByTcp() {
-		NodeRun running = this.node;
+		RunningNode running = this.node;
 		return (running != null) ? running.reachedByTcp() : Set.of();
 	}
 
 	@Override
 	public OptionalInt boundTcpPort() {
-		NodeRun running = this.node;
+		RunningNode running = this.node;
 		return (running != null && running.tcpPort().isBound())
 				? OptionalInt.of(running.socket().localAddress().getPort()) : OptionalInt.empty();
 	}
 
 	@Override
 	public List<Stranger> strangers() {
-		NodeRun running = this.node;
-		return (running != null) ? running.strangers() : List.of();
+		RunningNode running = this.node;
+		return (running != null) ? running.rejectedSenders() : List.of();
 	}
 
 	@Override
@@ -362,7 +371,7 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public MembershipState state() {
-		NodeRun running = this.node;
+		RunningNode running = this.node;
 		int backlog = this.listeners.backlog();
 		return (running != null && !running.isClosed()) ? running.state(backlog)
 				: new MembershipState(false, null, null, null, 0, backlog, 0, false, this.failures.count());
@@ -384,7 +393,7 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private boolean isReliable() {
-		NodeRun running = this.node;
+		RunningNode running = this.node;
 		return running != null && running.isReliable(this.options.protocolPeriod());
 	}
 
@@ -392,50 +401,52 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void addMember(MemberUri uri) {
-		tell((protocol) -> protocol.addMember(uri), () -> this.nextRun.add(uri));
+		runByState((protocol) -> protocol.addMember(uri), () -> this.stoppedState.add(uri));
 	}
 
 	@Override
 	public void doubt(MemberUri uri) {
 		if (this.view.contains(uri)) {
-			post((protocol) -> protocol.doubt(uri));
+			submit((protocol) -> protocol.doubt(uri));
 		}
 	}
 
 	@Override
 	public CompletableFuture<ProbeResult> probeUri(MemberUri uri) {
-		return ask((protocol, answer) -> protocol.probe(uri, answer), SwimProtocol.NOT_RUNNING, NOT_PROBED);
+		return submitRequest((protocol, result) -> protocol.probe(uri, result), SwimProtocol.NOT_RUNNING, NOT_PROBED);
 	}
 
 	@Override
 	public CompletableFuture<Optional<List<ViewDifference>>> compareWith(MemberUri uri) {
-		return ask((protocol, answer) -> protocol.compareWith(uri, answer), Optional.empty(), Optional.empty());
+		return submitRequest((protocol, result) -> protocol.compareWith(uri, result), Optional.empty(),
+				Optional.empty());
 	}
 
 	/**
 	 * Runs an asynchronous request on the protocol thread. The future completes even if
 	 * the node is stopped or the request throws.
 	 */
-	private <T> CompletableFuture<T> ask(BiConsumer<SwimProtocol, Consumer<T>> question, T ifStopped, T ifFailed) {
+	private <T> CompletableFuture<T> submitRequest(BiConsumer<SwimProtocol, Consumer<T>> request, T ifStopped,
+			T ifFailed) {
 		CompletableFuture<T> future = this.platform.createFuture();
-		boolean isAsked = post((protocol) -> {
+		boolean isSubmitted = submit((protocol) -> {
 			try {
-				question.accept(protocol, (answer) -> complete(future, answer));
+				request.accept(protocol, (result) -> complete(future, result));
 			}
 			catch (Throwable ex) {
 				complete(future, ifFailed);
 				throw ex;
 			}
 		});
-		return isAsked ? future : CompletableFuture.completedFuture(ifStopped);
+		return isSubmitted ? future : CompletableFuture.completedFuture(ifStopped);
 	}
 
 	/**
 	 * Submits a task to the protocol thread without waiting, and returns whether the node
 	 * is running.
 	 */
-	private boolean post(Consumer<SwimProtocol> task) {
-		NodeRun running = this.node;
+	private boolean submit(Consumer<SwimProtocol> task) {
+		RunningNode running = this.node;
 		try {
 			if (running != null) {
 				running.execute(task);
@@ -467,68 +478,68 @@ public final class MembershipFacade implements Membership {
 		if (broadcastPort < 1 || broadcastPort > 65535) {
 			throw new IllegalArgumentException("Port " + broadcastPort + " is not in the range 1 to 65535");
 		}
-		return either((protocol) -> protocol.broadcast(broadcastPort), () -> 0);
+		return callByState((protocol) -> protocol.broadcast(broadcastPort), () -> 0);
 	}
 
 	@Override
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
-		Map<String, ? extends @Nullable Object> encoded = DatagramCodec.encoded(changes);
-		tell((protocol) -> protocol.setPayload(encoded), () -> {
-			Payload changed = this.nextRun.payload().with(encoded);
+		Map<String, ? extends @Nullable Object> encoded = PacketCodec.encodeChanges(changes);
+		runByState((protocol) -> protocol.setPayload(encoded), () -> {
+			Payload changed = this.stoppedState.payload().with(encoded);
 			checkFits(changed, this.encryption, this.options);
-			this.nextRun.setPayload(changed);
-			this.view.keepOnly(this.nextRun.stopped(this.view.self().uri()));
+			this.stoppedState.setPayload(changed);
+			this.view.reset(this.stoppedState.stoppedMember(this.view.self().uri()));
 		});
 	}
 
 	@Override
 	public boolean markLeft(MemberUri uri) {
-		return either((protocol) -> protocol.markLeft(uri), () -> false);
+		return callByState((protocol) -> protocol.markLeft(uri), () -> false);
 	}
 
 	@Override
 	public void removeMember(MemberUri uri) {
-		tell((protocol) -> protocol.removeMember(uri), () -> this.nextRun.remove(uri));
+		runByState((protocol) -> protocol.removeMember(uri), () -> this.stoppedState.remove(uri));
 	}
 
 	@Override
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		Set<MemberUri> copy = Set.copyOf(uris);
-		tell((protocol) -> {
-			this.nextRun.setAllowed(copy);
+		runByState((protocol) -> {
+			this.stoppedState.setAllowed(copy);
 			protocol.setAllowedMembers(copy);
-		}, () -> this.nextRun.setAllowed(copy));
+		}, () -> this.stoppedState.setAllowed(copy));
 	}
 
 	@Override
 	public void setAllowedNetworks(Collection<CidrBlock> networks) {
 		Set<CidrBlock> copy = Set.copyOf(networks);
-		tell((protocol) -> {
-			run().setAllowedNetworks(copy);
+		runByState((protocol) -> {
+			runningNode().setAllowedNetworks(copy);
 			this.allowedNetworks = copy;
 		}, () -> this.allowedNetworks = copy);
 	}
 
 	@Override
 	public void setEncryption(Encryption changed) {
-		updateEncryption((before) -> changed);
+		updateEncryption((previous) -> changed);
 	}
 
 	@Override
 	public void updateEncryption(UnaryOperator<Encryption> change) {
 		boolean isDone = false;
 		while (!isDone) {
-			Encryption before = this.encryption;
-			Encryption changed = change.apply(before);
+			Encryption previous = this.encryption;
+			Encryption changed = change.apply(previous);
 			// Derive the keys here, because that takes too long for the protocol thread
 			NodeEncryption.format(changed);
-			isDone = locked(() -> this.encryption.equals(before) && useEncryption(changed));
+			isDone = locked(() -> this.encryption.equals(previous) && applyEncryption(changed));
 		}
 	}
 
-	private boolean useEncryption(Encryption changed) {
-		tell((protocol) -> run().setEncryption(changed),
-				() -> checkFits(this.nextRun.payload(), changed, this.options));
+	private boolean applyEncryption(Encryption changed) {
+		runByState((protocol) -> runningNode().setEncryption(changed),
+				() -> checkFits(this.stoppedState.payload(), changed, this.options));
 		this.encryption = changed;
 		return true;
 	}
@@ -537,7 +548,7 @@ public final class MembershipFacade implements Membership {
 	public void updateOptions(UnaryOperator<MembershipOptions.Builder> change) {
 		locked(() -> {
 			MembershipOptions changed = change.apply(this.options.toBuilder()).build();
-			tell((protocol) -> protocol.setOptions(changed), () -> checkRoom(changed));
+			runByState((protocol) -> protocol.setOptions(changed), () -> checkMaxPacketSize(changed));
 			this.options = changed;
 			return true;
 		});
@@ -547,13 +558,13 @@ public final class MembershipFacade implements Membership {
 	 * Checks that the payload of a stopped node will fit into a packet once the node
 	 * starts.
 	 */
-	private void checkFits(Payload kept, Encryption used, MembershipOptions usedOptions) {
-		Room.checkPayload(kept, this.view.self().uri(), NodeEncryption.format(used), usedOptions);
+	private void checkFits(Payload payload, Encryption encryption, MembershipOptions options) {
+		PacketSizeValidator.checkPayload(payload, this.view.self().uri(), NodeEncryption.format(encryption), options);
 	}
 
-	private void checkRoom(MembershipOptions changed) {
+	private void checkMaxPacketSize(MembershipOptions changed) {
 		try {
-			checkFits(this.nextRun.payload(), this.encryption, changed);
+			checkFits(this.stoppedState.payload(), this.encryption, changed);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidOptionException("maxPacketSize", changed.maxPacketSize(),
@@ -563,15 +574,15 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public Subscription subscribe(MembershipListener listener) {
-		return either((protocol) -> this.listeners.subscribe(listener, members()),
+		return callByState((protocol) -> this.listeners.subscribe(listener, members()),
 				() -> this.listeners.subscribe(listener, members()));
 	}
 
 	@Override
 	public void publish(String name, @Nullable Object value) {
-		Payload content = DatagramCodec.publication(name, value);
+		Payload content = PacketCodec.encodeEvent(name, value);
 		try {
-			tell((protocol) -> Publications.of(protocol).publish(content), () -> {
+			runByState((protocol) -> EventBroadcaster.of(protocol).publish(content), () -> {
 				throw notRunning();
 			});
 		}
@@ -582,7 +593,7 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void checkPublishable(String name, @Nullable Object value) {
-		Publications.checkFits(DatagramCodec.publication(name, value), this.view.self().uri(),
+		EventBroadcaster.checkFits(PacketCodec.encodeEvent(name, value), this.view.self().uri(),
 				NodeEncryption.format(this.encryption), this.options);
 	}
 
@@ -604,15 +615,15 @@ public final class MembershipFacade implements Membership {
 	 * Calls the first function on the protocol thread if the node is running, and the
 	 * second one otherwise.
 	 */
-	private <T> T either(Function<SwimProtocol, T> running, Supplier<T> stopped) {
+	private <T> T callByState(Function<SwimProtocol, T> running, Supplier<T> stopped) {
 		return locked(() -> {
-			NodeRun current = this.node;
+			RunningNode current = this.node;
 			return (current != null) ? current.call(running) : stopped.get();
 		});
 	}
 
-	private void tell(Consumer<SwimProtocol> running, Runnable stopped) {
-		either((protocol) -> {
+	private void runByState(Consumer<SwimProtocol> running, Runnable stopped) {
+		callByState((protocol) -> {
 			running.accept(protocol);
 			return true;
 		}, () -> {
@@ -622,7 +633,7 @@ public final class MembershipFacade implements Membership {
 	}
 
 	/** Returns the running node. For use by tasks on the protocol thread. */
-	private NodeRun run() {
+	private RunningNode runningNode() {
 		return Objects.requireNonNull(this.node);
 	}
 

@@ -18,11 +18,22 @@ import io.membership.message.WireFormat;
 import io.membership.net.AddressBook;
 import io.membership.net.Platform;
 import io.membership.net.SeedFinder;
+import io.membership.node.events.PublishedEventDispatcher;
+import io.membership.node.state.MemberView;
+import io.membership.node.transport.AddressLearner;
+import io.membership.node.transport.LargePacketLossDetector;
+import io.membership.node.transport.LifelineHandshake;
+import io.membership.node.transport.NodeEncryption;
+import io.membership.node.transport.OwnAddressMonitor;
+import io.membership.node.transport.PacketReceiver;
+import io.membership.node.transport.PacketSender;
+import io.membership.node.transport.ProtocolScheduler;
+import io.membership.node.transport.TcpFallback;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
 import io.membership.swim.LifelineListener;
-import io.membership.swim.SendResult;
-import io.membership.swim.Sighting;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.SendResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,21 +44,21 @@ final class NodeEnvironment implements Environment {
 
 	private final Platform platform;
 
-	private final Scheduler scheduler;
+	private final ProtocolScheduler scheduler;
 
 	private final RandomGenerator random;
 
 	private final NodeEncryption encryption;
 
-	private final Outbox sender;
+	private final PacketSender sender;
 
-	private final Receiver receiver;
+	private final PacketReceiver receiver;
 
-	private final Detours tcpFallback;
+	private final TcpFallback tcpFallback;
 
-	private final LostDatagrams lossDetector;
+	private final LargePacketLossDetector lossDetector;
 
-	private final Invitations lifelines;
+	private final LifelineHandshake lifelines;
 
 	private final AddressBook addresses;
 
@@ -65,11 +76,11 @@ final class NodeEnvironment implements Environment {
 
 	private final MembershipObserver observer;
 
-	NodeEnvironment(Platform platform, Scheduler scheduler, RandomGenerator random, NodeEncryption encryption,
-			Outbox sender, Receiver receiver, Detours tcpFallback, LostDatagrams lossDetector, Invitations lifelines,
-			AddressBook addresses, AddressLearner addressLearner, OwnAddressMonitor ownAddressMonitor, SeedFinder seeds,
-			MemberView view, MemberChangeHandler memberChanges, PublishedEventDispatcher publishedEvents,
-			MembershipObserver observer) {
+	NodeEnvironment(Platform platform, ProtocolScheduler scheduler, RandomGenerator random, NodeEncryption encryption,
+			PacketSender sender, PacketReceiver receiver, TcpFallback tcpFallback, LargePacketLossDetector lossDetector,
+			LifelineHandshake lifelines, AddressBook addresses, AddressLearner addressLearner,
+			OwnAddressMonitor ownAddressMonitor, SeedFinder seeds, MemberView view, MemberChangeHandler memberChanges,
+			PublishedEventDispatcher publishedEvents, MembershipObserver observer) {
 		this.platform = platform;
 		this.scheduler = scheduler;
 		this.random = random;
@@ -124,7 +135,7 @@ final class NodeEnvironment implements Environment {
 	}
 
 	@Override
-	public int inOnePiece(MemberUri to, int maxPacketSize) {
+	public int maxUnfragmentedSize(MemberUri to, int maxPacketSize) {
 		return this.sender.maxUnfragmentedSize(to, maxPacketSize);
 	}
 
@@ -140,17 +151,17 @@ final class NodeEnvironment implements Environment {
 
 	@Override
 	public Cancellable openLifeline(MemberUri member, LifelineListener listener) {
-		return this.lifelines.keep(member, listener);
+		return this.lifelines.maintain(member, listener);
 	}
 
 	@Override
 	public Duration connectionDelay(MemberUri member) {
-		return this.tcpFallback.connectionDelay(placeOf(member));
+		return this.tcpFallback.connectionDelay(addressKeyOf(member));
 	}
 
 	@Override
 	public boolean isReachedOnlyByTcp(MemberUri member) {
-		return this.tcpFallback.isReachedOnlyByTcp(placeOf(member));
+		return this.tcpFallback.isReachedOnlyByTcp(addressKeyOf(member));
 	}
 
 	@Override
@@ -174,15 +185,15 @@ final class NodeEnvironment implements Environment {
 	}
 
 	@Override
-	public void foreign(@Nullable MemberUri peer, long cluster) {
+	public void onForeignCluster(@Nullable MemberUri peer, long cluster) {
 		this.receiver.recordOtherCluster(peer, cluster);
 	}
 
 	// Addresses and seeds
 
 	@Override
-	public @Nullable InetSocketAddress placeOf(MemberUri member) {
-		return this.addresses.known(member);
+	public @Nullable InetSocketAddress addressKeyOf(MemberUri member) {
+		return this.addresses.cachedAddress(member);
 	}
 
 	@Override
@@ -190,14 +201,14 @@ final class NodeEnvironment implements Environment {
 		if (one.host().equals(other.host())) {
 			return true;
 		}
-		InetSocketAddress first = placeOf(one);
-		InetSocketAddress second = placeOf(other);
+		InetSocketAddress first = addressKeyOf(one);
+		InetSocketAddress second = addressKeyOf(other);
 		return first != null && second != null && first.getAddress().equals(second.getAddress());
 	}
 
 	@Override
 	public void recheckAddress(MemberUri member) {
-		this.addresses.recheck(member);
+		this.addresses.markUncertain(member);
 		this.ownAddressMonitor.recheck();
 	}
 
@@ -207,8 +218,8 @@ final class NodeEnvironment implements Environment {
 	}
 
 	@Override
-	public Collection<MemberUri> at(MemberUri uri) {
-		return this.addresses.sharing(uri);
+	public Collection<MemberUri> membersAt(MemberUri uri) {
+		return this.addresses.urisSharingAddress(uri);
 	}
 
 	@Override
@@ -227,34 +238,35 @@ final class NodeEnvironment implements Environment {
 	}
 
 	@Override
-	public boolean isSearchFailing() {
+	public boolean isSeedDiscoveryFailing() {
 		return this.seeds.isFailing();
 	}
 
 	@Override
-	public boolean isNameMissing(Collection<MemberUri> contacted) {
-		return this.seeds.isNameMissing() || contacted.stream().anyMatch((seed) -> this.addresses.known(seed) == null);
+	public boolean hasUnresolvedSeed(Collection<MemberUri> contacted) {
+		return this.seeds.hasUnresolvedName()
+				|| contacted.stream().anyMatch((seed) -> this.addresses.cachedAddress(seed) == null);
 	}
 
 	// Member list and events
 
 	@Override
-	public void show(Sighting member) {
+	public void publishMember(MemberSnapshot member) {
 		this.memberChanges.update(member);
 	}
 
 	@Override
-	public void hide(MemberUri uri) {
+	public void unpublishMember(MemberUri uri) {
 		this.memberChanges.remove(uri);
 	}
 
 	@Override
-	public void reached(MemberUri member, @Nullable MemberUri via) {
+	public void onRouteChanged(MemberUri member, @Nullable MemberUri via) {
 		this.view.setVia(member, via);
 	}
 
 	@Override
-	public void changed(Supplier<MembershipEvent> event) {
+	public void notifyChange(Supplier<MembershipEvent> event) {
 		this.memberChanges.publish(event.get());
 	}
 

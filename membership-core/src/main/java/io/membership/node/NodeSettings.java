@@ -16,7 +16,7 @@ import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
-import io.membership.net.NodeAddress;
+import io.membership.net.NodeAddressManager;
 import io.membership.net.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param transport the choice of UDP or TCP
  * @param serversStarted whether the application's servers have bound their TCP ports
  */
-public record NodeSettings(Platform platform, NodeAddress address, Seeds seeds, MembershipOptions options,
+public record NodeSettings(Platform platform, NodeAddressManager address, SeedSettings seeds, MembershipOptions options,
 		Encryption encryption, String clusterName, Set<String> acceptedClusterNames,
 		Map<String, @Nullable Object> payload, Set<MemberUri> allowedMembers, Set<CidrBlock> allowedNetworks,
 		@Nullable Path snapshotFile, List<MembershipObserver> observers, List<MembershipListener> listeners,

@@ -1,7 +1,8 @@
 /**
  * Assembles a node from the protocol, the transport and the listeners, and manages its
  * lifecycle. {@code MembershipFacade} implements the API across restarts. Each start
- * creates a {@code NodeRun}, which connects the protocol to its {@code NodeEnvironment}.
+ * creates a {@code RunningNode}, which connects the protocol to its
+ * {@code NodeEnvironment}.
  * <p>
  * The subpackages {@code transport}, {@code events} and {@code snapshot} never depend on
  * this package, and share only the subpackage {@code state}. None of these packages is

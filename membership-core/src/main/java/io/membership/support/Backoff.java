@@ -13,24 +13,24 @@ public final class Backoff {
 
 	private final LongSupplier nanoTime;
 
-	private final Supplier<Duration> shortest;
+	private final Supplier<Duration> minDelay;
 
-	private final Supplier<Duration> longest;
+	private final Supplier<Duration> maxDelay;
 
-	private long pauseNanos;
+	private long delayNanos;
 
-	private long begunNanos;
+	private long startedNanos;
 
 	/**
 	 * Creates a backoff.
 	 * @param nanoTime the monotonic clock
-	 * @param shortest the initial delay, which takes precedence if it exceeds the maximum
-	 * @param longest the maximum delay
+	 * @param minDelay the initial delay, which takes precedence if it exceeds the maximum
+	 * @param maxDelay the maximum delay
 	 */
-	public Backoff(LongSupplier nanoTime, Supplier<Duration> shortest, Supplier<Duration> longest) {
+	public Backoff(LongSupplier nanoTime, Supplier<Duration> minDelay, Supplier<Duration> maxDelay) {
 		this.nanoTime = nanoTime;
-		this.shortest = shortest;
-		this.longest = longest;
+		this.minDelay = minDelay;
+		this.maxDelay = maxDelay;
 	}
 
 	/**
@@ -38,7 +38,7 @@ public final class Backoff {
 	 * @return this backoff
 	 */
 	public Backoff reset() {
-		this.pauseNanos = 0;
+		this.delayNanos = 0;
 		return this;
 	}
 
@@ -51,16 +51,16 @@ public final class Backoff {
 	}
 
 	/** Starts the next delay, with a custom growth factor. */
-	public Duration next(double growth) {
-		long grown = Math.min((long) (this.pauseNanos * growth), this.longest.get().toNanos());
-		this.pauseNanos = Math.max(grown, this.shortest.get().toNanos());
-		this.begunNanos = this.nanoTime.getAsLong();
-		return pause();
+	public Duration next(double multiplier) {
+		long grown = Math.min((long) (this.delayNanos * multiplier), this.maxDelay.get().toNanos());
+		this.delayNanos = Math.max(grown, this.minDelay.get().toNanos());
+		this.startedNanos = this.nanoTime.getAsLong();
+		return currentDelay();
 	}
 
 	/** Returns the current delay, or zero if none has started. */
-	public Duration pause() {
-		return Duration.ofNanos(this.pauseNanos);
+	public Duration currentDelay() {
+		return Duration.ofNanos(this.delayNanos);
 	}
 
 	/**
@@ -68,10 +68,10 @@ public final class Backoff {
 	 * backoff resets if more than twice the maximum delay has elapsed.
 	 */
 	public boolean isDue() {
-		long elapsed = this.nanoTime.getAsLong() - this.begunNanos;
-		boolean isDue = this.pauseNanos == 0 || elapsed >= this.pauseNanos;
+		long elapsed = this.nanoTime.getAsLong() - this.startedNanos;
+		boolean isDue = this.delayNanos == 0 || elapsed >= this.delayNanos;
 		if (isDue) {
-			next((elapsed > 2 * this.longest.get().toNanos()) ? 0 : 2);
+			next((elapsed > 2 * this.maxDelay.get().toNanos()) ? 0 : 2);
 		}
 		return isDue;
 	}

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
  * the state, which is a single {@code long}: the time at which the bucket is full again.
  * Thousands of limits therefore fit in one array. The initial state is the current time.
  *
- * @param pauseNanos the interval between permits at the sustained rate
+ * @param intervalNanos the interval between permits at the sustained rate
  * @param burstNanos the burst capacity, as a number of permits multiplied by that
  * interval
  */
-public record RateLimit(long pauseNanos, long burstNanos) {
+public record RateLimit(long intervalNanos, long burstNanos) {
 
 	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -24,22 +24,22 @@ public record RateLimit(long pauseNanos, long burstNanos) {
 	}
 
 	/** Returns whether no permit is available. */
-	public boolean isUsedUp(long used, long nowNanos) {
-		return used - nowNanos + this.pauseNanos > this.burstNanos;
+	public boolean isExhausted(long fullAtNanos, long nowNanos) {
+		return fullAtNanos - nowNanos + this.intervalNanos > this.burstNanos;
 	}
 
 	/** Consumes one permit and returns the new state. */
-	public long use(long used, long nowNanos) {
-		return use(used, nowNanos, 1, Long.MAX_VALUE);
+	public long consume(long fullAtNanos, long nowNanos) {
+		return consume(fullAtNanos, nowNanos, 1, Long.MAX_VALUE);
 	}
 
 	/**
 	 * Consumes several permits, even if they are not available, and returns the new
 	 * state. The time until the bucket is full again is capped at {@code
-	 * longestDebtNanos}.
+	 * maxDebtNanos}.
 	 */
-	public long use(long used, long nowNanos, int count, long longestDebtNanos) {
-		return nowNanos + Math.min(Math.max(used - nowNanos, 0) + count * this.pauseNanos, longestDebtNanos);
+	public long consume(long fullAtNanos, long nowNanos, int count, long maxDebtNanos) {
+		return nowNanos + Math.min(Math.max(fullAtNanos - nowNanos, 0) + count * this.intervalNanos, maxDebtNanos);
 	}
 
 }

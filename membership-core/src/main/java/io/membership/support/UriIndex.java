@@ -16,7 +16,7 @@ public final class UriIndex {
 	/** The index that is returned for an unknown URI. */
 	public static final int ABSENT = -1;
 
-	private static final int FIRST_CAPACITY = 16;
+	private static final int INITIAL_CAPACITY = 16;
 
 	/**
 	 * The random hash seed. No behavior depends on the slot order, so simulations stay
@@ -30,7 +30,7 @@ public final class UriIndex {
 	 * Each slot holds an array index plus one, or 0 if it is empty. The length is a power
 	 * of two.
 	 */
-	private Slots slots = new Slots(FIRST_CAPACITY);
+	private CompactIntArray slots = new CompactIntArray(INITIAL_CAPACITY);
 
 	private int size;
 
@@ -50,19 +50,19 @@ public final class UriIndex {
 	/**
 	 * Adds a URI that is not yet in this index.
 	 */
-	public void add(MemberUri uri, int place) {
+	public void add(MemberUri uri, int index) {
 		if ((this.size + 1) * 4 > this.slots.length() * 3) {
 			grow();
 		}
-		this.slots.set(slotOf(uri), place + 1);
+		this.slots.set(slotOf(uri), index + 1);
 		this.size++;
 	}
 
 	/**
 	 * Updates the index of a URI. The array must still contain the URI at its old index.
 	 */
-	public void move(MemberUri uri, int place) {
-		this.slots.set(slotOf(uri), place + 1);
+	public void move(MemberUri uri, int index) {
+		this.slots.set(slotOf(uri), index + 1);
 	}
 
 	/** Removes an indexed URI. The array must still contain the URI. */
@@ -81,12 +81,12 @@ public final class UriIndex {
 	}
 
 	private void grow() {
-		Slots before = this.slots;
-		this.slots = new Slots(before.length() * 2);
-		for (int slot = 0; slot < before.length(); slot++) {
-			int place = before.get(slot);
-			if (place != 0) {
-				this.slots.set(slotOf(this.uriAt.apply(place - 1)), place);
+		CompactIntArray oldSlots = this.slots;
+		this.slots = new CompactIntArray(oldSlots.length() * 2);
+		for (int slot = 0; slot < oldSlots.length(); slot++) {
+			int index = oldSlots.get(slot);
+			if (index != 0) {
+				this.slots.set(slotOf(this.uriAt.apply(index - 1)), index);
 			}
 		}
 	}
@@ -121,13 +121,13 @@ public final class UriIndex {
 	 * An {@code int} array that allocates the upper 16 bits of its elements only when a
 	 * value needs them.
 	 */
-	private static final class Slots {
+	private static final class CompactIntArray {
 
 		private final char[] lower;
 
 		private char @Nullable [] upper;
 
-		Slots(int length) {
+		CompactIntArray(int length) {
 			this.lower = new char[length];
 		}
 

@@ -3,7 +3,14 @@ package io.membership.swim;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
+import io.membership.swim.probe.AckHandler;
+import io.membership.swim.probe.PingHandler;
+import io.membership.swim.probe.ReplayProtection;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.EventSink;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.sync.AntiEntropyScheduler;
 
 /**
  * Passes each received message to the handler for its type.
@@ -14,27 +21,28 @@ final class MessageDispatcher {
 
 	private final MemberTable table;
 
-	private final Abilities abilities;
+	private final Capabilities capabilities;
 
-	private final Relay relay;
+	private final PingHandler pingHandler;
 
 	private final AckHandler acks;
 
-	private final Reconciliation views;
+	private final AntiEntropyScheduler antiEntropy;
 
-	private final Freshness freshness;
+	private final ReplayProtection replayProtection;
 
-	private final Underlay.Overlay publications;
+	private final PublicationBridge.Overlay publications;
 
-	MessageDispatcher(EventSink events, MemberTable table, Abilities abilities, Relay relay, AckHandler acks,
-			Reconciliation views, Freshness freshness, Underlay.Overlay publications) {
+	MessageDispatcher(EventSink events, MemberTable table, Capabilities capabilities, PingHandler pingHandler,
+			AckHandler acks, AntiEntropyScheduler antiEntropy, ReplayProtection replayProtection,
+			PublicationBridge.Overlay publications) {
 		this.events = events;
 		this.table = table;
-		this.abilities = abilities;
-		this.relay = relay;
+		this.capabilities = capabilities;
+		this.pingHandler = pingHandler;
 		this.acks = acks;
-		this.views = views;
-		this.freshness = freshness;
+		this.antiEntropy = antiEntropy;
+		this.replayProtection = replayProtection;
 		this.publications = publications;
 	}
 
@@ -42,8 +50,8 @@ final class MessageDispatcher {
 	 * Dispatches a message, or drops it if its type is unknown or disabled on this node.
 	 */
 	void dispatch(Message message) {
-		Ability needed = Ability.neededFor(message);
-		if ((needed != null && !this.abilities.has(needed)) || !handOver(message)) {
+		Capability needed = Capability.requiredFor(message);
+		if ((needed != null && !this.capabilities.has(needed)) || !route(message)) {
 			this.events.observer().dropped(DropReason.UNKNOWN_TYPE);
 		}
 	}
@@ -53,10 +61,10 @@ final class MessageDispatcher {
 	 * GOSSIP and LIFELINE messages need no handler: their rumors have already been
 	 * applied, and the transport handles the lifeline handshake.
 	 */
-	private boolean handOver(Message message) {
+	private boolean route(Message message) {
 		if (message instanceof Message.Ping ping) {
-			this.freshness.challengeUnprovenSource(ping.data());
-			this.relay.receive(ping);
+			this.replayProtection.challengeUnprovenSource(ping.data());
+			this.pingHandler.receive(ping);
 		}
 		else if (message instanceof Message.Ack ack) {
 			receive(ack);
@@ -65,22 +73,22 @@ final class MessageDispatcher {
 			this.acks.receive(ack);
 		}
 		else if (message instanceof Message.SyncRequest request) {
-			this.views.receive(request);
+			this.antiEntropy.receive(request);
 		}
 		else if (message instanceof Message.SyncAck answer) {
-			this.views.receive(answer);
+			this.antiEntropy.receive(answer);
 		}
 		else if (message instanceof Message.Nack nack) {
 			this.acks.receive(nack);
 		}
 		else if (message instanceof Message.ShortPing ping) {
-			this.relay.answer(ping);
+			this.pingHandler.answer(ping);
 		}
 		else if (message instanceof Message.SyncDigests digests) {
-			this.views.receive(digests);
+			this.antiEntropy.receive(digests);
 		}
 		else if (message instanceof Message.SyncRange range) {
-			this.views.receive(range);
+			this.antiEntropy.receive(range);
 		}
 		else if (!(message instanceof Message.Leave || message instanceof Message.Gossip
 				|| message instanceof Message.Lifeline)) {
@@ -95,8 +103,8 @@ final class MessageDispatcher {
 	 * {@link AckHandler}. Otherwise it is forwarded to the source of the probe.
 	 */
 	private void receive(Message.Ack ack) {
-		if (ack.sender() != null && this.freshness.settlesChallenge(ack.sender(), ack.data())) {
-			this.publications.askForMissed(ack.sender());
+		if (ack.sender() != null && this.replayProtection.completeChallenge(ack.sender(), ack.data())) {
+			this.publications.requestMissed(ack.sender());
 		}
 		MemberUri source = ack.data().source();
 		if (source == null) {
@@ -106,7 +114,7 @@ final class MessageDispatcher {
 			this.acks.receive(ack);
 		}
 		else {
-			this.relay.forwardToSource(ack, source);
+			this.pingHandler.forwardToSource(ack, source);
 		}
 	}
 

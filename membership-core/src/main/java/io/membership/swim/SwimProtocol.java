@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.InvalidOptionException;
@@ -18,10 +16,16 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.ViewDifference;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.probe.OneShotPinger;
+import io.membership.swim.probe.Probe;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.SendResult;
+import io.membership.swim.state.Suspicion;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The SWIM protocol for one node: failure detection with suspicion (Das, Gupta and
@@ -39,7 +43,7 @@ public final class SwimProtocol {
 	/** The result of a probe that was requested while the protocol was not running. */
 	public static final ProbeResult NOT_RUNNING = OneShotPinger.NOT_RUNNING;
 
-	private final Parts parts;
+	private final Wiring wiring;
 
 	private MembershipOptions options;
 
@@ -52,9 +56,9 @@ public final class SwimProtocol {
 	 * @param overlay creates the protocol for published events
 	 */
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self,
-			Function<Underlay, Underlay.Overlay> overlay) {
+			Function<PublicationBridge, PublicationBridge.Overlay> overlay) {
 		this.options = options;
-		this.parts = new Parts(environment, this::options, self, overlay, this::reconsiderAbilities);
+		this.wiring = new Wiring(environment, this::options, self, overlay, this::updateCapabilities);
 	}
 
 	/**
@@ -64,8 +68,8 @@ public final class SwimProtocol {
 	 */
 	public void remember(Collection<Rumor> members) {
 		for (Rumor member : members) {
-			this.parts.table().adopt(member, Evidence.own(Cause.STARTED));
-			this.parts.addresses().trust(member.uri());
+			this.wiring.table().apply(member, Evidence.own(Cause.STARTED));
+			this.wiring.addresses().trust(member.uri());
 		}
 	}
 
@@ -76,20 +80,20 @@ public final class SwimProtocol {
 	 * @param payload this node's metadata
 	 */
 	public void appear(long incarnation, Payload payload) {
-		this.parts.lifelines().begin();
-		this.parts.publications().begin();
-		this.parts.self().appear(incarnation, payload);
-		this.parts.runState().start();
+		this.wiring.lifelines().applyOptions();
+		this.wiring.publications().start();
+		this.wiring.localMember().announceAlive(incarnation, payload);
+		this.wiring.runState().start();
 	}
 
 	/**
 	 * Starts probing, gossip, anti-entropy and reaping. Call this after {@link #appear}.
 	 */
 	public void begin() {
-		this.parts.detector().begin();
-		this.parts.views().begin();
-		this.parts.dissemination().begin();
-		this.parts.forgetting().begin();
+		this.wiring.detector().start();
+		this.wiring.antiEntropy().start();
+		this.wiring.dissemination().start();
+		this.wiring.reaper().start();
 	}
 
 	/**
@@ -98,7 +102,7 @@ public final class SwimProtocol {
 	 * @param broadcastPort a UDP port to broadcast to as well, or 0 for none
 	 */
 	public void join(Collection<MemberUri> seeds, int broadcastPort) {
-		this.parts.joining().join(seeds, broadcastPort);
+		this.wiring.joiner().join(seeds, broadcastPort);
 	}
 
 	/**
@@ -107,7 +111,7 @@ public final class SwimProtocol {
 	 * @param contacts the previously known members
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
-		this.parts.joining().rejoin(contacts);
+		this.wiring.joiner().rejoin(contacts);
 	}
 
 	/**
@@ -115,7 +119,7 @@ public final class SwimProtocol {
 	 * @param uri the address to ping
 	 */
 	public void greet(MemberUri uri) {
-		this.parts.pinger().contact(uri);
+		this.wiring.pinger().contact(uri);
 	}
 
 	/**
@@ -123,25 +127,25 @@ public final class SwimProtocol {
 	 * instance cannot be used afterward.
 	 */
 	public void leave() {
-		this.parts.runState().enter();
-		this.parts.addresses().trustAll();
-		this.parts.publications().leave();
-		this.parts.departure().leave();
-		this.parts.lifelines().leave();
+		this.wiring.runState().enter();
+		this.wiring.addresses().trustAll();
+		this.wiring.publications().leave();
+		this.wiring.leaveAnnouncer().leave();
+		this.wiring.lifelines().leave();
 		stop();
 	}
 
 	/** Stops without notifying other members. This instance cannot be used afterward. */
 	public void stop() {
-		this.parts.runState().stop();
-		this.parts.clock().stop();
-		this.parts.lifelines().stop();
-		this.parts.verifier().stop();
-		this.parts.finalPings().stop();
-		this.parts.views().breakOff();
-		this.parts.addresses().stop();
-		this.parts.relay().stop();
-		this.parts.probes().abandon();
+		this.wiring.runState().stop();
+		this.wiring.clock().stop();
+		this.wiring.lifelines().stop();
+		this.wiring.verifier().stop();
+		this.wiring.finalPings().stop();
+		this.wiring.antiEntropy().cancelExchanges();
+		this.wiring.addresses().stop();
+		this.wiring.pingHandler().stop();
+		this.wiring.probes().cancelAll();
 	}
 
 	/**
@@ -151,18 +155,18 @@ public final class SwimProtocol {
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
-		if (!this.parts.runState().enter() || this.parts.table().isSelf(uri)) {
+		if (!this.wiring.runState().enter() || this.wiring.table().isSelf(uri)) {
 			return;
 		}
-		MemberUri before = this.parts.table().selfUri();
-		Payload payload = this.parts.self().payload();
-		Rumor known = this.parts.table().opinionOf(uri);
-		this.parts.table().renameSelf(uri);
-		this.parts.self().appear((known != null) ? known.incarnation() + 1 : 1, payload);
-		this.parts.lifelines().begin();
+		MemberUri before = this.wiring.table().selfUri();
+		Payload payload = this.wiring.localMember().payload();
+		Rumor known = this.wiring.table().stateToReportTo(uri);
+		this.wiring.table().renameSelf(uri);
+		this.wiring.localMember().announceAlive((known != null) ? known.incarnation() + 1 : 1, payload);
+		this.wiring.lifelines().applyOptions();
 		begin();
-		if (!this.parts.table().isReference()) {
-			this.parts.detector().probe(Probe.Reason.HASTE, before);
+		if (!this.wiring.table().isTarantoolMode()) {
+			this.wiring.detector().probe(Probe.Reason.EXPEDITED, before);
 		}
 	}
 
@@ -172,8 +176,8 @@ public final class SwimProtocol {
 	 * Returns the entry point for received messages.
 	 * @return the message receiver
 	 */
-	public Inbox inbox() {
-		return this.parts.inbox();
+	public MessageReceiver inbox() {
+		return this.wiring.receiver();
 	}
 
 	/**
@@ -183,7 +187,7 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
-		this.parts.inbox().receiveUnreadable(uri);
+		this.wiring.receiver().receiveUnreadable(uri);
 	}
 
 	/**
@@ -196,20 +200,20 @@ public final class SwimProtocol {
 	 * message
 	 */
 	public @Nullable MemberUri recipient(MemberUri to, Message message) {
-		Rumor known = this.parts.table().get(to);
-		boolean greeted = message instanceof Message.Ping && known != null && known.isGone()
-				&& this.parts.joining().isSeed(to);
-		return (known != null && !greeted) ? to : null;
+		Rumor known = this.wiring.table().get(to);
+		boolean isSeedContact = message instanceof Message.Ping && known != null && known.isGone()
+				&& this.wiring.joiner().isSeed(to);
+		return (known != null && !isSeedContact) ? to : null;
 	}
 
 	/**
 	 * Reports that queued messages could not be sent, for example because name resolution
 	 * failed.
 	 * @param to the recipient
-	 * @param why the reason for the failure
+	 * @param reason the reason for the failure
 	 */
-	public void undeliverable(MemberUri to, SendResult why) {
-		this.parts.probes().of(to).forEach((probe) -> probe.sent(why));
+	public void undeliverable(MemberUri to, SendResult reason) {
+		this.wiring.probes().pendingFor(to).forEach((probe) -> probe.onSendResult(reason));
 	}
 
 	// Application requests
@@ -219,18 +223,18 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void addMember(MemberUri uri) {
-		this.parts.runState().enter();
-		this.parts.rumors().add(uri);
-		this.parts.addresses().trust(uri);
+		this.wiring.runState().enter();
+		this.wiring.gossip().addMember(uri);
+		this.wiring.addresses().trust(uri);
 	}
 
 	/**
 	 * Pings an address once.
 	 * @param uri the address to ping
-	 * @param whenDone called exactly once with the result
+	 * @param callback called exactly once with the result
 	 */
-	public void probe(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		this.parts.pinger().pingTrusted(uri, whenDone);
+	public void probe(MemberUri uri, Consumer<ProbeResult> callback) {
+		this.wiring.pinger().pingTrusted(uri, callback);
 	}
 
 	/**
@@ -238,10 +242,10 @@ public final class SwimProtocol {
 	 * no suspicion.
 	 * @param uri the member to ping
 	 * @param via the member itself, or another member that forwards the ping
-	 * @param whenAnswered called once if the member answers
+	 * @param onAnswered called once if the member answers
 	 */
-	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
-		this.parts.pinger().pingVia(uri, via, whenAnswered);
+	public void call(MemberUri uri, MemberUri via, Runnable onAnswered) {
+		this.wiring.pinger().pingVia(uri, via, onAnswered);
 	}
 
 	/**
@@ -249,7 +253,7 @@ public final class SwimProtocol {
 	 * @return the seeds, or an empty list if a seed is alive
 	 */
 	public List<MemberUri> lostSeeds() {
-		return this.parts.joining().lost();
+		return this.wiring.joiner().lostSeeds();
 	}
 
 	/**
@@ -257,25 +261,27 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void doubt(MemberUri uri) {
-		if (this.parts.runState().enter()) {
-			this.parts.detector().doubt(uri);
+		if (this.wiring.runState().enter()) {
+			this.wiring.detector().probeAfterFailedCall(uri);
 		}
 	}
 
 	/**
 	 * Compares this node's member list with that of another member.
 	 * @param uri the other member
-	 * @param whenDone called exactly once with the differences, or with an empty optional
+	 * @param callback called exactly once with the differences, or with an empty optional
 	 * if the member does not answer or does not support the comparison
 	 */
-	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> whenDone) {
-		if (!this.parts.runState().enter()) {
-			whenDone.accept(Optional.empty());
+	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> callback) {
+		if (!this.wiring.runState().enter()) {
+			callback.accept(Optional.empty());
 		}
-		else if (this.parts.divergence().ask(uri, whenDone)) {
-			this.parts.pinger()
-				.ping(uri, (result) -> this.parts.divergence()
-					.probed(uri, result instanceof ProbeResult.Alive && this.parts.views().isAgreed()));
+		else if (this.wiring.divergence().requestDifferences(uri, callback)) {
+			this.wiring.pinger()
+				.ping(uri,
+						(result) -> this.wiring.divergence()
+							.onProbeCompleted(uri,
+									result instanceof ProbeResult.Alive && this.wiring.antiEntropy().isInSync()));
 		}
 	}
 
@@ -285,7 +291,7 @@ public final class SwimProtocol {
 	 * @return for each such member, whether the member lists match
 	 */
 	public Map<MemberUri, Boolean> agreement() {
-		return this.parts.divergence().all();
+		return this.wiring.divergence().agreement();
 	}
 
 	/**
@@ -294,7 +300,7 @@ public final class SwimProtocol {
 	 * @return the number of networks to which the ping was sent
 	 */
 	public int broadcast(int port) {
-		return this.parts.pinger().broadcast(port);
+		return this.wiring.pinger().broadcast(port);
 	}
 
 	/**
@@ -304,7 +310,7 @@ public final class SwimProtocol {
 	 * be too large, in which case nothing is changed
 	 */
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
-		this.parts.self().set(changes);
+		this.wiring.localMember().updatePayload(changes);
 	}
 
 	/**
@@ -312,16 +318,16 @@ public final class SwimProtocol {
 	 * @throws InvalidPayloadException if this node's payload no longer fits in a packet
 	 */
 	public void encryptionChanged() {
-		this.parts.self().checkFits(payload());
-		reconsiderAbilities();
+		this.wiring.localMember().checkFits(payload());
+		updateCapabilities();
 	}
 
 	/**
 	 * Returns the protocol for published events.
 	 * @return the instance that the constructor's {@code overlay} function created
 	 */
-	public Underlay.Overlay overlay() {
-		return this.parts.publications();
+	public PublicationBridge.Overlay overlay() {
+		return this.wiring.publications();
 	}
 
 	/**
@@ -330,7 +336,7 @@ public final class SwimProtocol {
 	 * @return {@code false} if the member is unknown, has already left, or is this node
 	 */
 	public boolean markLeft(MemberUri uri) {
-		return this.parts.departure().markLeft(uri);
+		return this.wiring.leaveAnnouncer().markLeft(uri);
 	}
 
 	/**
@@ -339,8 +345,8 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void removeMember(MemberUri uri) {
-		this.parts.rumors().forget(uri, Evidence.own(Cause.REQUESTED));
-		this.parts.table().gone().forget(uri);
+		this.wiring.gossip().removeMember(uri, Evidence.own(Cause.REQUESTED));
+		this.wiring.table().departed().remove(uri);
 	}
 
 	/**
@@ -348,21 +354,21 @@ public final class SwimProtocol {
 	 * @param uris the allowed members, or an empty collection to allow all
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
-		this.parts.rumors().allow(uris);
-		this.parts.detector().allowedMembersChanged();
-		reconsiderAbilities();
+		this.wiring.gossip().setAllowedMembers(uris);
+		this.wiring.detector().allowedMembersChanged();
+		updateCapabilities();
 	}
 
 	/**
 	 * Stops the features that this node no longer supports, and gossips its current
 	 * capabilities.
 	 */
-	private void reconsiderAbilities() {
-		if (this.parts.runState().isRunning()) {
-			if (!this.parts.abilities().has(Ability.VIEW_DIGEST)) {
-				this.parts.views().breakOff();
+	private void updateCapabilities() {
+		if (this.wiring.runState().isRunning()) {
+			if (!this.wiring.capabilities().has(Capability.VIEW_DIGEST)) {
+				this.wiring.antiEntropy().cancelExchanges();
 			}
-			this.parts.self().refresh();
+			this.wiring.localMember().announceIfChanged();
 		}
 	}
 
@@ -376,25 +382,25 @@ public final class SwimProtocol {
 		MembershipOptions before = this.options;
 		this.options = options;
 		try {
-			this.parts.self().checkFits(payload());
+			this.wiring.localMember().checkFits(payload());
 		}
 		catch (InvalidPayloadException ex) {
 			this.options = before;
 			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(),
 					"use a larger value: " + ex.getMessage());
 		}
-		if (this.parts.table().isReference()) {
-			this.parts.table().forgetSupplements();
-			this.parts.dissemination().forgetSupplements();
+		if (this.wiring.table().isTarantoolMode()) {
+			this.wiring.table().clearSupplements();
+			this.wiring.dissemination().clearSupplements();
 		}
-		this.parts.table().suspicions().forEach(Suspicion::setTimer);
-		if (this.parts.runState().isRunning()) {
-			this.parts.lifelines().begin();
+		this.wiring.table().suspicions().forEach(Suspicion::setTimer);
+		if (this.wiring.runState().isRunning()) {
+			this.wiring.lifelines().applyOptions();
 		}
-		this.parts.admission().reconsider();
-		reconsiderAbilities();
-		this.parts.dissemination().wake();
-		this.parts.forgetting().begin();
+		this.wiring.admission().scheduleCapacityCheck();
+		updateCapabilities();
+		this.wiring.dissemination().scheduleRound();
+		this.wiring.reaper().start();
 	}
 
 	/**
@@ -410,7 +416,7 @@ public final class SwimProtocol {
 	 * @return the payload
 	 */
 	public Payload payload() {
-		return this.parts.self().payload();
+		return this.wiring.localMember().payload();
 	}
 
 	/**
@@ -418,8 +424,8 @@ public final class SwimProtocol {
 	 * to rumors about itself.
 	 * @return the extension data
 	 */
-	public Supplement supplement() {
-		return this.parts.abilities().ownSupplement();
+	public RumorSupplement supplement() {
+		return this.wiring.capabilities().ownSupplement();
 	}
 
 	/**
@@ -427,15 +433,15 @@ public final class SwimProtocol {
 	 * @return the current state
 	 */
 	public ProtocolState state() {
-		return new ProtocolState(this.parts.detector().periodBegunNanos(), this.parts.detector().periodNanos(),
-				this.parts.dissemination().size(), this.parts.table().gone().tombstones(),
-				this.parts.duplicates().hasTwin(), this.parts.isolation().isFound(),
-				this.parts.isolation().answeredNanos());
+		return new ProtocolState(this.wiring.detector().periodStartNanos(), this.wiring.detector().periodNanos(),
+				this.wiring.dissemination().size(), this.wiring.table().departed().tombstones(),
+				this.wiring.duplicates().hasDuplicate(), this.wiring.isolation().isIsolated(),
+				this.wiring.isolation().lastResponseNanos());
 	}
 
 	/** Returns the protocol's components, for tests. */
-	Parts parts() {
-		return this.parts;
+	Wiring wiring() {
+		return this.wiring;
 	}
 
 }

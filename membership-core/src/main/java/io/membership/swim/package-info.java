@@ -2,9 +2,9 @@
  * The SWIM protocol as a state machine with no socket, thread, clock or randomness of its
  * own. Input arrives as calls to {@link io.membership.swim.SwimProtocol} and its
  * {@code MessageReceiver}, and all output goes through
- * {@link io.membership.swim.Environment}. The same code therefore runs in production and
- * in simulation. Applications do not use this package, apart from the few types that
- * {@code net.Platform} refers to.
+ * {@link io.membership.swim.state.Environment}. The same code therefore runs in
+ * production and in simulation. Applications do not use this package, apart from the few
+ * types that {@code net.Platform} refers to.
  * <p>
  * A <em>rumor</em> is one gossiped member state. A <em>lifeline</em> is an idle TCP
  * connection for crash detection, and a <em>refusal</em> is an ICMP port unreachable.

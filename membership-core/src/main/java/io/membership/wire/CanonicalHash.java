@@ -35,17 +35,17 @@ final class CanonicalHash {
 
 	private static final long ARRAY = 8;
 
-	private static final double LARGEST_INTEGER = 0x1p64;
+	private static final double UINT64_LIMIT = 0x1p64;
 
-	private final Input in;
+	private final MessagePackInput in;
 
-	private CanonicalHash(Input in) {
+	private CanonicalHash(MessagePackInput in) {
 		this.in = in;
 	}
 
-	/** Returns the hash of a {@linkplain Structure well-formed} value. */
+	/** Returns the hash of a {@linkplain MessagePackValidator well-formed} value. */
 	static long of(byte[] encoded) {
-		return new CanonicalHash(new Input(encoded)).value();
+		return new CanonicalHash(new MessagePackInput(encoded)).value();
 	}
 
 	private long value() {
@@ -74,7 +74,7 @@ final class CanonicalHash {
 		if (LuaNumbers.isLong(value)) {
 			return integer((long) value);
 		}
-		if (value == Math.rint(value) && value > 0 && value < LARGEST_INTEGER) {
+		if (value == Math.rint(value) && value > 0 && value < UINT64_LIMIT) {
 			return integer(new BigDecimal(value).toBigInteger());
 		}
 		return Hash64.fold(FLOAT, Double.doubleToLongBits(value));
@@ -111,11 +111,12 @@ final class CanonicalHash {
 
 	private long extension() {
 		ExtensionTypeHeader header = this.in.extensionHeader();
-		int content = this.in.take(header.getLength());
-		byte[] body = this.in.since(content);
-		BigDecimal decimal = (header.getType() == MessagePackTypes.DECIMAL) ? Decimals.decode(body) : null;
+		int content = this.in.consume(header.getLength());
+		byte[] body = this.in.bytesSince(content);
+		BigDecimal decimal = (header.getType() == MessagePackExtensionTypes.DECIMAL)
+				? TarantoolDecimalCodec.decode(body) : null;
 		if (decimal != null) {
-			body = Decimals.encode(decimal);
+			body = TarantoolDecimalCodec.encode(decimal);
 		}
 		return Hash64.fold(Hash64.fold(EXTENSION, header.getType()), Hash64.of(body));
 	}

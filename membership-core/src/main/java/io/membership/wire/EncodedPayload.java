@@ -11,10 +11,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
+import io.membership.message.Payload;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
-
-import io.membership.message.Payload;
 
 /**
  * A member's metadata (payload) in wire format: the bytes of a MessagePack map or array,
@@ -37,14 +36,14 @@ final class EncodedPayload implements Payload {
 	 * The nesting depth around a value: the packet, the rumor array, the rumor and the
 	 * payload.
 	 */
-	private static final int ENCLOSING = 4;
+	private static final int ENCLOSING_DEPTH = 4;
 
 	/** The maximum number of characters of a key that an exception message quotes. */
-	private static final int LONGEST_NAME = 100;
+	private static final int MAX_QUOTED_KEY_LENGTH = 100;
 
 	private final byte[] encoded;
 
-	private volatile @Nullable View content;
+	private volatile @Nullable LazyMap content;
 
 	/**
 	 * The cached hash, or 0 if it is not computed yet. A hash of 0 is recomputed on each
@@ -54,23 +53,23 @@ final class EncodedPayload implements Payload {
 
 	/**
 	 * Creates a payload.
-	 * @param encoded a {@linkplain Structure well-formed} map or array, which is not
-	 * copied
+	 * @param encoded a {@linkplain MessagePackValidator well-formed} map or array, which
+	 * is not copied
 	 */
 	EncodedPayload(byte[] encoded) {
 		this.encoded = encoded;
 	}
 
 	/** Returns the payload between a start position and the input's current position. */
-	static EncodedPayload since(int start, Input in) {
+	static EncodedPayload readSince(int start, MessagePackInput in) {
 		boolean empty = in.position() - start == 1;
 		if (empty) {
-			return (in.at(start) == EMPTY.encoded[0]) ? EMPTY : EMPTY_MAP;
+			return (in.byteAt(start) == EMPTY.encoded[0]) ? EMPTY : EMPTY_MAP;
 		}
-		return new EncodedPayload(in.since(start));
+		return new EncodedPayload(in.bytesSince(start));
 	}
 
-	void writeTo(Output out) {
+	void writeTo(MessagePackOutput out) {
 		out.encoded(this.encoded);
 	}
 
@@ -79,12 +78,12 @@ final class EncodedPayload implements Payload {
 	 */
 	@Override
 	public Map<String, @Nullable Object> toMap() {
-		View known = this.content;
-		if (known == null) {
-			known = new View();
-			this.content = known;
+		LazyMap result = this.content;
+		if (result == null) {
+			result = new LazyMap();
+			this.content = result;
 		}
-		return known;
+		return result;
 	}
 
 	@Override
@@ -94,12 +93,12 @@ final class EncodedPayload implements Payload {
 
 	@Override
 	public long canonicalHash() {
-		long known = this.canonicalHash;
-		if (known == 0) {
-			known = CanonicalHash.of(this.encoded);
-			this.canonicalHash = known;
+		long result = this.canonicalHash;
+		if (result == 0) {
+			result = CanonicalHash.of(this.encoded);
+			this.canonicalHash = result;
 		}
-		return known;
+		return result;
 	}
 
 	/**
@@ -107,23 +106,23 @@ final class EncodedPayload implements Payload {
 	 * early and applying the update is cheap.
 	 */
 	static Map<String, @Nullable Object> encoded(Map<String, ? extends @Nullable Object> changes) {
-		PackedOutput out = new PackedOutput();
-		ValueWriter writer = new ValueWriter(out, ENCLOSING);
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
+		MessagePackValueWriter writer = new MessagePackValueWriter(out, ENCLOSING_DEPTH);
 		Map<String, @Nullable Object> encoded = new LinkedHashMap<>();
 		changes.forEach((key, value) -> {
 			out.clear();
 			if (value != null) {
 				writer.write(value, Entry.name(key));
 			}
-			encoded.put(key, (value != null) ? new Verbatim(out.toByteArray()) : null);
+			encoded.put(key, (value != null) ? new RawMessagePackValue(out.toByteArray()) : null);
 		});
 		return encoded;
 	}
 
 	/** Encodes an event as a payload with one entry, whose value may be {@code null}. */
 	static EncodedPayload ofPublication(String name, @Nullable Object value) {
-		PackedOutput out = new PackedOutput();
-		ValueWriter writer = new ValueWriter(out, ENCLOSING);
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
+		MessagePackValueWriter writer = new MessagePackValueWriter(out, ENCLOSING_DEPTH);
 		out.mapHeader(1);
 		writer.write(name, "The name of an event");
 		writer.write(value, "event" + Entry.quoted(name));
@@ -135,12 +134,12 @@ final class EncodedPayload implements Payload {
 		Map<String, Entry> entries = entries();
 		boolean changed = false;
 		for (Map.Entry<String, ? extends @Nullable Object> change : encoded(changes).entrySet()) {
-			changed |= change(entries, change.getKey(), change.getValue());
+			changed |= applyChange(entries, change.getKey(), change.getValue());
 		}
 		return changed ? of(entries.values()) : this;
 	}
 
-	private static boolean change(Map<String, Entry> entries, String key, @Nullable Object value) {
+	private static boolean applyChange(Map<String, Entry> entries, String key, @Nullable Object value) {
 		if (value == null) {
 			return entries.remove(key) != null;
 		}
@@ -157,7 +156,7 @@ final class EncodedPayload implements Payload {
 		if (entries.isEmpty()) {
 			return EMPTY;
 		}
-		PackedOutput out = new PackedOutput();
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
 		out.mapHeader(entries.size());
 		entries.forEach((entry) -> entry.writeTo(out));
 		return new EncodedPayload(out.toByteArray());
@@ -168,17 +167,17 @@ final class EncodedPayload implements Payload {
 	 * wins.
 	 */
 	private Map<String, Entry> entries() {
-		Input in = new Input(this.encoded);
+		MessagePackInput in = new MessagePackInput(this.encoded);
 		boolean array = in.nextType() == ValueType.ARRAY;
 		int size = array ? in.arrayHeader() : in.mapHeader();
 		Map<String, Entry> entries = new LinkedHashMap<>();
 		for (int i = 1; i <= size; i++) {
 			int start = in.position();
-			String text = array ? String.valueOf(i) : String.valueOf(ValueReader.forApplications(in).key());
-			byte[] key = array ? Entry.encode(i, text) : in.since(start);
+			String text = array ? String.valueOf(i) : String.valueOf(MessagePackValueReader.forApplications(in).key());
+			byte[] key = array ? Entry.encode(i, text) : in.bytesSince(start);
 			int middle = in.position();
 			in.skip();
-			entries.put(text, new Entry(key, in.since(middle)));
+			entries.put(text, new Entry(key, in.bytesSince(middle)));
 		}
 		return entries;
 	}
@@ -202,26 +201,26 @@ final class EncodedPayload implements Payload {
 	 * A lazily decoded map of the content. The decoded objects are only weakly
 	 * referenced, because they may take a hundred times the encoded size.
 	 */
-	private final class View extends AbstractMap<String, @Nullable Object> implements Content, Serializable {
+	private final class LazyMap extends AbstractMap<String, @Nullable Object> implements EncodedMap, Serializable {
 
 		private static final long serialVersionUID = 1L;
 
-		private transient volatile @Nullable WeakReference<Map<String, @Nullable Object>> last;
+		private transient volatile @Nullable WeakReference<Map<String, @Nullable Object>> cache;
 
-		private @Nullable Map<String, @Nullable Object> atHand() {
-			WeakReference<Map<String, @Nullable Object>> reference = this.last;
+		private @Nullable Map<String, @Nullable Object> cached() {
+			WeakReference<Map<String, @Nullable Object>> reference = this.cache;
 			return (reference != null) ? reference.get() : null;
 		}
 
 		private Map<String, @Nullable Object> decoded() {
-			Map<String, @Nullable Object> known = atHand();
-			if (known == null) {
+			Map<String, @Nullable Object> result = cached();
+			if (result == null) {
 				Map<String, @Nullable Object> map = new LinkedHashMap<>();
 				entries().forEach((key, entry) -> map.put(key, entry.decodedValue()));
-				known = Collections.unmodifiableMap(map);
-				this.last = new WeakReference<>(known);
+				result = Collections.unmodifiableMap(map);
+				this.cache = new WeakReference<>(result);
 			}
-			return known;
+			return result;
 		}
 
 		@Override
@@ -245,19 +244,19 @@ final class EncodedPayload implements Payload {
 		 */
 		@Override
 		public @Nullable Object get(@Nullable Object key) {
-			Map<String, @Nullable Object> known = atHand();
-			if (known != null) {
-				return known.get(key);
+			Map<String, @Nullable Object> result = cached();
+			if (result != null) {
+				return result.get(key);
 			}
-			Input in = new Input(EncodedPayload.this.encoded);
+			MessagePackInput in = new MessagePackInput(EncodedPayload.this.encoded);
 			if (in.nextType() == ValueType.ARRAY) {
 				boolean mayBeIndex = in.arrayHeader() > 0 && key instanceof String index
 						&& index.chars().allMatch(Character::isDigit);
 				return mayBeIndex ? decoded().get(key) : null;
 			}
-			ValueReader reader = ValueReader.forApplications(in);
+			MessagePackValueReader reader = MessagePackValueReader.forApplications(in);
 			Object value = null;
-			for (int left = in.mapHeader(); left > 0; left--) {
+			for (int remaining = in.mapHeader(); remaining > 0; remaining--) {
 				if (String.valueOf(reader.key()).equals(key)) {
 					value = reader.value();
 				}
@@ -296,21 +295,21 @@ final class EncodedPayload implements Payload {
 		}
 
 		static String quoted(@Nullable String key) {
-			return (key != null && key.length() > LONGEST_NAME) ? "[" + key.substring(0, LONGEST_NAME) + "…]"
-					: "[" + key + "]";
+			return (key != null && key.length() > MAX_QUOTED_KEY_LENGTH)
+					? "[" + key.substring(0, MAX_QUOTED_KEY_LENGTH) + "…]" : "[" + key + "]";
 		}
 
 		static byte[] encode(Object value, String name) {
-			PackedOutput out = new PackedOutput();
-			new ValueWriter(out, ENCLOSING).write(value, name);
+			ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
+			new MessagePackValueWriter(out, ENCLOSING_DEPTH).write(value, name);
 			return out.toByteArray();
 		}
 
 		@Nullable Object decodedValue() {
-			return ValueReader.forApplications(new Input(this.value)).value();
+			return MessagePackValueReader.forApplications(new MessagePackInput(this.value)).value();
 		}
 
-		void writeTo(Output out) {
+		void writeTo(MessagePackOutput out) {
 			out.encoded(this.key);
 			out.encoded(this.value);
 		}

@@ -13,7 +13,7 @@ final class Hkdf {
 
 	private static final String HMAC = "HmacSHA256";
 
-	private static final int BLOCK = 64;
+	private static final int BLOCK_BYTES = 64;
 
 	private Hkdf() {
 	}
@@ -28,7 +28,7 @@ final class Hkdf {
 	static byte[] derive(byte[] secret, byte[] salt, byte[] info) {
 		// FIPS providers reject short HMAC keys, even for a public salt. HMAC pads its
 		// key with the same zeros (RFC 2104 §2), so the result is unchanged
-		byte[] padded = Arrays.copyOf(salt, Math.max(salt.length, BLOCK));
+		byte[] padded = Arrays.copyOf(salt, Math.max(salt.length, BLOCK_BYTES));
 		Mac expansion = mac(mac(padded).doFinal(secret));
 		expansion.update(info);
 		return expansion.doFinal(new byte[] { 1 });

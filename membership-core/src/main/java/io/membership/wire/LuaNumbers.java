@@ -17,13 +17,13 @@ final class LuaNumbers {
 	/**
 	 * Reads the next value as a number, or returns the fallback if it is not numeric.
 	 */
-	static double read(Input in, double otherwise) {
+	static double read(MessagePackInput in, double fallback) {
 		return switch (in.nextType()) {
 			case INTEGER -> in.integerAsDouble();
 			case FLOAT -> in.float64();
 			default -> {
 				String text = in.text();
-				yield (text != null) ? parse(text.strip(), otherwise) : otherwise;
+				yield (text != null) ? parse(text.strip(), fallback) : fallback;
 			}
 		};
 	}
@@ -33,8 +33,8 @@ final class LuaNumbers {
 		return value == Math.rint(value) && value >= Long.MIN_VALUE && value < 0x1p63;
 	}
 
-	private static double parse(String text, double otherwise) {
-		return DECIMAL.matcher(text).matches() ? Double.parseDouble(text) : otherwise;
+	private static double parse(String text, double fallback) {
+		return DECIMAL.matcher(text).matches() ? Double.parseDouble(text) : fallback;
 	}
 
 }

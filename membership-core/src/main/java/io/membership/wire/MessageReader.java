@@ -12,71 +12,72 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
  * Decodes one message, {@code [sender, type, data, rumors]}. The piggybacked rumors are
- * read first, because they apply even if the data is invalid. The {@link MessageKind}
- * then reads the fields of the data. After the first invalid field, all reads return
- * default values and the result is a {@link Message.Unknown}.
+ * read first, because they apply even if the data is invalid. The
+ * {@link MessageTypeCodec} then reads the fields of the data. After the first invalid
+ * field, all reads return default values and the result is a {@link Message.Unknown}.
  */
 final class MessageReader {
 
 	/**
 	 * The maximum length of a list of digests or numbers. This version never sends more.
 	 */
-	private static final int MOST_NUMBERS = 256;
+	private static final int MAX_NUMBERS = 256;
 
-	private static final ProbeData BLANK = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of());
+	private static final ProbeData EMPTY_PROBE_DATA = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN,
+			Map.of());
 
-	private final Input in;
+	private final MessagePackInput in;
 
 	private final UriCache uris;
 
-	private final RumorReader statements;
+	private final RumorReader rumorReader;
 
 	private @Nullable MemberUri sender;
 
-	private List<Rumor> riders = List.of();
+	private List<Rumor> piggybackedRumors = List.of();
 
 	/** Whether all fields so far had the expected shape. */
-	private boolean sound = true;
+	private boolean valid = true;
 
 	private int skipped;
 
 	/**
 	 * Creates a reader.
 	 * @param encoded the decrypted packet
-	 * @param levels the packet's {@linkplain Structure#levels nesting depth}
+	 * @param depth the packet's {@linkplain MessagePackValidator#depth nesting depth}
 	 * @param uris the cache of parsed URIs
 	 */
-	MessageReader(byte[] encoded, int levels, UriCache uris) {
-		this.in = new Input(encoded);
+	MessageReader(byte[] encoded, int depth, UriCache uris) {
+		this.in = new MessagePackInput(encoded);
 		this.uris = uris;
-		this.statements = new RumorReader(this.in, levels, uris);
+		this.rumorReader = new RumorReader(this.in, depth, uris);
 	}
 
-	Decoded read() {
+	DecodeResult read() {
 		tuple(4);
-		if (!this.sound) {
-			return new Decoded.Dropped(DropReason.NOT_A_MESSAGE);
+		if (!this.valid) {
+			return new DecodeResult.Dropped(DropReason.NOT_A_MESSAGE);
 		}
 		this.sender = this.uris.read(this.in);
-		MessageKind<?> kind = MessageKind.named(this.in.text());
+		MessageTypeCodec<?> codec = MessageTypeCodec.forName(this.in.text());
 		int data = this.in.position();
 		this.in.skip();
-		this.riders = this.in.skipIfEmptyArray() ? List.of() : rumors();
-		if (!this.sound) {
+		this.piggybackedRumors = this.in.skipIfEmptyArray() ? List.of() : rumors();
+		if (!this.valid) {
 			// Without a sender, this is probably ciphertext that happens to start like a
 			// message
-			return new Decoded.Dropped((this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
+			return new DecodeResult.Dropped((this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
 		}
-		this.in.back(data);
-		Message message = (kind != null) ? kind.reader().apply(this) : null;
-		return new Decoded.Understood(
-				(message != null && this.sound) ? message : new Message.Unknown(this.sender, this.riders),
+		this.in.rewind(data);
+		Message message = (codec != null) ? codec.reader().apply(this) : null;
+		return new DecodeResult.Success(
+				(message != null && this.valid) ? message : new Message.Unknown(this.sender, this.piggybackedRumors),
 				this.skipped);
 	}
 
@@ -85,8 +86,8 @@ final class MessageReader {
 	}
 
 	/** Returns the piggybacked rumors. */
-	List<Rumor> riders() {
-		return this.riders;
+	List<Rumor> piggybackedRumors() {
+		return this.piggybackedRumors;
 	}
 
 	/** Reads the header of an array that must have the given length. */
@@ -107,16 +108,16 @@ final class MessageReader {
 
 	/** Reads a boolean. A value of any other type is read as {@code false}. */
 	boolean bool() {
-		if (this.sound && this.in.nextType() != ValueType.BOOLEAN) {
+		if (this.valid && this.in.nextType() != ValueType.BOOLEAN) {
 			this.in.skip();
 			return false;
 		}
-		return this.sound && this.in.bool();
+		return this.valid && this.in.bool();
 	}
 
 	List<Long> numbers() {
 		int count = isNext(ValueType.ARRAY) ? this.in.arrayHeader() : 0;
-		return require(count <= MOST_NUMBERS) ? elements(count, this::number) : List.of();
+		return require(count <= MAX_NUMBERS) ? elements(count, this::number) : List.of();
 	}
 
 	/** Reads the digests of a member list. Their number must be a power of two. */
@@ -129,30 +130,30 @@ final class MessageReader {
 	ProbeData probe() {
 		ProbeData data = isNext(ValueType.MAP) ? ProbeDataReader.read(this.in) : null;
 		require(data != null);
-		return (data != null) ? data : BLANK;
+		return (data != null) ? data : EMPTY_PROBE_DATA;
 	}
 
 	List<Rumor> rumors() {
-		return table(this.statements::rumor);
+		return table(this.rumorReader::rumor);
 	}
 
 	List<Rumor> entries() {
-		return table(this.statements::entry);
+		return table(this.rumorReader::entry);
 	}
 
 	List<Publication> publications() {
-		return table(this::publicationOrNone);
+		return table(this::publicationOrNull);
 	}
 
 	/**
 	 * Reads a published event. An invalid event is skipped without invalidating the
 	 * message.
 	 */
-	private @Nullable Publication publicationOrNone() {
+	private @Nullable Publication publicationOrNull() {
 		int start = this.in.position();
 		Publication publication = publication();
-		this.sound = true;
-		this.in.back(start);
+		this.valid = true;
+		this.in.rewind(start);
 		this.in.skip();
 		return publication;
 	}
@@ -160,24 +161,24 @@ final class MessageReader {
 	/** Reads {@code [origin, boot id, number, age, {name: value}]}. */
 	private @Nullable Publication publication() {
 		tuple(5);
-		MemberUri origin = this.sound ? this.uris.read(this.in) : null;
+		MemberUri origin = this.valid ? this.uris.read(this.in) : null;
 		long bootId = number();
 		long number = number();
 		long age = number();
 		int content = this.in.position();
-		require(bootId > 0 && bootId <= Supplement.MAX_BOOT_ID && number > 0 && age >= 0);
+		require(bootId > 0 && bootId <= RumorSupplement.MAX_BOOT_ID && number > 0 && age >= 0);
 		if (origin == null || !isNext(ValueType.MAP) || this.in.mapHeader() != 1 || !this.in.nextIsString()) {
 			return null;
 		}
 		this.in.skip(2);
-		return new Publication(origin, bootId, number, age, EncodedPayload.since(content, this.in));
+		return new Publication(origin, bootId, number, age, EncodedPayload.readSince(content, this.in));
 	}
 
 	/**
 	 * Reads an array. A map is read as an empty array, because both are tables in Lua.
 	 */
 	private <T> List<T> table(Supplier<@Nullable T> element) {
-		if (this.sound && this.in.nextType() == ValueType.MAP) {
+		if (this.valid && this.in.nextType() == ValueType.MAP) {
 			this.in.skip();
 			return List.of();
 		}
@@ -198,12 +199,12 @@ final class MessageReader {
 	}
 
 	private boolean isNext(ValueType type) {
-		return this.sound && require(this.in.nextType() == type);
+		return this.valid && require(this.in.nextType() == type);
 	}
 
 	private boolean require(boolean condition) {
-		this.sound &= condition;
-		return this.sound;
+		this.valid &= condition;
+		return this.valid;
 	}
 
 }

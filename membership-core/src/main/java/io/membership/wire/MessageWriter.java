@@ -10,7 +10,7 @@ import io.membership.message.Payload;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class MessageWriter {
 
 	/** The nesting depth around a value: the packet and its data element. */
-	private static final int ENCLOSING = 2;
+	private static final int ENCLOSING_DEPTH = 2;
 
-	private final Output out;
+	private final MessagePackOutput out;
 
 	private final Consumer<Rumor> rumors = this::rumor;
 
-	MessageWriter(Output out) {
+	MessageWriter(MessagePackOutput out) {
 		this.out = out;
 	}
 
@@ -37,9 +37,9 @@ final class MessageWriter {
 		}
 		this.out.arrayHeader(4);
 		this.out.uri(sender);
-		MessageKind<?> kind = MessageKind.of(message);
-		this.out.text(kind.name());
-		kind.writeData(message, this);
+		MessageTypeCodec<?> codec = MessageTypeCodec.of(message);
+		this.out.text(codec.name());
+		codec.writeData(message, this);
 		array(message.rumors(), this.rumors);
 	}
 
@@ -93,21 +93,21 @@ final class MessageWriter {
 	}
 
 	void rumor(Rumor rumor) {
-		boolean supplemented = !rumor.says(Supplement.NONE);
+		boolean supplemented = !rumor.hasSupplement(RumorSupplement.NONE);
 		this.out.arrayHeader(supplemented ? 6 : 5);
-		statement(rumor);
+		memberState(rumor);
 		timeToLive(rumor.timeToLive());
 		if (supplemented) {
-			SupplementFormat.write(rumor, this.out);
+			RumorSupplementCodec.write(rumor, this.out);
 		}
 	}
 
 	void entry(Rumor rumor) {
 		this.out.arrayHeader(4);
-		statement(rumor);
+		memberState(rumor);
 	}
 
-	private void statement(Rumor rumor) {
+	private void memberState(Rumor rumor) {
 		this.out.uri(rumor.uri());
 		this.out.integer(rumor.status().code());
 		this.out.integer(rumor.incarnation());
@@ -180,7 +180,7 @@ final class MessageWriter {
 	}
 
 	private void extra(Map<?, ?> extra) {
-		ValueWriter values = new ValueWriter(this.out, ENCLOSING);
+		MessagePackValueWriter values = new MessagePackValueWriter(this.out, ENCLOSING_DEPTH);
 		for (Map.Entry<?, ?> entry : extra.entrySet()) {
 			values.write(entry.getKey(), "data");
 			values.write(entry.getValue(), "data");

@@ -25,23 +25,23 @@ final class ProbeDataReader {
 	static final String SENT_AT = "ts";
 
 	/** The maximum number of entries, far more than any peer sends. */
-	private static final int MOST_ENTRIES = 32;
+	private static final int MAX_ENTRIES = 32;
 
 	/**
 	 * The maximum encoded size in bytes of a collection that is decoded, because objects
 	 * take many times more memory.
 	 */
-	private static final int LONGEST_COLLECTION = 32;
+	private static final int MAX_DECODED_COLLECTION_BYTES = 32;
 
 	private final Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
 
-	private final Input in;
+	private final MessagePackInput in;
 
-	private final ValueReader values;
+	private final MessagePackValueReader values;
 
-	private ProbeDataReader(Input in, int size) {
+	private ProbeDataReader(MessagePackInput in, int size) {
 		this.in = in;
-		this.values = ValueReader.faithful(in);
+		this.values = MessagePackValueReader.lossless(in);
 		for (int i = 0; i < size; i++) {
 			Object key = key();
 			this.entries.put(key, value(key));
@@ -61,19 +61,19 @@ final class ProbeDataReader {
 			return this.values.value();
 		}
 		int start = this.in.position();
-		Verbatim encoded = encoded();
-		boolean introduction = ProbeData.SOURCE_INTRODUCTION.equals(key) || ProbeData.TARGET_INTRODUCTION.equals(key);
-		if (!introduction || this.in.position() - start > LONGEST_COLLECTION) {
+		RawMessagePackValue encoded = encoded();
+		boolean introduction = ProbeData.SOURCE_ANNOUNCEMENT.equals(key) || ProbeData.TARGET_ANNOUNCEMENT.equals(key);
+		if (!introduction || this.in.position() - start > MAX_DECODED_COLLECTION_BYTES) {
 			return encoded;
 		}
-		this.in.back(start);
+		this.in.rewind(start);
 		return this.values.value();
 	}
 
-	private Verbatim encoded() {
+	private RawMessagePackValue encoded() {
 		int start = this.in.position();
 		this.in.skip();
-		return new Verbatim(this.in.since(start));
+		return new RawMessagePackValue(this.in.bytesSince(start));
 	}
 
 	private boolean isCollection() {
@@ -86,21 +86,21 @@ final class ProbeDataReader {
 	 * @param in the input, positioned at a map
 	 * @return the data, or {@code null} after skipping a map with too many entries
 	 */
-	static @Nullable ProbeData read(Input in) {
+	static @Nullable ProbeData read(MessagePackInput in) {
 		int size = in.mapHeader();
-		if (size > MOST_ENTRIES) {
+		if (size > MAX_ENTRIES) {
 			in.skip(2 * size);
 			return null;
 		}
 		ProbeDataReader reader = new ProbeDataReader(in, size);
-		MemberUri source = reader.takeUri(SOURCE);
-		MemberUri target = reader.takeUri(TARGET);
-		long sentAt = reader.takeTime(SENT_AT);
-		long answeredAt = reader.takeTime(ProbeData.ANSWERED_AT);
+		MemberUri source = reader.extractUri(SOURCE);
+		MemberUri target = reader.extractUri(TARGET);
+		long sentAt = reader.extractTime(SENT_AT);
+		long answeredAt = reader.extractTime(ProbeData.ANSWERED_AT);
 		return new ProbeData(source, target, sentAt, answeredAt, Collections.unmodifiableMap(reader.entries));
 	}
 
-	private @Nullable MemberUri takeUri(String key) {
+	private @Nullable MemberUri extractUri(String key) {
 		Object value = this.entries.get(key);
 		String text = (value instanceof Binary binary) ? new String(binary.toByteArray(), StandardCharsets.UTF_8)
 				: (value instanceof String string) ? string : null;
@@ -111,7 +111,7 @@ final class ProbeDataReader {
 		return uri;
 	}
 
-	private long takeTime(String key) {
+	private long extractTime(String key) {
 		long time = (this.entries.get(key) instanceof Number number) ? time(number) : ProbeData.UNKNOWN;
 		if (time > 0) {
 			this.entries.remove(key);

@@ -26,72 +26,72 @@ final class ReplayWindow {
 	private long newest = -1;
 
 	/** The most recently accepted sequence number. */
-	private long last;
+	private long lastAccepted;
 
-	private @Nullable Answer answer;
+	private @Nullable ChallengeResponse response;
 
 	/** The previous response, for packets that the latest response overtook. */
-	private @Nullable Answer answerBefore;
+	private @Nullable ChallengeResponse previousResponse;
 
 	/**
 	 * Returns whether a sequence number has not been received and is not older than the
 	 * window.
 	 */
-	boolean isNew(long number) {
-		if (number > this.newest) {
+	boolean isNew(long sequence) {
+		if (sequence > this.newest) {
 			return true;
 		}
-		return this.newest - number < SIZE && (this.received[word(number)] & bit(number)) == 0;
+		return this.newest - sequence < SIZE && (this.received[word(sequence)] & bit(sequence)) == 0;
 	}
 
 	/** Marks a {@linkplain #isNew new} sequence number as received. */
-	void accept(long number) {
-		if (number - this.newest >= SIZE) {
+	void accept(long sequence) {
+		if (sequence - this.newest >= SIZE) {
 			Arrays.fill(this.received, 0);
-			this.newest = number;
+			this.newest = sequence;
 		}
-		while (this.newest < number) {
+		while (this.newest < sequence) {
 			this.newest++;
 			this.received[word(this.newest)] &= ~bit(this.newest);
 		}
-		this.received[word(number)] |= bit(number);
-		this.last = number;
+		this.received[word(sequence)] |= bit(sequence);
+		this.lastAccepted = sequence;
 	}
 
 	/**
 	 * Records that the last accepted packet answers a challenge that was sent at the
 	 * given time.
 	 */
-	void answers(long askedNanos) {
-		this.answerBefore = this.answer;
-		this.answer = new Answer(this.last, askedNanos);
+	void onChallengeResponse(long challengedNanos) {
+		this.previousResponse = this.response;
+		this.response = new ChallengeResponse(this.lastAccepted, challengedNanos);
 	}
 
 	/**
 	 * Returns whether the last accepted packet is proven to have been sent at or after
 	 * the given time.
 	 */
-	boolean isSaidSince(long nanos) {
-		return follows(this.answer, nanos) || follows(this.answerBefore, nanos);
+	boolean wasSentSince(long nanos) {
+		return follows(this.response, nanos) || follows(this.previousResponse, nanos);
 	}
 
-	private boolean follows(@Nullable Answer answer, long nanos) {
-		return answer != null && this.last >= answer.number && answer.askedNanos - nanos >= 0;
+	private boolean follows(@Nullable ChallengeResponse response, long nanos) {
+		return response != null && this.lastAccepted >= response.sequence && response.challengedNanos - nanos >= 0;
 	}
 
-	private static int word(long number) {
-		return (int) (number / Long.SIZE % (SIZE / Long.SIZE));
+	private static int word(long sequence) {
+		return (int) (sequence / Long.SIZE % (SIZE / Long.SIZE));
 	}
 
-	private static long bit(long number) {
-		return 1L << (number % Long.SIZE);
+	private static long bit(long sequence) {
+		return 1L << (sequence % Long.SIZE);
 	}
 
 	/**
 	 * The sequence number of a challenge response, and the time at which the challenge
 	 * was sent.
 	 */
-	private record Answer(long number, long askedNanos) {
+	private record ChallengeResponse(long sequence, long challengedNanos) {
 
 	}
 

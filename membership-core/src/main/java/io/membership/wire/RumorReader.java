@@ -3,7 +3,7 @@ package io.membership.wire;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
@@ -28,9 +28,9 @@ final class RumorReader {
 	 * The maximum number of numeric strings per packet. Lua accepts them as numbers, but
 	 * no peer sends them, and parsing them is expensive for their size.
 	 */
-	private static final int MOST_TEXTS = 8;
+	private static final int MAX_NUMERIC_STRINGS = 8;
 
-	private final Input in;
+	private final MessagePackInput in;
 
 	private final UriCache uris;
 
@@ -38,13 +38,13 @@ final class RumorReader {
 	 * Whether the packet is nested deeply enough to hold a payload that is too deep to
 	 * forward.
 	 */
-	private final boolean deep;
+	private final boolean mayBeTooDeep;
 
-	private int texts;
+	private int numericStrings;
 
-	RumorReader(Input in, int levels, UriCache uris) {
+	RumorReader(MessagePackInput in, int depth, UriCache uris) {
 		this.in = in;
-		this.deep = levels > Structure.MOST_OF_PAYLOAD;
+		this.mayBeTooDeep = depth > MessagePackValidator.MAX_PAYLOAD_DEPTH;
 		this.uris = uris;
 	}
 
@@ -56,7 +56,8 @@ final class RumorReader {
 		double incarnation = number(length > 2, DEFAULT_INCARNATION);
 		EncodedPayload payload = payload(length > 3);
 		double timeToLive = number(length > 4, 0);
-		Supplement supplement = (length > 5) ? SupplementFormat.read(this.in, this.uris) : Supplement.NONE;
+		RumorSupplement supplement = (length > 5) ? RumorSupplementCodec.read(this.in, this.uris)
+				: RumorSupplement.NONE;
 		this.in.skip(length - 6);
 		return rumor(uri, status, incarnation, payload, timeToLive, supplement);
 	}
@@ -71,7 +72,7 @@ final class RumorReader {
 		double incarnation = number(length > 2, Double.NaN);
 		EncodedPayload payload = payload(length > 3);
 		this.in.skip(length - 4);
-		return rumor(uri, status, incarnation, payload, 0, Supplement.NONE);
+		return rumor(uri, status, incarnation, payload, 0, RumorSupplement.NONE);
 	}
 
 	/**
@@ -86,15 +87,15 @@ final class RumorReader {
 		return 0;
 	}
 
-	private double number(boolean present, double otherwise) {
+	private double number(boolean present, double fallback) {
 		if (!present) {
-			return otherwise;
+			return fallback;
 		}
-		if (this.in.nextIsString() && this.texts++ >= MOST_TEXTS) {
+		if (this.in.nextIsString() && this.numericStrings++ >= MAX_NUMERIC_STRINGS) {
 			this.in.skip();
 			return Double.NaN;
 		}
-		return LuaNumbers.read(this.in, otherwise);
+		return LuaNumbers.read(this.in, fallback);
 	}
 
 	/**
@@ -109,15 +110,15 @@ final class RumorReader {
 		int start = this.in.position();
 		this.in.skip();
 		boolean table = type == ValueType.MAP || type == ValueType.ARRAY;
-		return (table && !(this.deep && isTooDeep(start))) ? EncodedPayload.since(start, this.in) : null;
+		return (table && !(this.mayBeTooDeep && isTooDeep(start))) ? EncodedPayload.readSince(start, this.in) : null;
 	}
 
 	private boolean isTooDeep(int start) {
-		return Structure.levels(this.in.since(start)) > Structure.MOST_OF_PAYLOAD;
+		return MessagePackValidator.depth(this.in.bytesSince(start)) > MessagePackValidator.MAX_PAYLOAD_DEPTH;
 	}
 
 	private static @Nullable Rumor rumor(@Nullable MemberUri uri, double status, double incarnation,
-			@Nullable EncodedPayload payload, double timeToLive, Supplement supplement) {
+			@Nullable EncodedPayload payload, double timeToLive, RumorSupplement supplement) {
 		if (uri == null || !isIntegerWithin(status, STATUSES.length)
 				|| !isIntegerWithin(incarnation, Rumor.MAX_INCARNATION)) {
 			return null;

@@ -22,46 +22,46 @@ final class UriCache {
 	/**
 	 * The multiplier of Knuth's multiplicative hashing: 2^32 divided by the golden ratio.
 	 */
-	private static final int SPREAD = 0x9E3779B9;
+	private static final int HASH_MULTIPLIER = 0x9E3779B9;
 
 	private static final @Nullable MemberUri[] URIS = new MemberUri[1 << BITS];
 
-	private UnaryOperator<MemberUri> kept = UnaryOperator.identity();
+	private UnaryOperator<MemberUri> interner = UnaryOperator.identity();
 
-	/** Sets the function that interns URIs, see {@link DatagramCodec#sharing}. */
-	void share(UnaryOperator<MemberUri> keptElsewhere) {
-		this.kept = keptElsewhere;
+	/** Sets the function that interns URIs, see {@link PacketCodec#internUrisWith}. */
+	void setInterner(UnaryOperator<MemberUri> interner) {
+		this.interner = interner;
 	}
 
 	/**
 	 * Reads a URI.
 	 * @return the URI, or {@code null} after skipping a value that is not a valid URI
 	 */
-	@Nullable MemberUri read(Input in) {
+	@Nullable MemberUri read(MessagePackInput in) {
 		if (!in.nextIsString()) {
 			in.skip();
 			return null;
 		}
-		int start = in.take(in.stringHeader());
-		int place = place(in, start);
-		MemberUri cached = URIS[place];
-		if (cached != null && in.isSince(start, cached)) {
+		int start = in.consume(in.stringHeader());
+		int slot = slot(in, start);
+		MemberUri cached = URIS[slot];
+		if (cached != null && in.matchesSince(start, cached)) {
 			return cached;
 		}
 		MemberUri uri = in.uri(start);
 		if (uri != null) {
-			uri = this.kept.apply(uri);
-			URIS[place] = uri;
+			uri = this.interner.apply(uri);
+			URIS[slot] = uri;
 		}
 		return uri;
 	}
 
-	private static int place(Input in, int start) {
+	private static int slot(MessagePackInput in, int start) {
 		int hash = 0;
 		for (int i = start; i < in.position(); i++) {
-			hash = 31 * hash + in.at(i);
+			hash = 31 * hash + in.byteAt(i);
 		}
-		return (hash * SPREAD) >>> (Integer.SIZE - BITS);
+		return (hash * HASH_MULTIPLIER) >>> (Integer.SIZE - BITS);
 	}
 
 }

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests a node with a full disk. The disk is a tmpfs that is private to the node's
  * process and disappears with it.
  */
-@InNamespaces
+@RequiresNetworkNamespaces
 class DiskFaults {
 
 	@TempDir
@@ -25,33 +25,33 @@ class DiskFaults {
 
 	@Test
 	void fullDiskAffectsOnlyTheSnapshot() throws Exception {
-		try (Nodes nodes = new Nodes()) {
+		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			MemberUri first = nodes.start(nodes.host(1));
-			Host host = nodes.host(2);
-			MemberUri keeper = Nodes.uri(host);
+			NamespaceHost host = nodes.host(2);
+			MemberUri writer = NamespaceCluster.uri(host);
 			String mount = "mount -t tmpfs -o size=32k membership " + this.directory + " && exec \"$@\"";
-			nodes.start(host, keeper, nodes.command(keeper, "snapshot=" + this.directory.resolve("snapshot"))
-				.behind(List.of("sh", "-c", mount, "sh")));
-			nodes.mesh().awaitHealth();
-			Path disk = Path.of("/proc/" + nodes.mesh().child(keeper).pid() + "/root" + this.directory);
+			nodes.start(host, writer, nodes.command(writer, "snapshot=" + this.directory.resolve("snapshot"))
+				.withPrefix(List.of("sh", "-c", mount, "sh")));
+			nodes.cluster().awaitConvergence();
+			Path disk = Path.of("/proc/" + nodes.cluster().child(writer).pid() + "/root" + this.directory);
 			Path snapshot = disk.resolve("snapshot");
-			nodes.await("a snapshot", () -> holds(snapshot, first));
+			nodes.await("a snapshot", () -> containsMember(snapshot, first));
 			byte[] before = Files.readAllBytes(snapshot);
 			fill(disk.resolve("ballast"));
 			MemberUri newcomer = nodes.start(nodes.host(3));
-			nodes.written().await(keeper, "not written", Nodes.PATIENCE);
+			nodes.output().await(writer, "not written", NamespaceCluster.TIMEOUT);
 			assertThat(Files.readAllBytes(snapshot)).isEqualTo(before);
-			nodes.stayAlive(Duration.ofSeconds(8));
-			nodes.mesh().awaitHealth();
-			assertThat(nodes.written().of(keeper, "WARN")).hasSize(1);
+			nodes.assertNoDeathsFor(Duration.ofSeconds(8));
+			nodes.cluster().awaitConvergence();
+			assertThat(nodes.output().linesContaining(writer, "WARN")).hasSize(1);
 			Stopwatch watch = new Stopwatch();
 			Files.delete(disk.resolve("ballast"));
-			nodes.await("a new snapshot", () -> holds(snapshot, newcomer));
-			watch.took("disk has room again, snapshot written");
+			nodes.await("a new snapshot", () -> containsMember(snapshot, newcomer));
+			watch.print("disk has room again, snapshot written");
 		}
 	}
 
-	private static boolean holds(Path snapshot, MemberUri member) {
+	private static boolean containsMember(Path snapshot, MemberUri member) {
 		try {
 			return Files.exists(snapshot) && Files.readString(snapshot).contains(member.toString());
 		}

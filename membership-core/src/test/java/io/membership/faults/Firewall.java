@@ -17,7 +17,7 @@ public enum Firewall {
 	 * @param hook {@code input} or {@code output}
 	 * @param verdict {@code drop} or {@code reject}
 	 */
-	public void raise(NamespaceNetwork network, int size, String hook, String verdict) throws IOException {
+	public void apply(NamespaceNetwork network, int size, String hook, String verdict) throws IOException {
 		assumeAvailable();
 		BiPredicate<Integer, Integer> isBlocked = (one, other) -> switch (this) {
 			case NOWHERE -> false;
@@ -40,7 +40,7 @@ public enum Firewall {
 
 	static void assumeAvailable() {
 		try {
-			Command.run("nft", "--version");
+			SystemCommand.run("nft", "--version");
 		}
 		catch (IOException ex) {
 			abort("nftables is required: " + ex.getMessage());

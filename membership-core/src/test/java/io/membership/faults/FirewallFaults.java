@@ -9,22 +9,22 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests firewalls that block UDP but allow TCP.
  */
-@InNamespaces
+@RequiresNetworkNamespaces
 class FirewallFaults {
 
 	@Test
 	void clusterWorksWhetherUdpIsDroppedRejectedOrCannotBeSent() throws Exception {
-		try (Nodes nodes = new Nodes()) {
-			Firewall.EVERYWHERE.raise(nodes.network(), 3, "output", "drop");
+		try (NamespaceCluster nodes = new NamespaceCluster()) {
+			Firewall.EVERYWHERE.apply(nodes.network(), 3, "output", "drop");
 			nodes.start(3);
-			Firewall.EVERYWHERE.raise(nodes.network(), 3, "input", "reject");
-			nodes.stayAlive(Duration.ofSeconds(3));
-			Firewall.EVERYWHERE.raise(nodes.network(), 3, "input", "drop");
-			nodes.written().await(Nodes.uri(nodes.host(2)), "open UDP port 3301", Nodes.PATIENCE);
+			Firewall.EVERYWHERE.apply(nodes.network(), 3, "input", "reject");
+			nodes.assertNoDeathsFor(Duration.ofSeconds(3));
+			Firewall.EVERYWHERE.apply(nodes.network(), 3, "input", "drop");
+			nodes.output().await(NamespaceCluster.uri(nodes.host(2)), "open UDP port 3301", NamespaceCluster.TIMEOUT);
 
-			MemberUri victim = Nodes.uri(nodes.host(3));
-			nodes.mesh().kill(victim);
-			nodes.awaitSeen(victim, MemberStatus.DEAD);
+			MemberUri victim = NamespaceCluster.uri(nodes.host(3));
+			nodes.cluster().kill(victim);
+			nodes.awaitStatus(victim, MemberStatus.DEAD);
 		}
 	}
 

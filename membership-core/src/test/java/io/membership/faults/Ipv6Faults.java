@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * its address, and one has a name with both address types. A lifeline is an idle TCP
  * connection for crash detection.
  */
-@InNamespaces
+@RequiresNetworkNamespaces
 class Ipv6Faults {
 
 	@ParameterizedTest(name = "IPv4: {0}, UDP: {1}")
@@ -28,30 +28,31 @@ class Ipv6Faults {
 		MemberUri seed = MemberUri.of("fd77::1", 3301);
 		MemberUri chosen = MemberUri.of(new InetSocketAddress(hasIpv4 ? "10.77.0.2" : "fd77::2", 3301));
 		MemberUri named = MemberUri.of("both", 3301);
-		try (Nodes nodes = new Nodes()) {
+		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			for (MemberUri uri : List.of(seed, chosen, named)) {
-				Host host = host(nodes, nodes.mesh().members().size() + 1, hasIpv4);
+				NamespaceHost host = host(nodes, nodes.cluster().members().size() + 1, hasIpv4);
 				host.nft("add table inet t; add chain inet t c { type filter hook input priority 0; };"
 						+ " add rule inet t c meta l4proto udp " + udp);
 				JavaCommand command = uri.equals(chosen) ? nodes.command(uri, "host=") : nodes.command(uri);
-				nodes.start(host, uri, command.with("-Djava.net.preferIPv6Addresses=true"));
+				nodes.start(host, uri, command.withOptions("-Djava.net.preferIPv6Addresses=true"));
 			}
-			nodes.mesh().awaitHealth();
-			Host last = nodes.host(3);
+			nodes.cluster().awaitConvergence();
+			NamespaceHost last = nodes.host(3);
 			nodes.await("two lifelines", () -> lifelines(last) == 2);
-			assertThat(nodes.mesh().observations().deaths()).isEmpty();
+			assertThat(nodes.cluster().observations().deaths()).isEmpty();
 			if (!hasIpv4 && udp.equals("accept")) {
-				assertThat(nodes.mesh().observations().doubts(0)).as("No probe is lost on the name's IPv4 address")
+				assertThat(nodes.cluster().observations().nonAliveSince(0))
+					.as("No probe is lost on the name's IPv4 address")
 					.noneMatch((doubt) -> doubt.subject().equals(named));
 			}
 
-			nodes.mesh().kill(named);
-			nodes.awaitSeen(named, MemberStatus.DEAD);
+			nodes.cluster().kill(named);
+			nodes.awaitStatus(named, MemberStatus.DEAD);
 		}
 	}
 
-	private static Host host(Nodes nodes, int number, boolean hasIpv4) throws IOException {
-		Host host = nodes.host(number);
+	private static NamespaceHost host(NamespaceCluster nodes, int number, boolean hasIpv4) throws IOException {
+		NamespaceHost host = nodes.host(number);
 		host.ip("addr", "add", "fd77::" + number + "/64", "dev", "eth0", "nodad");
 		if (!hasIpv4) {
 			host.ip("-4", "addr", "flush", "up");
@@ -60,9 +61,9 @@ class Ipv6Faults {
 		return host;
 	}
 
-	private static long lifelines(Host host) {
+	private static long lifelines(NamespaceHost host) {
 		try {
-			return Command
+			return SystemCommand
 				.run("ss", "-N", host.namespace(), "-Htn", "state", "established", "sport != 3301 and dport != 3301")
 				.lines()
 				.count();

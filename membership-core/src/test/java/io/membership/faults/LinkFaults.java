@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests a host that temporarily loses its network link.
  */
-@InNamespaces
+@RequiresNetworkNamespaces
 class LinkFaults {
 
 	@Test
 	void aNodeWhoseInterfaceIsDownIsDeadUntilItIsUpAgain() throws Exception {
-		try (Nodes nodes = new Nodes()) {
+		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			nodes.start(4);
 			loseLink(nodes, "interface", () -> nodes.host(2).ip("link", "set", "eth0", "down"),
 					() -> nodes.host(2).ip("link", "set", "eth0", "up"));
@@ -21,23 +21,23 @@ class LinkFaults {
 
 	@Test
 	void aNodeWhoseCableIsPulledIsDeadUntilItIsPluggedIn() throws Exception {
-		try (Nodes nodes = new Nodes()) {
+		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			nodes.start(4);
 			loseLink(nodes, "cable", () -> nodes.network().setPort("h2", "down"),
 					() -> nodes.network().setPort("h2", "up"));
 		}
 	}
 
-	private static void loseLink(Nodes nodes, String what, Step down, Step up) throws Exception {
-		MemberUri victim = nodes.mesh().members().get(1);
+	private static void loseLink(NamespaceCluster nodes, String description, Step down, Step up) throws Exception {
+		MemberUri victim = nodes.cluster().members().get(1);
 		Stopwatch sinceDown = new Stopwatch();
 		down.run();
-		nodes.awaitSeen(victim, MemberStatus.DEAD);
-		sinceDown.took(what + " down, dead for all others");
+		nodes.awaitStatus(victim, MemberStatus.DEAD);
+		sinceDown.print(description + " down, dead for all others");
 		Stopwatch sinceUp = new Stopwatch();
 		up.run();
-		nodes.mesh().awaitHealth();
-		sinceUp.took(what + " up, all see all alive");
+		nodes.cluster().awaitConvergence();
+		sinceUp.print(description + " up, all see all alive");
 	}
 
 	/** An action that takes a link down or brings it up. */

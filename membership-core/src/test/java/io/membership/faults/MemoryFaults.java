@@ -5,7 +5,7 @@ import java.time.Duration;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.process.JavaCommand;
-import io.membership.process.Observations;
+import io.membership.process.StatusObservationLog;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,46 +14,47 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests a node with a small heap and many members while the application exhausts the
  * heap.
  */
-@InNamespaces
+@RequiresNetworkNamespaces
 class MemoryFaults {
 
-	private static final int CROWD = 1000;
+	private static final int STUB_MEMBERS = 1000;
 
 	private static final String SMALL_HEAP = "-Xmx48m";
 
 	@Test
 	void thousandMembersFitInSmallHeapAndSurviveHeapExhaustion() throws Exception {
-		try (Nodes nodes = new Nodes()) {
-			Host host = nodes.host(1);
-			MemberUri small = Nodes.uri(host);
-			nodes.start(host, small, nodes.command(small).with(SMALL_HEAP));
+		try (NamespaceCluster nodes = new NamespaceCluster()) {
+			NamespaceHost host = nodes.host(1);
+			MemberUri small = NamespaceCluster.uri(host);
+			nodes.start(host, small, nodes.command(small).withOptions(SMALL_HEAP));
 			nodes.start(nodes.host(2));
 			nodes.start(nodes.host(3));
-			Host crowd = nodes.host(4);
+			NamespaceHost stubHost = nodes.host(4);
 			Stopwatch watch = new Stopwatch();
-			nodes.startOther(crowd, JavaCommand.of(CrowdProcess.class, crowd.address(), CROWD, small));
+			nodes.startHelper(stubHost,
+					JavaCommand.of(StubMembersProcess.class, stubHost.address(), STUB_MEMBERS, small));
 			// A stub member that responds late stays suspect, because stubs never refute
-			Observations seen = nodes.mesh().observations();
-			nodes.await("a thousand members",
-					() -> seen.count(small, MemberStatus.ALIVE) + seen.count(small, MemberStatus.SUSPECT) == CROWD + 3);
-			watch.took(CROWD + " members told, known to the node with 48 MB");
-			nodes.stayAlive(Duration.ofSeconds(5));
-			ask(nodes, small, MemberProcess.COLLECT);
-			ask(nodes, small, MemberProcess.FILL);
-			nodes.stayAlive(Duration.ofSeconds(4));
-			Stopwatch relief = new Stopwatch();
-			ask(nodes, small, MemberProcess.FREE);
-			nodes.mesh().awaitHealth();
-			relief.took("heap was full for 4 s and is free again, all see all alive");
-			ask(nodes, small, MemberProcess.COLLECT);
+			StatusObservationLog seen = nodes.cluster().observations();
+			nodes.await("a thousand members", () -> seen.count(small, MemberStatus.ALIVE)
+					+ seen.count(small, MemberStatus.SUSPECT) == STUB_MEMBERS + 3);
+			watch.print(STUB_MEMBERS + " members told, known to the node with 48 MB");
+			nodes.assertNoDeathsFor(Duration.ofSeconds(5));
+			ask(nodes, small, FaultTestNodeProcess.COLLECT);
+			ask(nodes, small, FaultTestNodeProcess.FILL);
+			nodes.assertNoDeathsFor(Duration.ofSeconds(4));
+			Stopwatch recovery = new Stopwatch();
+			ask(nodes, small, FaultTestNodeProcess.FREE);
+			nodes.cluster().awaitConvergence();
+			recovery.print("heap was full for 4 s and is free again, all see all alive");
+			ask(nodes, small, FaultTestNodeProcess.COLLECT);
 			long suspected = seen.count(small, MemberStatus.SUSPECT);
-			assertThat(suspected).isLessThan(CROWD / 100);
-			assertThat(seen.count(small, MemberStatus.ALIVE)).isEqualTo(CROWD + 3 - suspected);
+			assertThat(suspected).isLessThan(STUB_MEMBERS / 100);
+			assertThat(seen.count(small, MemberStatus.ALIVE)).isEqualTo(STUB_MEMBERS + 3 - suspected);
 		}
 	}
 
-	private static void ask(Nodes nodes, MemberUri node, String command) throws Exception {
-		System.out.println("measured: " + nodes.ask(node, command));
+	private static void ask(NamespaceCluster nodes, MemberUri node, String command) throws Exception {
+		System.out.println("measured: " + nodes.request(node, command));
 	}
 
 }

@@ -12,8 +12,8 @@ import java.util.UUID;
  */
 public final class NamespaceNetwork implements AutoCloseable {
 
-	/** The address prefix of the {@link #addStrangers() non-member host}. */
-	private static final String STRANGERS = "10.78.";
+	/** The address prefix of the {@link #addNonMemberHost() non-member host}. */
+	private static final String NON_MEMBER_PREFIX = "10.78.";
 
 	private final String name = "membership-" + UUID.randomUUID().toString().substring(0, 8);
 
@@ -21,7 +21,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 
 	private final List<String> namespaces = new ArrayList<>();
 
-	private final List<Host> hosts = new ArrayList<>();
+	private final List<NamespaceHost> hosts = new ArrayList<>();
 
 	private final Thread cleaner = new Thread(this::remove);
 
@@ -29,8 +29,8 @@ public final class NamespaceNetwork implements AutoCloseable {
 		Runtime.getRuntime().addShutdownHook(this.cleaner);
 		try {
 			addNamespace(this.hub);
-			Command.run("ip", "-n", this.hub, "link", "add", "br0", "type", "bridge");
-			Command.run("ip", "-n", this.hub, "link", "set", "br0", "up");
+			SystemCommand.run("ip", "-n", this.hub, "link", "add", "br0", "type", "bridge");
+			SystemCommand.run("ip", "-n", this.hub, "link", "set", "br0", "up");
 		}
 		catch (IOException ex) {
 			close();
@@ -40,7 +40,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 
 	private void addNamespace(String namespace) throws IOException {
 		this.namespaces.add(namespace);
-		Command.run("ip", "netns", "add", namespace);
+		SystemCommand.run("ip", "netns", "add", namespace);
 	}
 
 	/**
@@ -48,7 +48,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 	 * switch port is {@code h1}, {@code h2} and so on.
 	 * @param number the host number, starting at 1
 	 */
-	public Host host(int number) throws IOException {
+	public NamespaceHost host(int number) throws IOException {
 		while (this.hosts.size() < number) {
 			addHost();
 		}
@@ -56,37 +56,37 @@ public final class NamespaceNetwork implements AutoCloseable {
 	}
 
 	/**
-	 * Adds a host that owns all {@link #stranger(int) non-member addresses}, and routes
-	 * those addresses to it from the existing hosts.
+	 * Adds a host that owns all {@link #nonMemberAddress(int) non-member addresses}, and
+	 * routes those addresses to it from the existing hosts.
 	 */
-	public Host addStrangers() throws IOException {
-		List<Host> others = List.copyOf(this.hosts);
-		Host host = addHost();
-		String all = stranger(0) + "/16";
+	public NamespaceHost addNonMemberHost() throws IOException {
+		List<NamespaceHost> others = List.copyOf(this.hosts);
+		NamespaceHost host = addHost();
+		String all = nonMemberAddress(0) + "/16";
 		host.ip("route", "add", "local", all, "dev", "lo");
-		for (Host other : others) {
+		for (NamespaceHost other : others) {
 			other.ip("route", "add", all, "via", host.address());
 		}
 		return host;
 	}
 
 	/** Returns one of 65,536 addresses that no node uses. */
-	public static String stranger(int number) {
-		return STRANGERS + (number >> 8) + "." + (number & 0xff);
+	public static String nonMemberAddress(int number) {
+		return NON_MEMBER_PREFIX + (number >> 8) + "." + (number & 0xff);
 	}
 
-	public static boolean isStranger(String address) {
-		return address.startsWith(STRANGERS);
+	public static boolean isNonMemberAddress(String address) {
+		return address.startsWith(NON_MEMBER_PREFIX);
 	}
 
-	private Host addHost() throws IOException {
+	private NamespaceHost addHost() throws IOException {
 		String label = "h" + (this.hosts.size() + 1);
 		String namespace = this.name + "-" + label;
 		addNamespace(namespace);
-		Host host = new Host(namespace, "10.77.0." + (this.hosts.size() + 1));
+		NamespaceHost host = new NamespaceHost(namespace, "10.77.0." + (this.hosts.size() + 1));
 		this.hosts.add(host);
 		host.ip("link", "set", "lo", "up");
-		plug(host, "eth0", label);
+		connect(host, "eth0", label);
 		host.ip("addr", "add", host.address() + "/24", "dev", "eth0");
 		return host;
 	}
@@ -97,8 +97,8 @@ public final class NamespaceNetwork implements AutoCloseable {
 	 * @param device the interface name
 	 * @param port the name of the switch port
 	 */
-	void plug(Host host, String device, String port) throws IOException {
-		Command.run("ip", "-n", this.hub, "link", "add", port, "type", "veth", "peer", "name", device, "netns",
+	void connect(NamespaceHost host, String device, String port) throws IOException {
+		SystemCommand.run("ip", "-n", this.hub, "link", "add", port, "type", "veth", "peer", "name", device, "netns",
 				host.namespace());
 		setPort(port, "master", "br0", "up");
 		host.ip("link", "set", device, "up");
@@ -108,7 +108,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 	void setPort(String port, String... settings) throws IOException {
 		List<String> command = new ArrayList<>(List.of("ip", "-n", this.hub, "link", "set", port));
 		command.addAll(List.of(settings));
-		Command.run(command);
+		SystemCommand.run(command);
 	}
 
 	@Override
@@ -126,7 +126,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 	private synchronized void remove() {
 		for (String namespace : this.namespaces) {
 			try {
-				Command.run("ip", "netns", "del", namespace);
+				SystemCommand.run("ip", "netns", "del", namespace);
 			}
 			catch (IOException ex) {
 				// The namespace was never created
@@ -134,7 +134,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 		}
 		this.namespaces.clear();
 		try {
-			for (Host host : this.hosts) {
+			for (NamespaceHost host : this.hosts) {
 				host.removeFiles();
 			}
 		}

@@ -10,8 +10,8 @@ final class Stopwatch {
 	private final long begin = System.nanoTime();
 
 	/** Prints the elapsed time with a label. */
-	void took(String what) {
-		System.out.printf(Locale.ROOT, "measured: %s: %.2f s%n", what, (System.nanoTime() - this.begin) / 1e9);
+	void print(String label) {
+		System.out.printf(Locale.ROOT, "measured: %s: %.2f s%n", label, (System.nanoTime() - this.begin) / 1e9);
 	}
 
 }

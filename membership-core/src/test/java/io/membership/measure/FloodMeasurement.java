@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import io.membership.MemberUri;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
-import io.membership.faults.Host;
+import io.membership.faults.NamespaceHost;
 import io.membership.faults.NamespaceNetwork;
-import io.membership.process.Belief;
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
+import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
-import io.membership.process.ProcessMesh;
-import io.membership.process.Words;
+import io.membership.process.MultiProcessCluster;
+import io.membership.process.StatusObservation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -44,17 +44,17 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 final class FloodMeasurement {
 
-	private static final int MOST_REMOVALS = 20;
+	private static final int MAX_REMOVAL_ROUNDS = 20;
 
 	private static final String JUNK = "junk";
 
 	private static final String MEMBERS = "members";
 
-	private final Words words = new Words(
+	private final CommandLineSettings settings = new CommandLineSettings(
 			Map.of("nodes", "5", "rate", "50000", "seconds", "60", "sources", "1", "extensions", "on", "cipher", "NONE",
 					"made-up", "10000", "max-members", "10000", "limit", "5000", "parts", JUNK + "," + MEMBERS));
 
-	private final Map<MemberUri, NodeSample> samples = new ConcurrentHashMap<>();
+	private final Map<MemberUri, NodeStatistics> samples = new ConcurrentHashMap<>();
 
 	private volatile CountDownLatch awaited = new CountDownLatch(0);
 
@@ -70,44 +70,46 @@ final class FloodMeasurement {
 	 */
 	public static void main(String[] arguments) throws Exception {
 		FloodMeasurement measurement = new FloodMeasurement();
-		measurement.words.read(arguments);
+		measurement.settings.read(arguments);
 		measurement.run();
 	}
 
 	private void run() throws Exception {
-		System.out.println(this.words + ", " + Runtime.getRuntime().availableProcessors() + " processors, Java "
+		System.out.println(this.settings + ", " + Runtime.getRuntime().availableProcessors() + " processors, Java "
 				+ Runtime.version());
-		FloodedNodeProcess.Kind kind = new FloodedNodeProcess.Kind(this.words.isOn("extensions"),
-				MembershipCipher.valueOf(this.words.text("cipher")), this.words.number("max-members"),
-				this.words.number("limit"));
+		FloodedNodeProcess.NodeSettings kind = new FloodedNodeProcess.NodeSettings(this.settings.isOn("extensions"),
+				MembershipCipher.valueOf(this.settings.text("cipher")), this.settings.number("max-members"),
+				this.settings.number("limit"));
 		try (NamespaceNetwork network = new NamespaceNetwork();
-				ProcessMesh mesh = new ProcessMesh((uri, line) -> read(line))) {
-			for (int i = 1; i <= this.words.number("nodes"); i++) {
-				Host host = network.host(i);
+				MultiProcessCluster cluster = new MultiProcessCluster((uri, line) -> read(line))) {
+			for (int i = 1; i <= this.settings.number("nodes"); i++) {
+				NamespaceHost host = network.host(i);
 				MemberUri uri = MemberUri.of(host.address(), MembershipBuilder.DEFAULT_PORT);
 				JavaCommand node = JavaCommand.of(FloodedNodeProcess.class, kind, uri);
-				mesh.start(uri, host.on(node.and(mesh.members().stream().limit(1).toArray())));
+				cluster.start(uri, host.on(node.withArguments(cluster.members().stream().limit(1).toArray())));
 			}
-			Host strangers = network.addStrangers();
-			mesh.awaitHealth();
-			MemberUri victim = mesh.members().get(mesh.members().size() / 2);
+			NamespaceHost nonMemberHost = network.addNonMemberHost();
+			cluster.awaitConvergence();
+			MemberUri victim = cluster.members().get(cluster.members().size() / 2);
 			System.out.println("victim " + victim);
-			watch(mesh, victim, 5, "before");
-			if (this.words.list("parts").contains(JUNK)) {
-				try (Child flooder = start(strangers, JunkProcess.class, victim.host(), this.words.number("rate"),
-						this.words.number("seconds"), this.words.number("sources"))) {
-					watch(mesh, victim, this.words.number("seconds"), JUNK);
+			watch(cluster, victim, 5, "before");
+			if (this.settings.list("parts").contains(JUNK)) {
+				try (ChildProcess flooder = start(nonMemberHost, PacketFloodProcess.class, victim.host(),
+						this.settings.number("rate"), this.settings.number("seconds"),
+						this.settings.number("sources"))) {
+					watch(cluster, victim, this.settings.number("seconds"), JUNK);
 					flooder.await();
 				}
-				watch(mesh, victim, 10, "after the junk");
+				watch(cluster, victim, 10, "after the junk");
 			}
-			if (this.words.list("parts").contains(MEMBERS)) {
-				try (Child liar = start(strangers, LiarProcess.class, victim.host(), this.words.number("made-up"))) {
-					liar.await();
-					watch(mesh, victim, this.words.number("seconds"), MEMBERS);
+			if (this.settings.list("parts").contains(MEMBERS)) {
+				try (ChildProcess fakeMemberSender = start(nonMemberHost, FakeMemberGossipProcess.class, victim.host(),
+						this.settings.number("made-up"))) {
+					fakeMemberSender.await();
+					watch(cluster, victim, this.settings.number("seconds"), MEMBERS);
 				}
-				remove(mesh);
-				watch(mesh, victim, 5, "after all removed them");
+				remove(cluster);
+				watch(cluster, victim, 5, "after all removed them");
 			}
 		}
 	}
@@ -116,48 +118,52 @@ final class FloodMeasurement {
 	 * Removes the fake members from all nodes. Several rounds are needed, because gossip
 	 * spreads them again.
 	 */
-	private void remove(ProcessMesh mesh) throws Exception {
+	private void remove(MultiProcessCluster cluster) throws Exception {
 		int left = 1;
-		for (int round = 1; round <= MOST_REMOVALS && left > 0; round++) {
-			mesh.tellAll(FloodedNodeProcess.REMOVE);
+		for (int round = 1; round <= MAX_REMOVAL_ROUNDS && left > 0; round++) {
+			cluster.sendToAll(FloodedNodeProcess.REMOVE);
 			TimeUnit.SECONDS.sleep(2);
-			left = sample(mesh, FloodedNodeProcess.COLLECT).values().stream().mapToInt(NodeSample::madeUp).sum();
+			left = sample(cluster, FloodedNodeProcess.COLLECT).values()
+				.stream()
+				.mapToInt(NodeStatistics::fakeMembers)
+				.sum();
 			System.out.println("removal " + round + ": all nodes together still know made-up=" + left);
 		}
 	}
 
-	private Child start(Host host, Class<?> mainClass, Object... arguments) throws IOException {
-		return host.on(JavaCommand.of(mainClass, arguments).and(this.words.text("cipher"))).start(System.out::println);
+	private ChildProcess start(NamespaceHost host, Class<?> mainClass, Object... arguments) throws IOException {
+		return host.on(JavaCommand.of(mainClass, arguments).withArguments(this.settings.text("cipher")))
+			.start(System.out::println);
 	}
 
 	/**
 	 * Prints the flooded node's statistics every second, then every status other than
 	 * alive.
 	 */
-	private void watch(ProcessMesh mesh, MemberUri victim, int seconds, String phase) throws Exception {
-		long begin = Belief.now();
-		NodeSample first = collected(mesh, victim);
-		NodeSample before = first;
+	private void watch(MultiProcessCluster cluster, MemberUri victim, int seconds, String phase) throws Exception {
+		long begin = StatusObservation.now();
+		NodeStatistics first = collected(cluster, victim);
+		NodeStatistics before = first;
 		for (int second = 1; second <= seconds; second++) {
 			TimeUnit.SECONDS.sleep(1);
-			NodeSample now = sample(mesh, FloodedNodeProcess.REPORT).get(victim);
+			NodeStatistics now = sample(cluster, FloodedNodeProcess.REPORT).get(victim);
 			if (now != null) {
 				System.out.println(phase + " " + second + ": " + now.since(before));
 				before = now;
 			}
 		}
-		System.out.println(phase + " in all: " + collected(mesh, victim).since(first));
-		List<Belief> doubts = mesh.observations().doubts(begin);
+		System.out.println(phase + " in all: " + collected(cluster, victim).since(first));
+		List<StatusObservation> doubts = cluster.observations().nonAliveSince(begin);
 		System.out.println(phase + ": seen otherwise than alive: " + (doubts.isEmpty() ? "none" : doubts));
 	}
 
-	private NodeSample collected(ProcessMesh mesh, MemberUri victim) throws Exception {
-		return sample(mesh, FloodedNodeProcess.COLLECT).get(victim);
+	private NodeStatistics collected(MultiProcessCluster cluster, MemberUri victim) throws Exception {
+		return sample(cluster, FloodedNodeProcess.COLLECT).get(victim);
 	}
 
-	private Map<MemberUri, NodeSample> sample(ProcessMesh mesh, String command) throws Exception {
-		this.awaited = new CountDownLatch(mesh.members().size());
-		mesh.tellAll(command);
+	private Map<MemberUri, NodeStatistics> sample(MultiProcessCluster cluster, String command) throws Exception {
+		this.awaited = new CountDownLatch(cluster.members().size());
+		cluster.sendToAll(command);
 		if (!this.awaited.await(30, TimeUnit.SECONDS)) {
 			throw new IllegalStateException("A node does not answer any more");
 		}
@@ -165,7 +171,7 @@ final class FloodMeasurement {
 	}
 
 	private void read(String line) {
-		NodeSample sample = NodeSample.parse(line);
+		NodeStatistics sample = NodeStatistics.parse(line);
 		if (sample != null) {
 			this.samples.put(sample.node(), sample);
 			this.awaited.countDown();

@@ -10,11 +10,11 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
-import io.membership.process.Belief;
-import io.membership.process.Lines;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.SealingContext;
-import io.membership.wire.Senders;
+import io.membership.process.ParentProcessIo;
+import io.membership.process.StatusObservation;
+import io.membership.wire.PacketCipherContext;
+import io.membership.wire.PacketCodec;
+import io.membership.wire.SenderReplayCache;
 
 /**
  * Child process that runs one node of the flood measurement. Prints the events of real
@@ -41,24 +41,24 @@ final class FloodedNodeProcess {
 	 * @param arguments the node's settings, its URI, and an optional seed
 	 */
 	public static void main(String[] arguments) throws IOException {
-		Kind kind = Kind.parse(arguments[0]);
+		NodeSettings kind = NodeSettings.parse(arguments[0]);
 		MemberUri uri = MemberUri.parse(arguments[1]);
-		Vitals condition = new Vitals();
+		NodeStatisticsCollector statistics = new NodeStatisticsCollector();
 		MembershipBuilder builder = NodeProcess.builder(kind.extensions(), uri.host(), uri.port())
 			.encryption(encryption(kind.cipher()))
-			.observer(condition);
+			.observer(statistics);
 		if (arguments.length > 2) {
 			builder.seeds(arguments[2]);
 		}
 		Membership node = builder.build();
 		node.updateOptions((options) -> options.maxMembers(kind.maxMembers()).maxDatagramsPerSource(kind.limit()));
 		node.subscribe((event) -> {
-			if (!LiarProcess.isMadeUp(event.member().uri())) {
-				Lines.write(Belief.of(node.myself().uri(), event));
+			if (!FakeMemberGossipProcess.isFake(event.member().uri())) {
+				ParentProcessIo.write(StatusObservation.of(node.myself().uri(), event));
 			}
 		});
 		node.start();
-		Lines.ofStandardInput((command) -> obey(command, node, condition));
+		ParentProcessIo.readUntilClosed((command) -> execute(command, node, statistics));
 	}
 
 	/** Returns the encryption settings with the key that all processes share. */
@@ -67,23 +67,27 @@ final class FloodedNodeProcess {
 	}
 
 	/** Returns a codec for a non-member that has the key. */
-	static DatagramCodec codec(Encryption encryption, MemberUri self) {
-		return DatagramCodec.of(encryption, new SealingContext(MembershipBuilder.DEFAULT_CLUSTER_NAME, () -> self,
-				new SecureRandom(), new Senders()));
+	static PacketCodec codec(Encryption encryption, MemberUri self) {
+		return PacketCodec.of(encryption, new PacketCipherContext(MembershipBuilder.DEFAULT_CLUSTER_NAME, () -> self,
+				new SecureRandom(), new SenderReplayCache()));
 	}
 
 	@SuppressWarnings("ExplicitGC")
-	private static void obey(String command, Membership node, Vitals condition) {
+	private static void execute(String command, Membership node, NodeStatisticsCollector statistics) {
 		switch (command) {
 			case COLLECT -> {
 				collectGarbage();
-				Lines.write(condition.sample(node));
+				ParentProcessIo.write(statistics.sample(node));
 			}
 			case REMOVE -> {
-				List<MemberUri> madeUp = node.members().keySet().stream().filter(LiarProcess::isMadeUp).toList();
-				madeUp.forEach(node::removeMember);
+				List<MemberUri> fakeMembers = node.members()
+					.keySet()
+					.stream()
+					.filter(FakeMemberGossipProcess::isFake)
+					.toList();
+				fakeMembers.forEach(node::removeMember);
 			}
-			default -> Lines.write(condition.sample(node));
+			default -> ParentProcessIo.write(statistics.sample(node));
 		}
 	}
 
@@ -100,11 +104,11 @@ final class FloodedNodeProcess {
 	 * @param maxMembers the maximum size of the member list
 	 * @param limit the maximum packets per source and second
 	 */
-	record Kind(boolean extensions, MembershipCipher cipher, int maxMembers, int limit) {
+	record NodeSettings(boolean extensions, MembershipCipher cipher, int maxMembers, int limit) {
 
-		static Kind parse(String text) {
+		static NodeSettings parse(String text) {
 			String[] parts = text.split(",", -1);
-			return new Kind(Boolean.parseBoolean(parts[0]), MembershipCipher.valueOf(parts[1]),
+			return new NodeSettings(Boolean.parseBoolean(parts[0]), MembershipCipher.valueOf(parts[1]),
 					Integer.parseInt(parts[2]), Integer.parseInt(parts[3]));
 		}
 

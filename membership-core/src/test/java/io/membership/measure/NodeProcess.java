@@ -7,8 +7,8 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
-import io.membership.process.Belief;
-import io.membership.process.Lines;
+import io.membership.process.ParentProcessIo;
+import io.membership.process.StatusObservation;
 
 /**
  * Child process that runs one node and prints its membership events. Exits when standard
@@ -31,10 +31,10 @@ final class NodeProcess {
 			builder.seeds(arguments[3]);
 		}
 		Membership node = builder.build();
-		Belief.print(node);
+		StatusObservation.print(node);
 		node.updateOptions((options) -> options.lifelines(Boolean.parseBoolean(arguments[1])));
 		node.start();
-		Lines.ofStandardInput((line) -> node.doubt(MemberUri.parse(line)));
+		ParentProcessIo.readUntilClosed((line) -> node.doubt(MemberUri.parse(line)));
 	}
 
 	static MembershipBuilder builder(boolean extensions, String host, int port) {

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 import io.membership.MemberUri;
 import io.membership.faults.Firewall;
-import io.membership.faults.Host;
+import io.membership.faults.NamespaceHost;
 import io.membership.faults.NamespaceNetwork;
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
+import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
-import io.membership.process.Words;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -47,15 +47,15 @@ final class SoakMeasurement {
 
 	private static final int HOSTS = 4;
 
-	private static final Duration PATIENCE = Duration.ofMinutes(10);
+	private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-	private final Words words = new Words(Map.of("minutes", "70", "warm-up", "10", "sample", "60", "watched", "6",
-			"churned", "18", "pause", "5", "growth", "10", "strangers", "on", "firewall", "PAIR", "seed",
-			String.valueOf(System.nanoTime() % 1_000_000)));
+	private final CommandLineSettings settings = new CommandLineSettings(Map.of("minutes", "70", "warm-up", "10",
+			"sample", "60", "watched", "6", "churned", "18", "pause", "5", "growth", "10", "strangers", "on",
+			"firewall", "PAIR", "seed", String.valueOf(System.nanoTime() % 1_000_000)));
 
-	private final Map<SoakNodes, Readings> samples = new LinkedHashMap<>();
+	private final Map<SoakProcessController, MetricTimeSeries> samples = new LinkedHashMap<>();
 
-	private final List<SoakNodes> processes = new ArrayList<>();
+	private final List<SoakProcessController> processes = new ArrayList<>();
 
 	private final List<MemberUri> seeds = new ArrayList<>();
 
@@ -71,116 +71,118 @@ final class SoakMeasurement {
 	 */
 	public static void main(String[] arguments) throws Exception {
 		SoakMeasurement measurement = new SoakMeasurement();
-		measurement.words.read(arguments);
+		measurement.settings.read(arguments);
 		measurement.run();
 	}
 
 	private void run() throws Exception {
-		System.out.println(this.words + ", " + Runtime.getRuntime().availableProcessors() + " processors, Java "
+		System.out.println(this.settings + ", " + Runtime.getRuntime().availableProcessors() + " processors, Java "
 				+ Runtime.version());
 		Path directory = Files.createTempDirectory("membership-soak");
 		try (NamespaceNetwork network = new NamespaceNetwork()) {
-			Firewall.valueOf(this.words.text("firewall")).raise(network, HOSTS, "input", "drop");
+			Firewall.valueOf(this.settings.text("firewall")).apply(network, HOSTS, "input", "drop");
 			startAll(network, directory);
-			if (this.words.isOn("strangers")) {
-				greetFrom(network.addStrangers());
+			if (this.settings.isOn("strangers")) {
+				fillSenderCaches(network.addNonMemberHost());
 			}
 			churn();
-			awaitAgreement();
-			judge();
+			awaitConvergence();
+			assertNoLeaksOrErrors();
 		}
 		finally {
-			this.processes.forEach(SoakNodes::close);
+			this.processes.forEach(SoakProcessController::close);
 			delete(directory);
 		}
 	}
 
 	private void startAll(NamespaceNetwork network, Path directory) throws IOException, InterruptedException {
-		for (int i = 0; i < this.words.number("watched") + this.words.number("churned"); i++) {
-			boolean watched = i < this.words.number("watched");
-			SoakNodes process = new SoakNodes(network.host(1 + i % HOSTS), watched ? 1 : 0,
+		for (int i = 0; i < this.settings.number("watched") + this.settings.number("churned"); i++) {
+			boolean watched = i < this.settings.number("watched");
+			SoakProcessController process = new SoakProcessController(network.host(1 + i % HOSTS), watched ? 1 : 0,
 					(i % 2 == 0) ? directory.resolve("node-" + i).toString() : SoakNodeProcess.NO_SNAPSHOT,
 					List.copyOf(this.seeds));
 			this.processes.add(process);
-			process.startAnywhere();
+			process.startOnAnyPort();
 			if (watched) {
-				this.samples.put(process, new Readings());
-				this.seeds.addAll(process.staying());
+				this.samples.put(process, new MetricTimeSeries());
+				this.seeds.addAll(process.stableNodes());
 			}
 		}
 	}
 
-	private void greetFrom(Host strangers) throws IOException, InterruptedException {
-		Child passersby = strangers.on(JavaCommand.of(Passersby.class, this.seeds.toArray()))
+	private void fillSenderCaches(NamespaceHost nonMemberHost) throws IOException, InterruptedException {
+		ChildProcess filler = nonMemberHost.on(JavaCommand.of(SenderCacheFiller.class, this.seeds.toArray()))
 			.start(System.out::println);
-		try (passersby) {
-			passersby.await();
-			if (passersby.exitValue() != 0) {
+		try (filler) {
+			filler.await();
+			if (filler.exitValue() != 0) {
 				throw new IllegalStateException("The process that fills the sender caches failed");
 			}
 		}
 	}
 
 	private void churn() throws Exception {
-		Agenda agenda = new Agenda();
-		Churn churn = new Churn(agenda, new Random(this.words.number("seed")),
-				Duration.ofSeconds(this.words.number("pause")), this.processes);
-		churn.next();
-		agenda.every(Duration.ofSeconds(this.words.number("sample")), () -> sample(agenda.elapsed(), churn));
-		agenda.runUntil(Duration.ofMinutes(this.words.number("minutes")));
+		BlockingScheduler scheduler = new BlockingScheduler();
+		ChurnInjector churn = new ChurnInjector(scheduler, new Random(this.settings.number("seed")),
+				Duration.ofSeconds(this.settings.number("pause")), this.processes);
+		churn.injectNext();
+		scheduler.scheduleWithFixedDelay(Duration.ofSeconds(this.settings.number("sample")),
+				() -> sample(scheduler.elapsed(), churn));
+		scheduler.runUntil(Duration.ofMinutes(this.settings.number("minutes")));
 		churn.end();
 		System.out.println("the end: " + churn);
 	}
 
-	private void sample(Duration elapsed, Churn churn) throws IOException, InterruptedException {
+	private void sample(Duration elapsed, ChurnInjector churn) throws IOException, InterruptedException {
 		System.out.println(elapsed.toSeconds() + " s: " + churn);
-		for (Map.Entry<SoakNodes, Readings> watched : this.samples.entrySet()) {
+		for (Map.Entry<SoakProcessController, MetricTimeSeries> watched : this.samples.entrySet()) {
 			Map<String, Long> figures = watched.getKey().sample();
 			Map<String, Long> shown = new LinkedHashMap<>(figures);
-			shown.keySet().removeIf((name) -> name.startsWith(Resources.OBJECTS_OF));
+			shown.keySet().removeIf((name) -> name.startsWith(ResourceSampler.OBJECTS_OF));
 			System.out.println("  " + shown);
-			if (elapsed.compareTo(Duration.ofMinutes(this.words.number("warm-up"))) >= 0) {
+			if (elapsed.compareTo(Duration.ofMinutes(this.settings.number("warm-up"))) >= 0) {
 				watched.getValue().add(elapsed.toMillis() / 3.6e6, figures);
 			}
 		}
 	}
 
 	/** Waits until every member list contains exactly the running nodes, all alive. */
-	private void awaitAgreement() throws IOException, InterruptedException {
+	private void awaitConvergence() throws IOException, InterruptedException {
 		long begin = System.nanoTime();
-		SeenViews views = views();
-		while (!views.isAgreed(2 * this.words.number("watched") + this.words.number("churned"))) {
-			if (System.nanoTime() - begin > PATIENCE.toNanos()) {
-				throw new AssertionError("The members do not agree after " + PATIENCE + ":\n" + views.details());
+		CollectedMemberLists memberLists = memberLists();
+		while (!memberLists.hasConverged(2 * this.settings.number("watched") + this.settings.number("churned"))) {
+			if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
+				throw new AssertionError("The members do not agree after " + TIMEOUT + ":\n" + memberLists.details());
 			}
-			System.out.println(views);
+			System.out.println(memberLists);
 			TimeUnit.SECONDS.sleep(5);
-			views = views();
+			memberLists = memberLists();
 		}
-		System.out.println(
-				"agreed after " + Duration.ofNanos(System.nanoTime() - begin).toSeconds() + " s: " + views.details());
+		System.out.println("agreed after " + Duration.ofNanos(System.nanoTime() - begin).toSeconds() + " s: "
+				+ memberLists.details());
 	}
 
-	private SeenViews views() throws IOException, InterruptedException {
-		Map<MemberUri, String> views = new LinkedHashMap<>();
-		for (SoakNodes process : this.processes) {
-			views.putAll(process.views());
+	private CollectedMemberLists memberLists() throws IOException, InterruptedException {
+		Map<MemberUri, String> memberLists = new LinkedHashMap<>();
+		for (SoakProcessController process : this.processes) {
+			memberLists.putAll(process.memberLists());
 		}
-		return new SeenViews(views);
+		return new CollectedMemberLists(memberLists);
 	}
 
-	private void judge() {
-		Growth growth = new Growth(this.samples.values(), this.words.number("growth") / 100.0);
+	private void assertNoLeaksOrErrors() {
+		LeakDetector growth = new LeakDetector(this.samples.values(), this.settings.number("growth") / 100.0);
 		System.out.println("\n" + growth);
-		System.out.println("classes with growing instance counts: " + growth.foundBelow(Resources.OBJECTS_OF));
-		this.samples.values().forEach((process) -> System.out.println(process.changes(Resources.OBJECTS_OF)));
+		System.out
+			.println("classes with growing instance counts: " + growth.leaksWithPrefix(ResourceSampler.OBJECTS_OF));
+		this.samples.values().forEach((process) -> System.out.println(process.changes(ResourceSampler.OBJECTS_OF)));
 		List<String> errors = new ArrayList<>();
 		this.samples.values()
 			.forEach((process) -> Stream.of("failures", "duplicates")
 				.filter((name) -> process.max(name) > 0)
 				.forEach(errors::add));
-		if (!growth.found().isEmpty() || !errors.isEmpty()) {
-			throw new AssertionError("Leaking metrics: " + growth.found() + ", errors: " + errors);
+		if (!growth.leaks().isEmpty() || !errors.isEmpty()) {
+			throw new AssertionError("Leaking metrics: " + growth.leaks() + ", errors: " + errors);
 		}
 	}
 

@@ -62,14 +62,14 @@ final class SoakNodeProcess {
 	static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("soak"));
 
 	/** The time after which dead members are reaped. */
-	static final Duration MEMORY = Duration.ofMinutes(1);
+	static final Duration REAP_AFTER = Duration.ofMinutes(1);
 
 	/** The value of the snapshot path prefix that disables snapshots. */
 	static final String NO_SNAPSHOT = "-";
 
-	private static final int LONGEST_TEXT = 200;
+	private static final int MAX_TEXT_LENGTH = 200;
 
-	private final List<Membership> staying = new ArrayList<>();
+	private final List<Membership> stable = new ArrayList<>();
 
 	private final String host;
 
@@ -77,17 +77,17 @@ final class SoakNodeProcess {
 
 	private final List<MemberUri> seeds;
 
-	private Membership restless;
+	private Membership churned;
 
-	private SoakNodeProcess(int staying, String host, int port, String snapshots, List<MemberUri> seeds) {
+	private SoakNodeProcess(int stable, String host, int port, String snapshots, List<MemberUri> seeds) {
 		this.host = host;
 		this.snapshots = snapshots;
 		this.seeds = new ArrayList<>(seeds);
-		for (int i = 0; i < staying; i++) {
-			this.staying.add(start(0, "-staying"));
+		for (int i = 0; i < stable; i++) {
+			this.stable.add(start(0, "-staying"));
 		}
-		this.staying.forEach((node) -> this.seeds.add(node.myself().uri()));
-		this.restless = start(port, "-restless");
+		this.stable.forEach((node) -> this.seeds.add(node.myself().uri()));
+		this.churned = start(port, "-restless");
 	}
 
 	/**
@@ -103,7 +103,7 @@ final class SoakNodeProcess {
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		String command = commands.readLine();
 		while (command != null) {
-			answer(process.obey(command.split(" ", -1)));
+			answer(process.execute(command.split(" ", -1)));
 			command = commands.readLine();
 		}
 		Runtime.getRuntime().halt(0);
@@ -117,7 +117,7 @@ final class SoakNodeProcess {
 	private Membership start(int port, String name) {
 		return NodeProcess.builder(true, this.host, port)
 			.portAutoIncrement(true)
-			.options(MembershipOptions.builder().forgetAfter(MEMORY).build())
+			.options(MembershipOptions.builder().forgetAfter(REAP_AFTER).build())
 			.encryption(ENCRYPTION)
 			.seeds(this.seeds)
 			.snapshotFile(this.snapshots.equals(NO_SNAPSHOT) ? null : Path.of(this.snapshots + name))
@@ -125,28 +125,28 @@ final class SoakNodeProcess {
 	}
 
 	private List<Membership> nodes() {
-		List<Membership> nodes = new ArrayList<>(this.staying);
-		nodes.add(this.restless);
+		List<Membership> nodes = new ArrayList<>(this.stable);
+		nodes.add(this.churned);
 		return nodes;
 	}
 
-	private String obey(String[] words) throws IOException, JMException {
+	private String execute(String[] words) throws IOException, JMException {
 		switch (words[0]) {
 			case PAYLOAD -> nodes().forEach((node) -> changePayload(node, Integer.parseInt(words[1])));
-			case LEAVE -> this.restless.leave();
-			case CRASH -> this.restless.crash();
-			case RETURN -> this.restless.start();
+			case LEAVE -> this.churned.leave();
+			case CRASH -> this.churned.crash();
+			case RETURN -> this.churned.start();
 			case REPLACE -> replace();
-			case MOVE -> this.restless.reinit(this.host, freePort());
+			case MOVE -> this.churned.reinit(this.host, freePort());
 			case VIEWS -> {
-				return views();
+				return memberLists();
 			}
 			case SAMPLE -> {
 				return sample();
 			}
 			default -> throw new IllegalArgumentException(words[0]);
 		}
-		return this.restless.myself().uri().toString();
+		return this.churned.myself().uri().toString();
 	}
 
 	/**
@@ -158,26 +158,26 @@ final class SoakNodeProcess {
 		})) {
 			Map<String, Object> changes = new LinkedHashMap<>();
 			changes.put("number", number);
-			changes.put("text", "x".repeat(number % LONGEST_TEXT));
+			changes.put("text", "x".repeat(number % MAX_TEXT_LENGTH));
 			node.setPayload(changes);
 			subscription.snapshot().keySet().stream().findAny().ifPresent((uri) -> node.probeUri(uri).join());
 		}
 	}
 
 	private void replace() {
-		this.restless.close();
-		this.restless = start(0, "-restless");
+		this.churned.close();
+		this.churned = start(0, "-restless");
 	}
 
-	private String views() {
+	private String memberLists() {
 		return nodes().stream()
 			.filter((node) -> node.state().running())
-			.map((node) -> node.myself().uri() + " " + view(node))
+			.map((node) -> node.myself().uri() + " " + memberList(node))
 			.collect(Collectors.joining(" "));
 	}
 
 	/** Encodes the fields on which members must agree, without whitespace. */
-	private static String view(Membership node) {
+	private static String memberList(Membership node) {
 		return new TreeMap<>(node.members()).values()
 			.stream()
 			.map(SoakNodeProcess::describe)
@@ -190,7 +190,7 @@ final class SoakNodeProcess {
 	}
 
 	private String sample() throws IOException, JMException {
-		Map<String, Long> figures = Resources.take();
+		Map<String, Long> figures = ResourceSampler.sample();
 		List<MembershipState> states = nodes().stream().map(Membership::state).toList();
 		figures.put("members", nodes().stream().mapToLong((node) -> node.members().size()).sum());
 		figures.put("tombstones", states.stream().mapToLong(MembershipState::tombstones).sum());

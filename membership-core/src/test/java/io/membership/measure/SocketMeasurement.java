@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipBuilder;
-import io.membership.faults.Host;
+import io.membership.faults.NamespaceHost;
 import io.membership.faults.NamespaceNetwork;
-import io.membership.process.Belief;
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
+import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
-import io.membership.process.ProcessMesh;
-import io.membership.process.Words;
+import io.membership.process.MultiProcessCluster;
+import io.membership.process.StatusObservation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -47,10 +47,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 final class SocketMeasurement {
 
-	private static final Duration PATIENCE = Duration.ofMinutes(2);
+	private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
 	/** The time that a host's ICMP rate limit needs to recover after a kill. */
-	private static final Duration REFUSALS_RETURN = Duration.ofSeconds(6);
+	private static final Duration ICMP_RATE_LIMIT_RECOVERY = Duration.ofSeconds(6);
 
 	private static final String KILL_SUSPECTED = "SIGKILL: suspected by the first";
 
@@ -68,19 +68,20 @@ final class SocketMeasurement {
 
 	private static final String CONTINUE_QUIET = "SIGCONT: all see all alive";
 
-	private final Words words = new Words(Map.of("nodes", "20", "hosts", "4", "killed", "1", "repetitions", "10",
-			"extensions", "on", "lifelines", "on", "doubt", "off", "together", "100", "parts", "kill,stop,together"));
+	private final CommandLineSettings settings = new CommandLineSettings(
+			Map.of("nodes", "20", "hosts", "4", "killed", "1", "repetitions", "10", "extensions", "on", "lifelines",
+					"on", "doubt", "off", "together", "100", "parts", "kill,stop,together"));
 
-	private final Figures figures = new Figures();
+	private final DurationTable durations = new DurationTable();
 
-	private final Map<MemberUri, Host> hosts = new HashMap<>();
+	private final Map<MemberUri, NamespaceHost> hosts = new HashMap<>();
 
 	private final Random random = new Random();
 
 	SocketMeasurement() {
-		this.figures.goal(KILL_ALL, 0.3);
-		this.figures.goal(STOP_ALL, 5);
-		this.figures.goal(CONTINUE_ALL, 3);
+		this.durations.goal(KILL_ALL, 0.3);
+		this.durations.goal(STOP_ALL, 5);
+		this.durations.goal(CONTINUE_ALL, 3);
 	}
 
 	@Test
@@ -95,132 +96,133 @@ final class SocketMeasurement {
 	 */
 	public static void main(String[] arguments) throws Exception {
 		SocketMeasurement measurement = new SocketMeasurement();
-		measurement.words.read(arguments);
+		measurement.settings.read(arguments);
 		measurement.run();
 	}
 
 	private void run() throws Exception {
-		if (this.words.list("parts").contains("kill") || this.words.list("parts").contains("stop")) {
+		if (this.settings.list("parts").contains("kill") || this.settings.list("parts").contains("stop")) {
 			try (NamespaceNetwork network = new NamespaceNetwork();
-					ProcessMesh mesh = new ProcessMesh((uri, line) -> System.out.println(line))) {
-				start(network, mesh);
-				measure(mesh);
+					MultiProcessCluster cluster = new MultiProcessCluster((uri, line) -> System.out.println(line))) {
+				start(network, cluster);
+				measure(cluster);
 			}
 		}
-		if (this.words.list("parts").contains("together")) {
+		if (this.settings.list("parts").contains("together")) {
 			measureTogether();
 		}
-		System.out.println("\n" + this.words.number("nodes") + " processes on " + this.words.number("hosts")
-				+ " hosts, " + this.words.number("together") + " nodes in one process, extensions "
-				+ this.words.text("extensions") + ", lifelines " + this.words.text("lifelines") + ", "
+		System.out.println("\n" + this.settings.number("nodes") + " processes on " + this.settings.number("hosts")
+				+ " hosts, " + this.settings.number("together") + " nodes in one process, extensions "
+				+ this.settings.text("extensions") + ", lifelines " + this.settings.text("lifelines") + ", "
 				+ Runtime.getRuntime().availableProcessors() + " processors, Java " + Runtime.version() + "\n\n"
-				+ this.figures);
+				+ this.durations);
 	}
 
-	private void start(NamespaceNetwork network, ProcessMesh mesh) throws Exception {
-		for (int i = 0; i < this.words.number("nodes"); i++) {
-			Host host = network.host(1 + i % this.words.number("hosts"));
+	private void start(NamespaceNetwork network, MultiProcessCluster cluster) throws Exception {
+		for (int i = 0; i < this.settings.number("nodes"); i++) {
+			NamespaceHost host = network.host(1 + i % this.settings.number("hosts"));
 			MemberUri uri = MemberUri.of(host.address(), MembershipBuilder.DEFAULT_PORT + i);
 			this.hosts.put(uri, host);
-			start(mesh, uri, mesh.members());
+			start(cluster, uri, cluster.members());
 		}
 	}
 
-	private void start(ProcessMesh mesh, MemberUri uri, List<MemberUri> running) throws Exception {
-		JavaCommand node = JavaCommand.of(NodeProcess.class, this.words.isOn("extensions"),
-				this.words.isOn("lifelines"), uri);
-		mesh.start(uri, this.hosts.get(uri).on(running.isEmpty() ? node : node.and(running.get(0))));
+	private void start(MultiProcessCluster cluster, MemberUri uri, List<MemberUri> running) throws Exception {
+		JavaCommand node = JavaCommand.of(NodeProcess.class, this.settings.isOn("extensions"),
+				this.settings.isOn("lifelines"), uri);
+		cluster.start(uri, this.hosts.get(uri).on(running.isEmpty() ? node : node.withArguments(running.get(0))));
 	}
 
-	private void measure(ProcessMesh mesh) throws Exception {
-		for (int i = 0; i < this.words.number("repetitions"); i++) {
-			if (this.words.list("parts").contains("kill")) {
-				settle(mesh, REFUSALS_RETURN);
-				measureKill(mesh, anyOf(mesh));
+	private void measure(MultiProcessCluster cluster) throws Exception {
+		for (int i = 0; i < this.settings.number("repetitions"); i++) {
+			if (this.settings.list("parts").contains("kill")) {
+				settle(cluster, ICMP_RATE_LIMIT_RECOVERY);
+				measureKill(cluster, randomMember(cluster));
 			}
-			if (this.words.list("parts").contains("stop")) {
-				settle(mesh, Duration.ofSeconds(2));
-				measureStop(mesh, anyOf(mesh));
+			if (this.settings.list("parts").contains("stop")) {
+				settle(cluster, Duration.ofSeconds(2));
+				measureStop(cluster, randomMember(cluster));
 			}
 		}
 	}
 
 	/** Waits for convergence, then until a random point in the protocol period. */
-	private void settle(ProcessMesh mesh, Duration rest) throws InterruptedException, TimeoutException {
-		mesh.awaitHealth();
+	private void settle(MultiProcessCluster cluster, Duration rest) throws InterruptedException, TimeoutException {
+		cluster.awaitConvergence();
 		TimeUnit.MILLISECONDS.sleep(rest.toMillis() + this.random.nextInt(1000));
-		mesh.awaitHealth();
+		cluster.awaitConvergence();
 	}
 
-	private MemberUri anyOf(ProcessMesh mesh) {
-		return mesh.members().get(this.random.nextInt(mesh.members().size()));
+	private MemberUri randomMember(MultiProcessCluster cluster) {
+		return cluster.members().get(this.random.nextInt(cluster.members().size()));
 	}
 
-	private void measureKill(ProcessMesh mesh, MemberUri first) throws Exception {
-		List<MemberUri> victims = Stream.concat(Stream.of(first), mesh.othersThan(first).stream())
+	private void measureKill(MultiProcessCluster cluster, MemberUri first) throws Exception {
+		List<MemberUri> victims = Stream.concat(Stream.of(first), cluster.othersThan(first).stream())
 			.filter((uri) -> uri.host().equals(first.host()))
-			.limit(this.words.number("killed"))
+			.limit(this.settings.number("killed"))
 			.toList();
-		List<MemberUri> others = mesh.members().stream().filter((uri) -> !victims.contains(uri)).toList();
-		long begin = Belief.now();
-		victims.forEach(mesh::kill);
-		if (this.words.isOn("doubt")) {
-			mesh.child(others.get(0)).tell(first.toString());
+		List<MemberUri> others = cluster.members().stream().filter((uri) -> !victims.contains(uri)).toList();
+		long begin = StatusObservation.now();
+		victims.forEach(cluster::kill);
+		if (this.settings.isOn("doubt")) {
+			cluster.child(others.get(0)).send(first.toString());
 		}
-		noteDeath(mesh, victims, begin, KILL_SUSPECTED, KILL_FIRST, KILL_ALL);
+		recordDetection(cluster, victims, begin, KILL_SUSPECTED, KILL_FIRST, KILL_ALL);
 		for (MemberUri victim : victims) {
-			start(mesh, victim, others);
+			start(cluster, victim, others);
 		}
 	}
 
-	private void measureStop(ProcessMesh mesh, MemberUri victim) throws Exception {
-		Collection<MemberUri> others = mesh.othersThan(victim);
-		long begin = Belief.now();
-		long goesOn;
-		try (Child.Stop stop = mesh.stop(victim)) {
-			noteDeath(mesh, List.of(victim), begin, STOP_SUSPECTED, STOP_FIRST, STOP_ALL);
-			goesOn = Belief.now();
+	private void measureStop(MultiProcessCluster cluster, MemberUri victim) throws Exception {
+		Collection<MemberUri> others = cluster.othersThan(victim);
+		long begin = StatusObservation.now();
+		long resumedAt;
+		try (ChildProcess.Pause stop = cluster.pause(victim)) {
+			recordDetection(cluster, List.of(victim), begin, STOP_SUSPECTED, STOP_FIRST, STOP_ALL);
+			resumedAt = StatusObservation.now();
 		}
-		mesh.observations()
-			.await(victim + " is alive again", PATIENCE,
-					() -> mesh.observations().see(others, victim, MemberStatus.ALIVE));
-		long alive = mesh.observations().times(others, victim, MemberStatus.ALIVE, goesOn).getMax();
-		note(CONTINUE_ALL, alive - goesOn);
-		mesh.awaitHealth();
-		note(CONTINUE_QUIET, mesh.observations().lastChange() - goesOn);
+		cluster.observations()
+			.await(victim + " is alive again", TIMEOUT,
+					() -> cluster.observations().allReport(others, victim, MemberStatus.ALIVE));
+		long alive = cluster.observations().times(others, victim, MemberStatus.ALIVE, resumedAt).getMax();
+		recordDuration(CONTINUE_ALL, alive - resumedAt);
+		cluster.awaitConvergence();
+		recordDuration(CONTINUE_QUIET, cluster.observations().lastChange() - resumedAt);
 	}
 
-	private void noteDeath(ProcessMesh mesh, List<MemberUri> victims, long begin, String suspected, String first,
-			String all) throws InterruptedException, TimeoutException {
-		List<MemberUri> others = mesh.members().stream().filter((uri) -> !victims.contains(uri)).toList();
+	private void recordDetection(MultiProcessCluster cluster, List<MemberUri> victims, long begin, String suspected,
+			String first, String all) throws InterruptedException, TimeoutException {
+		List<MemberUri> others = cluster.members().stream().filter((uri) -> !victims.contains(uri)).toList();
 		LongSummaryStatistics suspicions = new LongSummaryStatistics();
 		LongSummaryStatistics deaths = new LongSummaryStatistics();
 		for (MemberUri victim : victims) {
-			mesh.observations()
-				.await(victim + " is dead", PATIENCE, () -> mesh.observations().see(others, victim, MemberStatus.DEAD));
-			suspicions.combine(mesh.observations().times(others, victim, MemberStatus.SUSPECT, begin));
-			deaths.combine(mesh.observations().times(others, victim, MemberStatus.DEAD, begin));
+			cluster.observations()
+				.await(victim + " is dead", TIMEOUT,
+						() -> cluster.observations().allReport(others, victim, MemberStatus.DEAD));
+			suspicions.combine(cluster.observations().times(others, victim, MemberStatus.SUSPECT, begin));
+			deaths.combine(cluster.observations().times(others, victim, MemberStatus.DEAD, begin));
 		}
 		if (suspicions.getCount() > 0) {
-			note(suspected, suspicions.getMin() - begin);
+			recordDuration(suspected, suspicions.getMin() - begin);
 		}
-		note(first, deaths.getMin() - begin);
-		note(all, deaths.getMax() - begin);
+		recordDuration(first, deaths.getMin() - begin);
+		recordDuration(all, deaths.getMax() - begin);
 	}
 
 	private void measureTogether() throws IOException, InterruptedException {
-		String sinceFirst = this.words.number("together") + " in one process: all see all, since the first start";
-		String sinceLast = this.words.number("together") + " in one process: all see all, since the last start";
-		this.figures.goal(sinceFirst, 3);
-		for (int i = 0; i < this.words.number("repetitions"); i++) {
+		String sinceFirst = this.settings.number("together") + " in one process: all see all, since the first start";
+		String sinceLast = this.settings.number("together") + " in one process: all see all, since the last start";
+		this.durations.goal(sinceFirst, 3);
+		for (int i = 0; i < this.settings.number("repetitions"); i++) {
 			JavaCommand many = JavaCommand
-				.of(ManyNodesProcess.class, this.words.isOn("extensions"), this.words.number("together"))
-				.with("-Xmx512m");
-			try (Child child = many.start((line) -> {
+				.of(ConvergenceTimingProcess.class, this.settings.isOn("extensions"), this.settings.number("together"))
+				.withOptions("-Xmx512m");
+			try (ChildProcess child = many.start((line) -> {
 				String[] parts = line.split(" ", -1);
 				if (parts[0].equals("took")) {
-					note(sinceFirst, Long.parseLong(parts[1]));
-					note(sinceLast, Long.parseLong(parts[2]));
+					recordDuration(sinceFirst, Long.parseLong(parts[1]));
+					recordDuration(sinceLast, Long.parseLong(parts[2]));
 				}
 				else {
 					System.out.println(line);
@@ -231,9 +233,9 @@ final class SocketMeasurement {
 		}
 	}
 
-	private synchronized void note(String name, long micros) {
+	private synchronized void recordDuration(String name, long micros) {
 		System.out.printf("%s: %.2f s%n", name, micros / 1e6);
-		this.figures.add(name, micros);
+		this.durations.add(name, micros);
 	}
 
 }

@@ -31,7 +31,7 @@ record Trend(double slope, double low, double high) {
 		double margin = DEVIATIONS * Math.sqrt(variance(values));
 		int low = (int) Math.floor((slopes.length - margin) / 2) - 1;
 		int high = (int) Math.ceil((slopes.length + margin) / 2);
-		return new Trend(Readings.median(slopes), (low >= 0) ? slopes[low] : Double.NEGATIVE_INFINITY,
+		return new Trend(MetricTimeSeries.median(slopes), (low >= 0) ? slopes[low] : Double.NEGATIVE_INFINITY,
 				(high < slopes.length) ? slopes[high] : Double.POSITIVE_INFINITY);
 	}
 

@@ -5,7 +5,7 @@ import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -52,13 +52,13 @@ class ProbeDataTests {
 	@Test
 	void ackPreservesAllOtherFields() {
 		ProbeData data = new ProbeData(uri(1), uri(2), 7, ProbeData.UNKNOWN, Map.of("x", 1));
-		assertThat(data.answered(9)).isEqualTo(new ProbeData(uri(1), uri(2), 7, 9, Map.of("x", 1)));
+		assertThat(data.withAnsweredAt(9)).isEqualTo(new ProbeData(uri(1), uri(2), 7, 9, Map.of("x", 1)));
 	}
 
 	@Test
 	void ackReplacesAnInvalidAckTimestamp() {
 		ProbeData data = new ProbeData(uri(1), uri(2), 7, ProbeData.UNKNOWN, Map.of("ats", "noon", "x", 1));
-		assertThat(data.answered(9).extra()).isEqualTo(Map.of("x", 1));
+		assertThat(data.withAnsweredAt(9).extra()).isEqualTo(Map.of("x", 1));
 	}
 
 	private static Duration micros(long micros) {

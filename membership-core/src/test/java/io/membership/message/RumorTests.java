@@ -14,9 +14,9 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.LEFT;
 import static io.membership.MemberStatus.NON_DECRYPTABLE;
 import static io.membership.MemberStatus.SUSPECT;
-import static io.membership.swim.Samples.alive;
-import static io.membership.swim.Samples.rumor;
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.alive;
+import static io.membership.swim.SwimTestData.rumor;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RumorTests {
 
-	private final SharedSupplements supplements = new SharedSupplements();
+	private final SupplementInterner interner = new SupplementInterner();
 
 	@ParameterizedTest
 	@MethodSource("allPairsOfStatuses")
@@ -57,42 +57,42 @@ class RumorTests {
 
 	@Test
 	void tableEntriesShareASupplementButKeepTheirBootIds() {
-		Rumor one = alive(1).with(Supplement.ofSelf(3, 4));
-		Rumor other = alive(2).with(Supplement.ofSelf(3, Supplement.MAX_BOOT_ID));
-		Rumor knownOne = one.asKnownAfter(null, this.supplements);
-		Rumor knownOther = other.asKnownAfter(null, this.supplements);
+		Rumor one = alive(1).with(RumorSupplement.ofSelf(3, 4));
+		Rumor other = alive(2).with(RumorSupplement.ofSelf(3, RumorSupplement.MAX_BOOT_ID));
+		Rumor knownOne = one.mergeInto(null, this.interner);
+		Rumor knownOther = other.mergeInto(null, this.interner);
 		assertThat(knownOther.supplement()).isSameAs(knownOne.supplement());
 		assertThat(knownOne.bootId()).isEqualTo(4);
-		assertThat(knownOther.bootId()).isEqualTo(Supplement.MAX_BOOT_ID);
+		assertThat(knownOther.bootId()).isEqualTo(RumorSupplement.MAX_BOOT_ID);
 	}
 
 	@Test
 	void tableEntryEqualsTheOriginalRumor() {
-		Rumor said = alive(1).with(Supplement.ofSelf(3, 4));
-		Rumor known = said.asKnownAfter(null, this.supplements);
-		assertThat(known).isEqualTo(said).hasSameHashCodeAs(said).isNotEqualTo(alive(1));
-		assertThat(known).isNotEqualTo(alive(1).with(Supplement.ofSelf(3, 5)))
-			.isNotEqualTo(alive(1).with(Supplement.ofSelf(2, 4)));
-		assertThat(known.says(Supplement.ofSelf(3, 4))).isTrue();
-		assertThat(known.says(Supplement.ofSelf(3, Supplement.UNKNOWN))).isFalse();
-		assertThat(known.with(Supplement.NONE)).isEqualTo(alive(1));
+		Rumor received = alive(1).with(RumorSupplement.ofSelf(3, 4));
+		Rumor known = received.mergeInto(null, this.interner);
+		assertThat(known).isEqualTo(received).hasSameHashCodeAs(received).isNotEqualTo(alive(1));
+		assertThat(known).isNotEqualTo(alive(1).with(RumorSupplement.ofSelf(3, 5)))
+			.isNotEqualTo(alive(1).with(RumorSupplement.ofSelf(2, 4)));
+		assertThat(known.hasSupplement(RumorSupplement.ofSelf(3, 4))).isTrue();
+		assertThat(known.hasSupplement(RumorSupplement.ofSelf(3, RumorSupplement.UNKNOWN))).isFalse();
+		assertThat(known.with(RumorSupplement.NONE)).isEqualTo(alive(1));
 		assertThat(known.withTimeToLive(7).withoutPayload().bootId()).isEqualTo(4);
 	}
 
 	@Test
 	void mergeKeepsFieldsThatTheRumorOmits() {
-		Rumor known = alive(1).with(Supplement.ofSelf(3, 4).withKeys(List.of(5))).asKnownAfter(null, this.supplements);
-		Rumor suspect = rumor(uri(1), SUSPECT, 1).with(Supplement.ofAccusers(List.of(uri(2)), List.of()));
-		Rumor after = suspect.asKnownAfter(known, this.supplements);
+		Rumor known = alive(1).with(RumorSupplement.ofSelf(3, 4).withKeys(List.of(5))).mergeInto(null, this.interner);
+		Rumor suspect = rumor(uri(1), SUSPECT, 1).with(RumorSupplement.ofSuspicion(List.of(uri(2)), List.of()));
+		Rumor after = suspect.mergeInto(known, this.interner);
 		assertThat(after.status()).isEqualTo(SUSPECT);
-		assertThat(after.says(Supplement.ofSelf(3, 4).withKeys(List.of(5)))).isTrue();
+		assertThat(after.hasSupplement(RumorSupplement.ofSelf(3, 4).withKeys(List.of(5)))).isTrue();
 		assertThat(after.supplement()).isSameAs(known.supplement());
 	}
 
 	@Test
 	void mergingATableEntryReturnsTheSameInstance() {
-		Rumor known = alive(1).with(Supplement.ofSelf(3, 4)).asKnownAfter(null, this.supplements);
-		assertThat(known.asKnownAfter(null, this.supplements)).isSameAs(known);
+		Rumor known = alive(1).with(RumorSupplement.ofSelf(3, 4)).mergeInto(null, this.interner);
+		assertThat(known.mergeInto(null, this.interner)).isSameAs(known);
 	}
 
 	static Stream<Arguments> allPairsOfStatuses() {

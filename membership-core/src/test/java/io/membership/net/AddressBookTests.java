@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.membership.MemberUri;
+import io.membership.message.Message;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,9 +30,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
-
-import io.membership.MemberUri;
-import io.membership.message.Message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,7 +44,7 @@ class AddressBookTests {
 
 	private static final MemberUri OTHER = MemberUri.of("other", 3301);
 
-	private final FakeNames names = new FakeNames();
+	private final FakeResolver names = new FakeResolver();
 
 	private final BlockingQueue<Runnable> owner = new LinkedBlockingQueue<>();
 
@@ -54,12 +53,12 @@ class AddressBookTests {
 	private final AddressBook book = new AddressBook("resolver", this.owner::add, this.names,
 			(where, error) -> this.errors.add(where + ": " + error.getMessage()));
 
-	private final List<@Nullable InetSocketAddress> found = new ArrayList<>();
+	private final List<@Nullable InetSocketAddress> destinations = new ArrayList<>();
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
 	@BeforeEach
-	void listenToTheLog() {
+	void captureLog() {
 		this.log.start();
 		logger().addAppender(this.log);
 	}
@@ -76,12 +75,12 @@ class AddressBookTests {
 		this.names.put("host", "127.0.0.1");
 		find(HOST);
 		this.owner.take().run();
-		assertThat(this.book.known(HOST)).isNotNull();
+		assertThat(this.book.cachedAddress(HOST)).isNotNull();
 		String name = "x".repeat(250);
 		for (int port = 1; port < 25_000; port++) {
-			this.book.told(MemberUri.of(name, port), 0x7f000001);
+			this.book.onGossipedAddress(MemberUri.of(name, port), 0x7f000001);
 		}
-		assertThat(this.book.known(HOST)).isNull();
+		assertThat(this.book.cachedAddress(HOST)).isNull();
 	}
 
 	@Test
@@ -89,14 +88,14 @@ class AddressBookTests {
 		this.names.put("host", "10.0.0.1");
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
 	void callerDoesNotBlockOnTheLookup() {
 		this.names.block("host");
 		find(HOST);
-		assertThat(this.found).isEmpty();
+		assertThat(this.destinations).isEmpty();
 	}
 
 	@Test
@@ -108,7 +107,7 @@ class AddressBookTests {
 		find(HOST);
 		this.names.release("host");
 		runNext();
-		assertThat(List.of(this.found.size(), this.names.lookUps("host"))).containsExactly(3, 1);
+		assertThat(List.of(this.destinations.size(), this.names.lookups("host"))).containsExactly(3, 1);
 	}
 
 	@Test
@@ -120,12 +119,12 @@ class AddressBookTests {
 			this.book.find(HOST, false, new AddressBook.Route() {
 
 				@Override
-				public void to(InetSocketAddress address) {
+				public void sendTo(InetSocketAddress address) {
 					order.add(number);
 				}
 
 				@Override
-				public void end() {
+				public void complete() {
 					// Only the order of the messages matters here
 				}
 
@@ -137,99 +136,99 @@ class AddressBookTests {
 
 	@Test
 	void cachedAddressIsPassedImmediately() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		find(HOST);
-		assertThat(this.found).containsExactly(address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
 	void cachedAddressIsNotResolvedAgain() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		find(HOST);
-		assertThat(this.names.lookUps("host")).isOne();
+		assertThat(this.names.lookups("host")).isOne();
 	}
 
 	@Test
 	void cachedAddressIsReturnedWithoutALookup() throws Exception {
-		assertThat(this.book.known(HOST)).isNull();
-		know(HOST, "10.0.0.1");
-		assertThat(this.book.known(HOST)).isEqualTo(address("10.0.0.1"));
-		assertThat(this.names.lookUps("host")).isOne();
+		assertThat(this.book.cachedAddress(HOST)).isNull();
+		cache(HOST, "10.0.0.1");
+		assertThat(this.book.cachedAddress(HOST)).isEqualTo(address("10.0.0.1"));
+		assertThat(this.names.lookups("host")).isOne();
 	}
 
 	@Test
 	void uncertainAddressIsUsedWhileTheLookupRuns() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		this.names.block("host");
 		findUncertain(HOST);
-		assertThat(this.found).containsExactly(address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
 	void messageToAMovedMemberGoesToTheOldAndTheNewAddress() throws Exception {
-		know(HOST, "10.0.0.1");
-		answer(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
+		receiveAck(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
 		findUncertain(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.1"), address("10.0.0.2"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"), address("10.0.0.2"));
 	}
 
 	@Test
 	void ackFromTheNewAddressReplacesTheOldAddress() throws Exception {
-		know(HOST, "10.0.0.1");
-		answer(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
+		receiveAck(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
 		findUncertain(HOST);
 		runNext();
-		answer(HOST, "10.0.0.2");
-		this.found.clear();
+		receiveAck(HOST, "10.0.0.2");
+		this.destinations.clear();
 		find(HOST);
-		assertThat(this.found).containsExactly(address("10.0.0.2"));
-		assertThat(this.book.at(address("10.0.0.1"))).isEmpty();
-		assertThat(this.book.at(address("10.0.0.2"))).containsExactly(HOST);
+		assertThat(this.destinations).containsExactly(address("10.0.0.2"));
+		assertThat(this.book.urisAt(address("10.0.0.1"))).isEmpty();
+		assertThat(this.book.urisAt(address("10.0.0.2"))).containsExactly(HOST);
 	}
 
 	@Test
 	void uncertainNameIsResolvedForEachMessageUntilAnAckArrives() throws Exception {
-		know(HOST, "10.0.0.1");
-		this.book.recheck(HOST);
+		cache(HOST, "10.0.0.1");
+		this.book.markUncertain(HOST);
 		for (int i = 0; i < 3; i++) {
 			find(HOST);
 			runNext();
 		}
-		answer(HOST, "10.0.0.1");
+		receiveAck(HOST, "10.0.0.1");
 		find(HOST);
-		assertThat(this.names.lookUps("host")).isEqualTo(4);
+		assertThat(this.names.lookups("host")).isEqualTo(4);
 	}
 
 	@Test
 	void onlyOneLookupPerNameRunsAtATime() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		this.names.block("host");
 		for (int i = 0; i < 5; i++) {
 			findUncertain(HOST);
 		}
 		this.names.release("host");
 		runNext();
-		assertThat(this.names.lookUps("host")).isEqualTo(2);
+		assertThat(this.names.lookups("host")).isEqualTo(2);
 	}
 
 	@Test
 	void addressIsKeptWhileDnsFails() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		this.names.remove("host");
 		findUncertain(HOST);
 		runNext();
 		find(HOST);
-		assertThat(this.found).containsExactly(address("10.0.0.1"), address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"), address("10.0.0.1"));
 	}
 
 	@Test
 	void unresolvableNameYieldsNoAddress() throws Exception {
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly((InetSocketAddress) null);
+		assertThat(this.destinations).containsExactly((InetSocketAddress) null);
 	}
 
 	@Test
@@ -239,7 +238,7 @@ class AddressBookTests {
 		this.names.put("host", "10.0.0.1");
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(null, address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(null, address("10.0.0.1"));
 	}
 
 	@Test
@@ -260,7 +259,7 @@ class AddressBookTests {
 	void aFailureAfterASuccessIsLoggedAgain() throws Exception {
 		find(HOST);
 		runNext();
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		this.names.remove("host");
 		findUncertain(HOST);
 		runNext();
@@ -269,10 +268,10 @@ class AddressBookTests {
 
 	@Test
 	void runtimeExceptionCountsAsAFailedLookup() throws Exception {
-		this.names.breakDown("host");
+		this.names.failWithException("host");
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly((InetSocketAddress) null);
+		assertThat(this.destinations).containsExactly((InetSocketAddress) null);
 	}
 
 	@Test
@@ -282,7 +281,7 @@ class AddressBookTests {
 		find(HOST);
 		find(OTHER);
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.2"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.2"));
 	}
 
 	@Test
@@ -292,7 +291,7 @@ class AddressBookTests {
 			find(HOST);
 		}
 		runNext();
-		assertThat(this.found).hasSize(256).containsOnly(address("10.0.0.1"));
+		assertThat(this.destinations).hasSize(256).containsOnly(address("10.0.0.1"));
 	}
 
 	@Test
@@ -301,7 +300,7 @@ class AddressBookTests {
 		for (int i = 0; i < 258; i++) {
 			find(HOST);
 		}
-		assertThat(this.found).containsExactly(null, null);
+		assertThat(this.destinations).containsExactly(null, null);
 	}
 
 	@Test
@@ -311,7 +310,7 @@ class AddressBookTests {
 			find(MemberUri.of("host" + i, 3301));
 		}
 		find(HOST);
-		assertThat(this.found).containsExactly((InetSocketAddress) null);
+		assertThat(this.destinations).containsExactly((InetSocketAddress) null);
 	}
 
 	@Test
@@ -324,7 +323,7 @@ class AddressBookTests {
 		}
 		runNext();
 		find(OTHER);
-		assertThat(this.found).containsExactly(address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
@@ -332,7 +331,7 @@ class AddressBookTests {
 		this.names.put("host", "::7", "10.0.0.1");
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
@@ -342,7 +341,7 @@ class AddressBookTests {
 		runNext();
 		findUncertain(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.1"), address("10.0.0.1"), address("10.0.0.2"),
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"), address("10.0.0.1"), address("10.0.0.2"),
 				address("::7"));
 	}
 
@@ -351,22 +350,22 @@ class AddressBookTests {
 	void packetSourceIsUsedIfTheNameDoesNotResolve() throws Exception {
 		find(HOST);
 		runNext();
-		this.book.heard(HOST, address("10.0.0.1"));
+		this.book.onPacket(HOST, address("10.0.0.1"));
 		find(HOST);
-		assertThat(this.found).containsExactly(null, address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(null, address("10.0.0.1"));
 	}
 
 	/** DNS servers and caches may still return the old address. */
 	@Test
 	void gossipedAddressIsAnAdditionalDestination() throws Exception {
 		this.names.put("host", "10.0.0.1");
-		this.book.told(HOST, 10 << 24 | 2);
+		this.book.onGossipedAddress(HOST, 10 << 24 | 2);
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.2"), address("10.0.0.1"));
-		this.book.told(MemberUri.of("[::7]", 3301), 10 << 24 | 2);
+		assertThat(this.destinations).containsExactly(address("10.0.0.2"), address("10.0.0.1"));
+		this.book.onGossipedAddress(MemberUri.of("[::7]", 3301), 10 << 24 | 2);
 		find(MemberUri.of("[::7]", 3301));
-		assertThat(this.found).endsWith(address("::7"));
+		assertThat(this.destinations).endsWith(address("::7"));
 	}
 
 	@Test
@@ -374,32 +373,32 @@ class AddressBookTests {
 		MemberUri literal = MemberUri.of("10.0.0.9", 3301);
 		InetSocketAddress elsewhere = new InetSocketAddress("10.0.0.8", 3301);
 		for (MemberUri uri : List.of(HOST, literal)) {
-			this.book.heard(uri, elsewhere);
-			this.book.answered(uri, elsewhere);
+			this.book.onPacket(uri, elsewhere);
+			this.book.onAck(uri, elsewhere);
 		}
 		find(literal);
-		assertThat(this.book.known(HOST)).isNull();
-		assertThat(this.found).containsExactly(new InetSocketAddress("10.0.0.9", 3301));
+		assertThat(this.book.cachedAddress(HOST)).isNull();
+		assertThat(this.destinations).containsExactly(new InetSocketAddress("10.0.0.9", 3301));
 	}
 
 	@Test
 	void ipv6LiteralNeverChangesItsAddress() throws Exception {
 		MemberUri uri = MemberUri.of("[::7]", 3301);
 		findUncertain(uri);
-		this.book.recheck(uri);
-		this.book.heard(uri, address("::8"));
-		this.book.answered(uri, address("::8"));
+		this.book.markUncertain(uri);
+		this.book.onPacket(uri, address("::8"));
+		this.book.onAck(uri, address("::8"));
 		find(uri);
-		assertThat(this.found).containsExactly(address("::7"), address("::7"));
-		assertThat(this.book.at(address("::7"))).containsExactly(uri);
+		assertThat(this.destinations).containsExactly(address("::7"), address("::7"));
+		assertThat(this.book.urisAt(address("::7"))).containsExactly(uri);
 	}
 
 	@Test
 	void markingAnUncachedOrLiteralUriAsUncertainDoesNothing() {
 		find(MemberUri.of("10.0.0.9", 3301));
-		this.book.recheck(MemberUri.of("10.0.0.9", 3301));
-		this.book.recheck(HOST);
-		assertThat(this.names.lookUps).isEmpty();
+		this.book.markUncertain(MemberUri.of("10.0.0.9", 3301));
+		this.book.markUncertain(HOST);
+		assertThat(this.names.lookups).isEmpty();
 	}
 
 	@Test
@@ -407,14 +406,14 @@ class AddressBookTests {
 		this.names.put("host", "::7");
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(address("::7"));
+		assertThat(this.destinations).containsExactly(address("::7"));
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "10.0.0.9, 10.0.0.9", "[::7], ::7" })
 	void ipLiteralNeedsNoLookup(String host, String expected) throws Exception {
 		find(MemberUri.of(host, 3301));
-		assertThat(this.found).containsExactly(address(expected));
+		assertThat(this.destinations).containsExactly(address(expected));
 	}
 
 	@Test
@@ -427,62 +426,62 @@ class AddressBookTests {
 
 	@Test
 	void reverseIndexFindsTheUriOfAnAddress() throws Exception {
-		know(HOST, "10.0.0.1");
-		assertThat(this.book.at(address("10.0.0.1"))).containsExactly(HOST);
+		cache(HOST, "10.0.0.1");
+		assertThat(this.book.urisAt(address("10.0.0.1"))).containsExactly(HOST);
 	}
 
 	@Test
 	void literalUriSharesItsAddressWithHostNames() throws Exception {
 		MemberUri address = MemberUri.of("10.0.0.1", 3301);
-		know(HOST, "10.0.0.1");
-		assertThat(this.book.sharing(address)).containsExactlyInAnyOrder(HOST, address);
-		assertThat(this.book.sharing(HOST)).containsExactlyInAnyOrder(HOST, address);
-		assertThat(this.book.allAt(address("10.0.0.1"))).containsExactlyInAnyOrder(HOST, address);
+		cache(HOST, "10.0.0.1");
+		assertThat(this.book.urisSharingAddress(address)).containsExactlyInAnyOrder(HOST, address);
+		assertThat(this.book.urisSharingAddress(HOST)).containsExactlyInAnyOrder(HOST, address);
+		assertThat(this.book.allUrisAt(address("10.0.0.1"))).containsExactlyInAnyOrder(HOST, address);
 	}
 
 	@Test
 	void ipv4LiteralIsKnownWithoutBeingCached() throws Exception {
-		assertThat(this.book.known(MemberUri.of("10.0.0.1", 3301))).isEqualTo(address("10.0.0.1"));
+		assertThat(this.book.cachedAddress(MemberUri.of("10.0.0.1", 3301))).isEqualTo(address("10.0.0.1"));
 	}
 
 	@Test
 	void reverseIndexFindsAllUrisOfAnAddress() throws Exception {
-		know(HOST, "10.0.0.1");
-		know(OTHER, "10.0.0.1");
-		assertThat(this.book.at(address("10.0.0.1"))).containsExactlyInAnyOrder(HOST, OTHER);
+		cache(HOST, "10.0.0.1");
+		cache(OTHER, "10.0.0.1");
+		assertThat(this.book.urisAt(address("10.0.0.1"))).containsExactlyInAnyOrder(HOST, OTHER);
 	}
 
 	@Test
 	void reverseIndexDistinguishesPorts() throws Exception {
-		know(HOST, "10.0.0.1");
-		assertThat(this.book.at(new InetSocketAddress(literal("10.0.0.1"), 3302))).isEmpty();
+		cache(HOST, "10.0.0.1");
+		assertThat(this.book.urisAt(new InetSocketAddress(literal("10.0.0.1"), 3302))).isEmpty();
 	}
 
 	@Test
 	void reverseIndexDropsAReplacedAddress() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
 		findUncertain(HOST);
 		runNext();
-		assertThat(List.of(this.book.at(address("10.0.0.1")), this.book.at(address("10.0.0.2"))))
+		assertThat(List.of(this.book.urisAt(address("10.0.0.1")), this.book.urisAt(address("10.0.0.2"))))
 			.containsExactly(Set.of(), Set.of(HOST));
 	}
 
 	@Test
 	void unresolvableNamesDoNotAffectTheReverseIndex() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		for (int i = 0; i < 10; i++) {
 			find(MemberUri.of("s" + i, 1));
 			runNext();
 		}
-		assertThat(this.book.at(address("10.0.0.1"))).containsExactly(HOST);
+		assertThat(this.book.urisAt(address("10.0.0.1"))).containsExactly(HOST);
 	}
 
 	@Test
 	void removedUriLeavesTheReverseIndex() throws Exception {
-		know(HOST, "10.0.0.1");
-		this.book.forget(HOST);
-		assertThat(this.book.at(address("10.0.0.1"))).isEmpty();
+		cache(HOST, "10.0.0.1");
+		this.book.remove(HOST);
+		assertThat(this.book.urisAt(address("10.0.0.1"))).isEmpty();
 	}
 
 	@Test
@@ -490,10 +489,10 @@ class AddressBookTests {
 		this.names.put("host", "10.0.0.1");
 		this.names.block("host");
 		find(HOST);
-		this.book.forget(HOST);
+		this.book.remove(HOST);
 		this.names.release("host");
 		runNext();
-		assertThat(this.book.at(address("10.0.0.1"))).isEmpty();
+		assertThat(this.book.urisAt(address("10.0.0.1"))).isEmpty();
 	}
 
 	@Test
@@ -501,15 +500,15 @@ class AddressBookTests {
 		this.names.put("host", "10.0.0.1");
 		this.names.block("host");
 		find(HOST);
-		this.book.forget(HOST);
+		this.book.remove(HOST);
 		this.names.release("host");
 		runNext();
-		assertThat(this.found).containsExactly(address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
 	void removingAnUnknownUriDoesNothing() {
-		this.book.forget(HOST);
+		this.book.remove(HOST);
 		assertThat(this.owner).isEmpty();
 	}
 
@@ -517,26 +516,26 @@ class AddressBookTests {
 	void closedAddressBookResolvesNothing() {
 		this.book.close();
 		find(HOST);
-		assertThat(this.found).containsExactly((InetSocketAddress) null);
+		assertThat(this.destinations).containsExactly((InetSocketAddress) null);
 	}
 
 	@Test
 	void errorFailsOnlyOneLookup() throws Exception {
 		this.names.put("host", "10.0.0.1");
-		this.names.overflow("host");
+		this.names.failWithError("host");
 		find(HOST);
 		runNext();
 		assertThat(this.errors).containsExactly("the DNS lookup of host:3301: on purpose");
 		find(HOST);
 		runNext();
-		assertThat(this.found).containsExactly(null, address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(null, address("10.0.0.1"));
 	}
 
 	@Test
 	void nameIsRetriedAfterTheErrorReportRanOutOfMemory() throws Exception {
 		AtomicInteger failures = new AtomicInteger(2);
 		this.names.put("host", "10.0.0.1");
-		this.names.overflow("host");
+		this.names.failWithError("host");
 		try (AddressBook starved = new AddressBook("starved", (task) -> {
 			if (failures.getAndDecrement() > 0) {
 				throw new OutOfMemoryError("on purpose");
@@ -545,17 +544,17 @@ class AddressBookTests {
 		}, this.names, (where, error) -> {
 			throw new OutOfMemoryError("on purpose");
 		})) {
-			starved.find(HOST, false, new Message());
+			starved.find(HOST, false, new RecordingRoute());
 			runNext();
-			starved.find(HOST, false, new Message());
+			starved.find(HOST, false, new RecordingRoute());
 			runNext();
 		}
-		assertThat(this.found).containsExactly(null, address("10.0.0.1"));
+		assertThat(this.destinations).containsExactly(null, address("10.0.0.1"));
 	}
 
 	@Test
 	void closingLeavesNoThread() throws Exception {
-		know(HOST, "10.0.0.1");
+		cache(HOST, "10.0.0.1");
 		Thread thread = this.names.threads.get(0);
 		this.book.close();
 		assertThat(thread.isAlive()).isFalse();
@@ -568,8 +567,8 @@ class AddressBookTests {
 		AddressBook orphaned = new AddressBook("orphan", (task) -> {
 			throw new RejectedExecutionException("closed");
 		}, this.names, (where, error) -> this.errors.add(where));
-		orphaned.find(HOST, false, new Message());
-		this.names.awaitLookUp("host");
+		orphaned.find(HOST, false, new RecordingRoute());
+		this.names.awaitLookup("host");
 		Thread thread = this.names.threads.get(0);
 		thread.setUncaughtExceptionHandler((where, error) -> uncaught.set(error));
 		this.names.release("host");
@@ -579,25 +578,25 @@ class AddressBookTests {
 	}
 
 	private void find(MemberUri uri) {
-		this.book.find(uri, false, new Message());
+		this.book.find(uri, false, new RecordingRoute());
 	}
 
 	/** Resolves a URI and marks its address as uncertain. */
 	private void findUncertain(MemberUri uri) {
-		this.book.find(uri, true, new Message());
+		this.book.find(uri, true, new RecordingRoute());
 	}
 
-	private void answer(MemberUri uri, String from) throws UnknownHostException {
-		this.book.heard(uri, address(from));
-		this.book.answered(uri, address(from));
+	private void receiveAck(MemberUri uri, String from) throws UnknownHostException {
+		this.book.onPacket(uri, address(from));
+		this.book.onAck(uri, address(from));
 	}
 
 	/** Puts a URI into the cache and clears the recorded destinations. */
-	private void know(MemberUri uri, String address) throws Exception {
+	private void cache(MemberUri uri, String address) throws Exception {
 		this.names.put(uri.host(), address);
 		find(uri);
 		runNext();
-		this.found.clear();
+		this.destinations.clear();
 	}
 
 	/** Runs the next callback that a lookup thread submitted. */
@@ -620,27 +619,27 @@ class AddressBookTests {
 	}
 
 	/** Records the destinations of a message, or {@code null} if it has none. */
-	private final class Message implements AddressBook.Route {
+	private final class RecordingRoute implements AddressBook.Route {
 
 		private boolean isSent;
 
 		@Override
-		public void to(InetSocketAddress address) {
+		public void sendTo(InetSocketAddress address) {
 			this.isSent = true;
-			AddressBookTests.this.found.add(address);
+			AddressBookTests.this.destinations.add(address);
 		}
 
 		@Override
-		public void end() {
+		public void complete() {
 			if (!this.isSent) {
-				AddressBookTests.this.found.add(null);
+				AddressBookTests.this.destinations.add(null);
 			}
 		}
 
 	}
 
 	/** A resolver with scripted results. */
-	private static final class FakeNames implements AddressBook.Lookup {
+	private static final class FakeResolver implements AddressBook.Lookup {
 
 		private final Map<String, InetAddress[]> addresses = new ConcurrentHashMap<>();
 
@@ -650,11 +649,11 @@ class AddressBookTests {
 
 		private final Set<String> overflowing = ConcurrentHashMap.newKeySet();
 
-		private final List<String> lookUps = new CopyOnWriteArrayList<>();
+		private final List<String> lookups = new CopyOnWriteArrayList<>();
 
 		private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-		private final BlockingQueue<String> begun = new LinkedBlockingQueue<>();
+		private final BlockingQueue<String> started = new LinkedBlockingQueue<>();
 
 		void put(String host, String... literals) throws UnknownHostException {
 			InetAddress[] all = new InetAddress[literals.length];
@@ -669,11 +668,11 @@ class AddressBookTests {
 		}
 
 		/** Makes the next lookup throw a {@link StackOverflowError}. */
-		void overflow(String host) {
+		void failWithError(String host) {
 			this.overflowing.add(host);
 		}
 
-		void breakDown(String host) {
+		void failWithException(String host) {
 			this.broken.add(host);
 		}
 
@@ -689,19 +688,19 @@ class AddressBookTests {
 			this.blocked.values().forEach(CountDownLatch::countDown);
 		}
 
-		int lookUps(String host) {
-			return (int) this.lookUps.stream().filter(host::equals).count();
+		int lookups(String host) {
+			return (int) this.lookups.stream().filter(host::equals).count();
 		}
 
-		void awaitLookUp(String host) throws InterruptedException {
-			assertThat(this.begun.poll(10, TimeUnit.SECONDS)).isEqualTo(host);
+		void awaitLookup(String host) throws InterruptedException {
+			assertThat(this.started.poll(10, TimeUnit.SECONDS)).isEqualTo(host);
 		}
 
 		@Override
 		public InetAddress[] allByName(String host) throws UnknownHostException {
-			this.lookUps.add(host);
+			this.lookups.add(host);
 			this.threads.add(Thread.currentThread());
-			this.begun.add(host);
+			this.started.add(host);
 			awaitRelease(host);
 			if (this.overflowing.remove(host)) {
 				throw new StackOverflowError("on purpose");
@@ -709,11 +708,11 @@ class AddressBookTests {
 			if (this.broken.contains(host)) {
 				throw new IllegalStateException("on purpose");
 			}
-			InetAddress[] found = this.addresses.get(host);
-			if (found == null) {
+			InetAddress[] result = this.addresses.get(host);
+			if (result == null) {
 				throw new UnknownHostException("no such host");
 			}
-			return found;
+			return result;
 		}
 
 		/** Blocks uninterruptibly, like a real DNS lookup. */

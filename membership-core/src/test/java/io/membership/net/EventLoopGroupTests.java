@@ -144,7 +144,7 @@ class EventLoopGroupTests {
 		for (int i = 0; i < 200; i++) {
 			ProtocolThread closing = started("closing");
 			AtomicInteger done = new AtomicInteger();
-			int accepted = EventLoopTests.closeWhileItIsGivenTasks(closing, done);
+			int accepted = EventLoopTests.closeWhileSubmittingTasks(closing, done);
 			ProtocolThread last = started("last");
 			last.execute(() -> this.log.add("all before are done"));
 			while (!next().equals("all before are done")) {
@@ -168,8 +168,9 @@ class EventLoopGroupTests {
 
 	@Test
 	void closingTheGroupMakesItsNodesLeaveAndFreesTheirPorts() throws InterruptedException, IOException {
-		try (Membership watcher = node(Platform.REAL).listener((event) -> this.log.add(text(event.member()))).start()) {
-			Membership node = node(this.group).seeds(watcher.myself().uri()).start();
+		try (Membership observer = node(Platform.REAL).listener((event) -> this.log.add(text(event.member())))
+			.start()) {
+			Membership node = node(this.group).seeds(observer.myself().uri()).start();
 			MemberUri uri = node.myself().uri();
 			awaitEntry(uri + " alive");
 			this.group.close();

@@ -37,7 +37,7 @@ class EventLoopTests {
 
 	private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
 
-	private final EventLoopTenant loop = EventLoopTenant.alone("the-loop", () -> {
+	private final EventLoopTenant loop = EventLoopTenant.dedicated("the-loop", () -> {
 	}, this.errors::add);
 
 	@AfterEach
@@ -103,16 +103,16 @@ class EventLoopTests {
 
 	@Test
 	void anErrorThatCannotEvenBeReportedDoesNotEndTheLoop() throws InterruptedException {
-		try (EventLoopTenant speechless = EventLoopTenant.alone("speechless", () -> {
+		try (EventLoopTenant failingHandler = EventLoopTenant.dedicated("speechless", () -> {
 			throw new StackOverflowError("on purpose");
 		}, (error) -> {
 			throw new OutOfMemoryError("on purpose");
 		})) {
-			speechless.start();
-			speechless.execute(() -> {
+			failingHandler.start();
+			failingHandler.execute(() -> {
 				throw new OutOfMemoryError("on purpose");
 			});
-			speechless.execute(() -> this.log.add("next"));
+			failingHandler.execute(() -> this.log.add("next"));
 			assertThat(next()).isEqualTo("next");
 		}
 	}
@@ -236,7 +236,7 @@ class EventLoopTests {
 			this.loop.start();
 			this.loop.execute(() -> {
 				this.loop.schedule(Duration.ZERO, () -> this.log.add("timer"));
-				sendBusily(sender, socket.localAddress());
+				sendAndSpin(sender, socket.localAddress());
 			});
 			assertThat(List.of(next(), next())).containsExactly("read", "timer");
 		}
@@ -249,9 +249,9 @@ class EventLoopTests {
 			this.loop.start();
 			this.loop.execute(() -> {
 				this.loop.schedule(Duration.ZERO, () -> this.log.add("timer"));
-				sendBusily(sender, socket.localAddress());
-				sendBusily(sender, socket.localAddress());
-				sendBusily(sender, socket.localAddress());
+				sendAndSpin(sender, socket.localAddress());
+				sendAndSpin(sender, socket.localAddress());
+				sendAndSpin(sender, socket.localAddress());
 			});
 			assertThat(List.of(next(), next(), next(), next())).containsExactly("read", "read", "read", "timer");
 		}
@@ -293,7 +293,7 @@ class EventLoopTests {
 				this.loop.register(replacement,
 						() -> replacement.receive((buffer, length, from) -> this.log.add("new")));
 				old.close();
-				sendBusily(sender, replacement.localAddress());
+				sendAndSpin(sender, replacement.localAddress());
 			});
 			assertThat(next()).isEqualTo("new");
 		}
@@ -301,7 +301,8 @@ class EventLoopTests {
 
 	@Test
 	void hookRunsAfterEachIteration() throws InterruptedException {
-		try (EventLoopTenant hooked = EventLoopTenant.alone("hooked", () -> this.log.add("hook"), this.errors::add)) {
+		try (EventLoopTenant hooked = EventLoopTenant.dedicated("hooked", () -> this.log.add("hook"),
+				this.errors::add)) {
 			hooked.execute(() -> this.log.add("task"));
 			hooked.start();
 			assertThat(List.of(next(), next())).containsExactly("task", "hook");
@@ -345,11 +346,11 @@ class EventLoopTests {
 	@Test
 	void everyTaskThatIsAcceptedRuns() throws InterruptedException {
 		for (int i = 0; i < 200; i++) {
-			EventLoopTenant closing = EventLoopTenant.alone("closing", () -> {
+			EventLoopTenant closing = EventLoopTenant.dedicated("closing", () -> {
 			}, this.errors::add);
 			closing.start();
 			AtomicInteger done = new AtomicInteger();
-			int accepted = closeWhileItIsGivenTasks(closing, done);
+			int accepted = closeWhileSubmittingTasks(closing, done);
 			assertThat(done).hasValue(accepted);
 		}
 	}
@@ -357,11 +358,11 @@ class EventLoopTests {
 	/**
 	 * Closes a thread while tasks are being submitted, and returns how many it accepted.
 	 */
-	static int closeWhileItIsGivenTasks(ProtocolThread closing, AtomicInteger done) throws InterruptedException {
+	static int closeWhileSubmittingTasks(ProtocolThread closing, AtomicInteger done) throws InterruptedException {
 		AtomicInteger accepted = new AtomicInteger();
-		CountDownLatch begun = new CountDownLatch(1);
+		CountDownLatch started = new CountDownLatch(1);
 		Thread submitter = new Thread(() -> {
-			begun.countDown();
+			started.countDown();
 			try {
 				while (true) {
 					closing.execute(done::incrementAndGet);
@@ -373,7 +374,7 @@ class EventLoopTests {
 			}
 		});
 		submitter.start();
-		begun.await();
+		started.await();
 		closing.close();
 		submitter.join();
 		return accepted.get();
@@ -419,7 +420,7 @@ class EventLoopTests {
 	}
 
 	/** Sends a packet and then spins for 2 ms, so that timers become due. */
-	private static void sendBusily(UdpSocket sender, InetSocketAddress to) {
+	private static void sendAndSpin(UdpSocket sender, InetSocketAddress to) {
 		try {
 			sender.send(new byte[1], to);
 		}

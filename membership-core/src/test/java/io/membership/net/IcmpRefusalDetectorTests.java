@@ -31,15 +31,15 @@ class IcmpRefusalDetectorTests {
 
 	private static final InetSocketAddress ANY = new InetSocketAddress(0);
 
-	private static final Duration LONGER_THAN_PATIENCE = IcmpRefusalDetector.PATIENCE.plusMillis(100);
+	private static final Duration LONGER_THAN_TIMEOUT = IcmpRefusalDetector.PATIENCE.plusMillis(100);
 
-	private static final byte[] DATAGRAM = { 1, 2, 3 };
+	private static final byte[] PACKET = { 1, 2, 3 };
 
 	private final BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
 
 	private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
 
-	private final EventLoopTenant loop = EventLoopTenant.alone("loop", () -> {
+	private final EventLoopTenant loop = EventLoopTenant.dedicated("loop", () -> {
 	}, this.errors::add);
 
 	private final IcmpRefusalDetector probes = new IcmpRefusalDetector(this.loop);
@@ -76,14 +76,14 @@ class IcmpRefusalDetectorTests {
 	void refusalIsReportedOnce() throws InterruptedException {
 		send(ANY, this.refusing);
 		assertThat(next()).isEqualTo("refused on loop");
-		awaitTheEndOfPatience();
+		awaitTimeout();
 		assertThat(this.log).isEmpty();
 	}
 
 	@Test
 	void refusalIsNotReportedBeforeSendReturns() throws InterruptedException {
 		this.loop.execute(() -> {
-			this.probes.send(DATAGRAM, ANY, this.refusing, () -> this.log.add("refused"));
+			this.probes.send(PACKET, ANY, this.refusing, () -> this.log.add("refused"));
 			this.log.add("sent");
 		});
 		assertThat(next()).isEqualTo("sent");
@@ -95,8 +95,8 @@ class IcmpRefusalDetectorTests {
 		try (UdpSocket node = UdpSocket.bind(LOOPBACK, 0); UdpSocket ending = UdpSocket.bind(LOOPBACK, 0)) {
 			read(node, "last packet of ");
 			this.loop.execute(() -> {
-				this.probes.send(DATAGRAM, ANY, this.refusing, () -> this.log.add("refused"));
-				answer(ending, node.localAddress());
+				this.probes.send(PACKET, ANY, this.refusing, () -> this.log.add("refused"));
+				reply(ending, node.localAddress());
 			});
 			assertThat(next()).startsWith("last packet");
 			assertThat(next()).isEqualTo("refused");
@@ -107,35 +107,35 @@ class IcmpRefusalDetectorTests {
 	void aRefusedProbeLeavesNoSocket() throws InterruptedException {
 		send(ANY, this.refusing);
 		next();
-		assertThat(onLoop(this.probes::open)).isZero();
+		assertThat(onLoop(this.probes::openProbes)).isZero();
 	}
 
 	@Test
 	void openPortReceivesThePacketAndDoesNotRefuse() throws Exception {
-		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
-			read(living, "received ");
-			send(ANY, living.localAddress());
+		try (UdpSocket listening = UdpSocket.bind(LOOPBACK, 0)) {
+			read(listening, "received ");
+			send(ANY, listening.localAddress());
 			assertThat(next()).startsWith("received 3 bytes");
-			awaitTheEndOfPatience();
+			awaitTimeout();
 			assertThat(this.log).isEmpty();
-			assertThat(onLoop(this.probes::open)).isZero();
+			assertThat(onLoop(this.probes::openProbes)).isZero();
 		}
 	}
 
 	@Test
 	void replyEndsTheProbe() throws Exception {
-		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
+		try (UdpSocket listening = UdpSocket.bind(LOOPBACK, 0)) {
 			onLoop(() -> {
-				this.loop.register(living, () -> living.receive((buffer, length, from) -> {
-					answer(living, from);
+				this.loop.register(listening, () -> listening.receive((buffer, length, from) -> {
+					reply(listening, from);
 					this.log.add("answered");
 				}));
 				return true;
 			});
-			send(ANY, living.localAddress());
+			send(ANY, listening.localAddress());
 			assertThat(next()).isEqualTo("answered");
 			long begin = System.nanoTime();
-			while (onLoop(this.probes::open) > 0) {
+			while (onLoop(this.probes::openProbes) > 0) {
 				assertThat(System.nanoTime() - begin).isLessThan(IcmpRefusalDetector.PATIENCE.toNanos() * 9 / 10);
 			}
 			assertThat(this.log).isEmpty();
@@ -144,19 +144,19 @@ class IcmpRefusalDetectorTests {
 
 	@Test
 	void portClosedAfterThePacketArrivedDoesNotRefuse() throws Exception {
-		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
-			send(ANY, living.localAddress());
+		try (UdpSocket listening = UdpSocket.bind(LOOPBACK, 0)) {
+			send(ANY, listening.localAddress());
 		}
-		awaitTheEndOfPatience();
+		awaitTimeout();
 		assertThat(this.log).isEmpty();
 	}
 
 	@Test
 	void theProbeComesFromTheAddressOfTheNodeAndAnotherPort() throws Exception {
 		InetAddress other = InetAddress.getByName("127.0.0.2");
-		try (UdpSocket living = UdpSocket.bind(null, 0)) {
-			read(living, "");
-			InetSocketAddress to = new InetSocketAddress(LOOPBACK, living.localAddress().getPort());
+		try (UdpSocket listening = UdpSocket.bind(null, 0)) {
+			read(listening, "");
+			InetSocketAddress to = new InetSocketAddress(LOOPBACK, listening.localAddress().getPort());
 			send(new InetSocketAddress(other, 3301), to);
 			assertThat(next()).startsWith("3 bytes from /127.0.0.2:").doesNotEndWith(":3301");
 		}
@@ -164,40 +164,40 @@ class IcmpRefusalDetectorTests {
 
 	@Test
 	void numberOfOpenSocketsIsLimited() throws Exception {
-		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
-			for (int i = 0; i < IcmpRefusalDetector.MOST_OPEN; i++) {
-				assertThat(send(ANY, living.localAddress())).isTrue();
+		try (UdpSocket listening = UdpSocket.bind(LOOPBACK, 0)) {
+			for (int i = 0; i < IcmpRefusalDetector.MAX_OPEN_SOCKETS; i++) {
+				assertThat(send(ANY, listening.localAddress())).isTrue();
 			}
-			assertThat(send(ANY, living.localAddress())).isFalse();
-			assertThat(onLoop(this.probes::open)).isEqualTo(IcmpRefusalDetector.MOST_OPEN);
-			awaitTheEndOfPatience();
-			assertThat(send(ANY, living.localAddress())).isTrue();
+			assertThat(send(ANY, listening.localAddress())).isFalse();
+			assertThat(onLoop(this.probes::openProbes)).isEqualTo(IcmpRefusalDetector.MAX_OPEN_SOCKETS);
+			awaitTimeout();
+			assertThat(send(ANY, listening.localAddress())).isTrue();
 		}
 	}
 
 	@Test
 	void packetThatCannotBeSentIsSkipped() throws InterruptedException {
 		assertThat(send(new InetSocketAddress("192.0.2.1", 0), this.refusing)).isFalse();
-		assertThat(onLoop(this.probes::open)).isZero();
+		assertThat(onLoop(this.probes::openProbes)).isZero();
 		assertThat(this
 			.onLoop(() -> this.probes.send(new byte[70_000], ANY, this.refusing, () -> this.log.add("refused"))))
 			.isFalse();
-		assertThat(onLoop(this.probes::open)).isZero();
+		assertThat(onLoop(this.probes::openProbes)).isZero();
 		assertThat(this.log).isEmpty();
 	}
 
 	@Test
 	void closingClosesTheSocketsWithoutCallbacks() throws Exception {
-		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
-			send(ANY, living.localAddress());
+		try (UdpSocket listening = UdpSocket.bind(LOOPBACK, 0)) {
+			send(ANY, listening.localAddress());
 			onLoop(() -> {
-				this.probes.send(DATAGRAM, ANY, this.refusing, () -> this.log.add("refused"));
+				this.probes.send(PACKET, ANY, this.refusing, () -> this.log.add("refused"));
 				this.probes.close();
 				return true;
 			});
-			assertThat(onLoop(this.probes::open)).isZero();
-			assertThat(send(ANY, living.localAddress())).isFalse();
-			awaitTheEndOfPatience();
+			assertThat(onLoop(this.probes::openProbes)).isZero();
+			assertThat(send(ANY, listening.localAddress())).isFalse();
+			awaitTimeout();
 			assertThat(this.log).isEmpty();
 		}
 	}
@@ -212,14 +212,14 @@ class IcmpRefusalDetectorTests {
 			send(ANY, this.refusing);
 			next();
 		}
-		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
-			for (int i = 0; i < IcmpRefusalDetector.MOST_OPEN; i++) {
-				send(ANY, living.localAddress());
+		try (UdpSocket listening = UdpSocket.bind(LOOPBACK, 0)) {
+			for (int i = 0; i < IcmpRefusalDetector.MAX_OPEN_SOCKETS; i++) {
+				send(ANY, listening.localAddress());
 			}
 			this.loop.close();
 			this.probes.close();
 		}
-		assertThat(openFiles()).isLessThan(before + IcmpRefusalDetector.MOST_OPEN);
+		assertThat(openFiles()).isLessThan(before + IcmpRefusalDetector.MAX_OPEN_SOCKETS);
 	}
 
 	private static long openFiles() {
@@ -227,7 +227,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	private boolean send(InetSocketAddress from, InetSocketAddress to) {
-		return onLoop(() -> this.probes.send(DATAGRAM, from, to,
+		return onLoop(() -> this.probes.send(PACKET, from, to,
 				() -> this.log.add("refused on " + Thread.currentThread().getName())));
 	}
 
@@ -239,18 +239,18 @@ class IcmpRefusalDetectorTests {
 		});
 	}
 
-	private static void answer(UdpSocket socket, InetSocketAddress to) {
+	private static void reply(UdpSocket socket, InetSocketAddress to) {
 		try {
-			socket.send(DATAGRAM, to);
+			socket.send(PACKET, to);
 		}
 		catch (IOException ex) {
 			throw new AssertionError(ex);
 		}
 	}
 
-	private void awaitTheEndOfPatience() throws InterruptedException {
+	private void awaitTimeout() throws InterruptedException {
 		BlockingQueue<String> over = new LinkedBlockingQueue<>();
-		this.loop.execute(() -> this.loop.schedule(LONGER_THAN_PATIENCE, () -> over.add("over")));
+		this.loop.execute(() -> this.loop.schedule(LONGER_THAN_TIMEOUT, () -> over.add("over")));
 		assertThat(over.poll(10, TimeUnit.SECONDS)).isNotNull();
 	}
 

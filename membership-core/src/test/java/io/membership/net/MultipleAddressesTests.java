@@ -83,9 +83,9 @@ class MultipleAddressesTests {
 	}
 
 	private static MembershipBuilder builder() {
-		FakeMachine machine = new FakeMachine().with("lo", "127.0.0.1")
-			.knows("peer", "127.0.0.1", "127.0.0.2")
-			.knows("other", "127.0.0.1", "127.0.0.2");
+		FakeAddressPlatform machine = new FakeAddressPlatform().with("lo", "127.0.0.1")
+			.withDnsRecord("peer", "127.0.0.1", "127.0.0.2")
+			.withDnsRecord("other", "127.0.0.1", "127.0.0.2");
 		return Membership.builder()
 			.platform(machine)
 			.bindAddress("127.0.0.1")

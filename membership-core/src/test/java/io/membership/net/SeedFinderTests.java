@@ -41,13 +41,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(20)
 class SeedFinderTests {
 
-	private static final Seed MESH = new AddressSeed("cluster");
+	private static final Seed DNS_SEED = new AddressSeed("cluster");
 
 	private static final MemberUri FIRST = MemberUri.of("10.0.0.1", 3301);
 
 	private static final MemberUri SECOND = MemberUri.of("10.0.0.2", 3301);
 
-	private final FakeNames names = new FakeNames();
+	private final FakeResolver names = new FakeResolver();
 
 	private final BlockingQueue<Runnable> owner = new LinkedBlockingQueue<>();
 
@@ -62,7 +62,7 @@ class SeedFinderTests {
 	private final List<SeedFinder> finders = new ArrayList<>();
 
 	@BeforeEach
-	void listenToTheLog() {
+	void captureLog() {
 		this.log.start();
 		logger().addAppender(this.log);
 	}
@@ -77,7 +77,7 @@ class SeedFinderTests {
 	@Test
 	void allAddressesOfANameAreFound() throws Exception {
 		this.names.put("cluster", "10.0.0.1", "fd00::2");
-		find(finder(MESH), 1);
+		find(finder(DNS_SEED), 1);
 		assertThat(last()).containsExactly(FIRST, MemberUri.of("fd00:0:0:0:0:0:0:2", 3301));
 	}
 
@@ -90,7 +90,7 @@ class SeedFinderTests {
 
 	@Test
 	void aNameIsLookedUpEachTime() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
 		this.names.put("cluster", "10.0.0.2");
@@ -100,7 +100,7 @@ class SeedFinderTests {
 
 	@Test
 	void aNameThatDoesNotResolveYetIsFoundLater() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		find(finder, 1);
 		assertThat(finder.isFailing()).isTrue();
 		this.names.put("cluster", "10.0.0.1");
@@ -111,7 +111,7 @@ class SeedFinderTests {
 
 	@Test
 	void lastResultStaysInUseWhileANameDoesNotResolve() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
 		this.names.addresses.clear();
@@ -121,7 +121,7 @@ class SeedFinderTests {
 
 	@Test
 	void repeatedFailuresAreAllCountedButLoggedOnce() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		find(finder, 1);
 		find(finder, 1);
 		assertThat(this.failures).hasValue(2);
@@ -132,7 +132,7 @@ class SeedFinderTests {
 
 	@Test
 	void failureAfterASuccessIsLoggedAgain() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		find(finder, 1);
 		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
@@ -143,19 +143,19 @@ class SeedFinderTests {
 
 	@Test
 	void hangingNameDelaysNoOtherNameAndIsNotQueriedTwice() throws Exception {
-		SeedFinder finder = finder(new AddressSeed("slow"), MESH);
+		SeedFinder finder = finder(new AddressSeed("slow"), DNS_SEED);
 		this.names.put("cluster", "10.0.0.1");
 		this.names.hang("slow");
 		find(finder, 1);
 		find(finder, 1);
-		this.names.awaitAsked("slow");
+		this.names.awaitQuery("slow");
 		assertThat(this.found).containsOnly(Set.of(FIRST));
-		assertThat(this.names.asked).containsOnlyOnce("slow");
+		assertThat(this.names.queried).containsOnlyOnce("slow");
 	}
 
 	@Test
 	void nameIsQueriedAgainAfterHanging() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		this.names.hang("cluster");
 		find(finder, 0);
 		this.names.put("cluster", "10.0.0.1");
@@ -169,9 +169,9 @@ class SeedFinderTests {
 	@Test
 	void hangingSourceCountsAsFailing() throws Exception {
 		this.names.hang("cluster");
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		find(finder, 0);
-		this.names.awaitAsked("cluster");
+		this.names.awaitQuery("cluster");
 		assertThat(finder.isFailing()).isTrue();
 		this.names.put("cluster", "10.0.0.1");
 		this.names.release("cluster");
@@ -181,21 +181,21 @@ class SeedFinderTests {
 
 	@Test
 	void sourceWithoutAFreeThreadIsQueriedInALaterRound() throws Exception {
-		Seed[] many = IntStream.rangeClosed(0, SeedFinder.MOST_THREADS)
+		Seed[] many = IntStream.rangeClosed(0, SeedFinder.MAX_THREADS)
 			.mapToObj((i) -> new AddressSeed("slow" + i))
 			.toArray(Seed[]::new);
-		IntStream.rangeClosed(0, SeedFinder.MOST_THREADS).forEach((i) -> this.names.hang("slow" + i));
+		IntStream.rangeClosed(0, SeedFinder.MAX_THREADS).forEach((i) -> this.names.hang("slow" + i));
 		SeedFinder finder = finder(many);
 		find(finder, 0);
-		for (int i = 0; i < SeedFinder.MOST_THREADS; i++) {
+		for (int i = 0; i < SeedFinder.MAX_THREADS; i++) {
 			this.names.release("slow" + i);
 			runNext();
 		}
-		String late = "slow" + SeedFinder.MOST_THREADS;
-		assertThat(this.names.asked).doesNotContain(late);
+		String late = "slow" + SeedFinder.MAX_THREADS;
+		assertThat(this.names.queried).doesNotContain(late);
 		this.names.release(late);
 		// A thread becomes free shortly after it has delivered its result
-		while (!this.names.asked.contains(late)) {
+		while (!this.names.queried.contains(late)) {
 			find(finder, 0);
 		}
 	}
@@ -203,22 +203,22 @@ class SeedFinderTests {
 	@Test
 	void providerMayReturnMembersAndNames() throws Exception {
 		this.names.put("cluster", "10.0.0.1");
-		find(finder(() -> List.of(SECOND, MESH)), 2);
+		find(finder(() -> List.of(SECOND, DNS_SEED)), 2);
 		assertThat(this.found).containsExactly(Set.of(SECOND), Set.of(SECOND, FIRST));
 	}
 
 	@Test
 	void newResultOfAProviderReplacesItsPreviousResult() throws Exception {
-		List<Seed> told = new CopyOnWriteArrayList<>(List.of(MESH));
-		SeedFinder finder = finder(() -> told);
+		List<Seed> provided = new CopyOnWriteArrayList<>(List.of(DNS_SEED));
+		SeedFinder finder = finder(() -> provided);
 		this.names.put("cluster", "10.0.0.1");
 		find(finder, 2);
-		told.set(0, SECOND);
+		provided.set(0, SECOND);
 		find(finder, 2);
 		assertThat(last()).containsExactly(SECOND);
-		int asked = this.names.asked.size();
+		int queried = this.names.queried.size();
 		find(finder, 1);
-		assertThat(this.names.asked).hasSize(asked);
+		assertThat(this.names.queried).hasSize(queried);
 	}
 
 	@Test
@@ -258,7 +258,7 @@ class SeedFinderTests {
 
 	@Test
 	void closingLeavesNoThread() throws Exception {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		find(finder, 1);
 		finder.close();
 		assertThat(this.names.threads).hasSize(1).noneMatch(Thread::isAlive);
@@ -283,10 +283,10 @@ class SeedFinderTests {
 
 	@Test
 	void closedFinderStartsNoQuery() {
-		SeedFinder finder = finder(MESH);
+		SeedFinder finder = finder(DNS_SEED);
 		finder.close();
 		finder.find(this.found::add);
-		assertThat(this.names.asked).isEmpty();
+		assertThat(this.names.queried).isEmpty();
 	}
 
 	private SeedFinder finder(Seed... names) {
@@ -305,9 +305,9 @@ class SeedFinderTests {
 	}
 
 	/** Starts a search and processes the given number of results. */
-	private void find(SeedFinder finder, int answers) throws InterruptedException {
+	private void find(SeedFinder finder, int results) throws InterruptedException {
 		finder.find(this.found::add);
-		for (int i = 0; i < answers; i++) {
+		for (int i = 0; i < results; i++) {
 			runNext();
 		}
 	}
@@ -336,7 +336,7 @@ class SeedFinderTests {
 	}
 
 	/** A resolver with scripted results. */
-	private static final class FakeNames implements AddressBook.Lookup {
+	private static final class FakeResolver implements AddressBook.Lookup {
 
 		private final Map<String, InetAddress[]> addresses = new ConcurrentHashMap<>();
 
@@ -344,7 +344,7 @@ class SeedFinderTests {
 
 		private final Map<String, CountDownLatch> hanging = new ConcurrentHashMap<>();
 
-		private final List<String> asked = new CopyOnWriteArrayList<>();
+		private final List<String> queried = new CopyOnWriteArrayList<>();
 
 		private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
@@ -356,14 +356,14 @@ class SeedFinderTests {
 			this.hanging.put(host, new CountDownLatch(1));
 		}
 
-		synchronized void awaitAsked(String host) throws InterruptedException {
-			while (!this.asked.contains(host)) {
+		synchronized void awaitQuery(String host) throws InterruptedException {
+			while (!this.queried.contains(host)) {
 				wait();
 			}
 		}
 
-		private synchronized void ask(String host) {
-			this.asked.add(host);
+		private synchronized void recordQuery(String host) {
+			this.queried.add(host);
 			notifyAll();
 		}
 
@@ -373,7 +373,7 @@ class SeedFinderTests {
 
 		@Override
 		public InetAddress[] allByName(String host) throws UnknownHostException {
-			ask(host);
+			recordQuery(host);
 			this.threads.add(Thread.currentThread());
 			CountDownLatch hanging = this.hanging.get(host);
 			if (hanging != null) {

@@ -51,22 +51,22 @@ class TcpLifelinesTests {
 
 	private static final int TIMER = 5;
 
-	private static final long WORD = 0x0102030405060708L;
+	private static final long SECRET = 0x0102030405060708L;
 
 	private final BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
 
-	private final Log host = new Log();
+	private final RecordingListener serverEvents = new RecordingListener();
 
-	private final Log guest = new Log();
+	private final RecordingListener clientEvents = new RecordingListener();
 
-	private final EventLoopTenant loop = EventLoopTenant.alone("loop", () -> {
+	private final EventLoopTenant loop = EventLoopTenant.dedicated("loop", () -> {
 	}, this.errors::add);
 
 	private volatile boolean allowed = true;
 
-	private final TcpLifelines watched = new TcpLifelines(this.loop, (from) -> this.allowed, LONG);
+	private final TcpLifelines server = new TcpLifelines(this.loop, (from) -> this.allowed, LONG);
 
-	private final TcpLifelines watching = new TcpLifelines(this.loop, (from) -> true, LONG);
+	private final TcpLifelines client = new TcpLifelines(this.loop, (from) -> true, LONG);
 
 	private int port;
 
@@ -78,79 +78,79 @@ class TcpLifelinesTests {
 	@AfterEach
 	void close() {
 		this.loop.close();
-		this.watching.close();
-		this.watched.close();
+		this.client.close();
+		this.server.close();
 		assertThat(this.errors).isEmpty();
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void eitherEndDetectsACrashOfTheOther(boolean hostEnds) throws Exception {
+	void eitherEndDetectsACrashOfTheOther(boolean serverCloses) throws Exception {
 		invite();
-		follow();
-		onLoop((hostEnds ? this.watched : this.watching)::close);
-		assertThat((hostEnds ? this.guest : this.host).next()).isEqualTo("broke");
+		connectAndAwaitOpen();
+		onLoop((serverCloses ? this.server : this.client)::close);
+		assertThat((serverCloses ? this.clientEvents : this.serverEvents).next()).isEqualTo("broke");
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void gracefulCloseIsNotReportedAsBroken(boolean hostEnds) throws Exception {
-		Cancellable hosts = invite();
-		Cancellable guests = follow();
-		onLoop((hostEnds ? hosts : guests)::cancel);
-		assertThat((hostEnds ? this.guest : this.host).next()).isEqualTo("none");
-		assertThat((hostEnds ? this.host : this.guest).heard).isEmpty();
+	void gracefulCloseIsNotReportedAsBroken(boolean serverCloses) throws Exception {
+		Cancellable serverHandle = invite();
+		Cancellable clientHandle = connectAndAwaitOpen();
+		onLoop((serverCloses ? serverHandle : clientHandle)::cancel);
+		assertThat((serverCloses ? this.clientEvents : this.serverEvents).next()).isEqualTo("none");
+		assertThat((serverCloses ? this.serverEvents : this.clientEvents).events).isEmpty();
 	}
 
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	void onlyTheClientSendsKeepalivesUntilTheServerChecks() throws Exception {
-		Cancellable hosts = invite();
-		follow();
+		Cancellable serverHandle = invite();
+		connectAndAwaitOpen();
 		awaitKeepAlive(REMOTE_END, 150, 240);
 		awaitKeepAlive(LOCAL_END, 7000, 8200);
 
-		onLoop(() -> this.watched.check(hosts));
+		onLoop(() -> this.server.check(serverHandle));
 
 		awaitKeepAlive(LOCAL_END, 0, 12);
-		assertThat(this.host.heard).isEmpty();
-		assertThat(this.guest.heard).isEmpty();
+		assertThat(this.serverEvents.events).isEmpty();
+		assertThat(this.clientEvents.events).isEmpty();
 	}
 
 	@Test
 	void resetIsReportedAsBroken() throws Exception {
 		invite();
-		try (Socket other = call()) {
+		try (Socket other = openRawSocket()) {
 			other.getOutputStream().write(FIRST_HALF);
 			assertThat(other.getInputStream().readNBytes(4)).containsExactly(5, 6, 7, 8);
-			assertThat(this.host.next()).isEqualTo("open");
+			assertThat(this.serverEvents.next()).isEqualTo("open");
 			other.setSoLinger(true, 0);
 		}
-		assertThat(this.host.next()).isEqualTo("broke");
+		assertThat(this.serverEvents.next()).isEqualTo("broke");
 	}
 
 	@Test
 	void listeningPortIsReleasedWhileTheLifelineStaysOpen() throws Exception {
 		invite();
-		follow();
+		connectAndAwaitOpen();
 		awaitFree(this.port);
-		assertThat(this.host.heard).isEmpty();
-		assertThat(this.guest.heard).isEmpty();
+		assertThat(this.serverEvents.events).isEmpty();
+		assertThat(this.clientEvents.events).isEmpty();
 	}
 
 	@Test
 	void portClosesAfterTheTimeoutAndALateClientFails() throws Exception {
 		invite(new TcpLifelines(this.loop, (from) -> true, Duration.ZERO), OWN);
-		assertThat(this.host.next()).isEqualTo("none");
+		assertThat(this.serverEvents.next()).isEqualTo("none");
 		awaitFree(this.port);
 		connect();
-		assertThat(this.guest.next()).isEqualTo("none");
+		assertThat(this.clientEvents.next()).isEqualTo("none");
 	}
 
 	@Test
 	void invitationFailsIfNoPortCanBeOpened() throws Exception {
-		invite(this.watched, new InetSocketAddress("192.0.2.1", 0));
-		assertThat(this.host.next()).isEqualTo("none");
+		invite(this.server, new InetSocketAddress("192.0.2.1", 0));
+		assertThat(this.serverEvents.next()).isEqualTo("none");
 		assertThat(this.port).isZero();
 	}
 
@@ -166,45 +166,45 @@ class TcpLifelinesTests {
 				accepted.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
 			}
 		}
-		assertThat(this.guest.next()).isEqualTo("none");
+		assertThat(this.clientEvents.next()).isEqualTo("none");
 	}
 
 	@Test
 	void disallowedAddressIsDisconnected() throws IOException {
 		invite();
 		this.allowed = false;
-		try (Socket stranger = call()) {
-			assertThat(stranger.getInputStream().read()).isNegative();
+		try (Socket unknown = openRawSocket()) {
+			assertThat(unknown.getInputStream().read()).isNegative();
 		}
 	}
 
 	@Test
 	void clientWithAWrongSecretIsDisconnected() throws Exception {
 		invite();
-		try (Socket stranger = call()) {
-			stranger.getOutputStream().write(new byte[4]);
-			assertThat(stranger.getInputStream().read()).isNegative();
+		try (Socket unknown = openRawSocket()) {
+			unknown.getOutputStream().write(new byte[4]);
+			assertThat(unknown.getInputStream().read()).isNegative();
 		}
-		follow();
+		connectAndAwaitOpen();
 	}
 
 	@Test
 	void unknownClientsDoNotBlockTheInvitedClientAndAreDisconnected() throws Exception {
 		invite();
-		List<Socket> strangers = new ArrayList<>();
+		List<Socket> unknownClients = new ArrayList<>();
 		try {
-			for (int i = 0; i <= TcpLifelines.MOST_CALLERS; i++) {
-				strangers.add(call());
+			for (int i = 0; i <= TcpLifelines.MAX_PENDING_CONNECTIONS; i++) {
+				unknownClients.add(openRawSocket());
 			}
-			assertThat(strangers.get(0).getInputStream().read()).isNegative();
-			follow();
-			for (Socket stranger : strangers) {
-				assertThat(stranger.getInputStream().read()).isNegative();
+			assertThat(unknownClients.get(0).getInputStream().read()).isNegative();
+			connectAndAwaitOpen();
+			for (Socket unknown : unknownClients) {
+				assertThat(unknown.getInputStream().read()).isNegative();
 			}
 		}
 		finally {
-			for (Socket stranger : strangers) {
-				stranger.close();
+			for (Socket unknown : unknownClients) {
+				unknown.close();
 			}
 		}
 	}
@@ -212,36 +212,36 @@ class TcpLifelinesTests {
 	@Test
 	void nothingIsLeftOpen() throws Exception {
 		invite();
-		try (Socket other = call()) {
+		try (Socket other = openRawSocket()) {
 			other.getOutputStream().write(FIRST_HALF);
-			assertThat(this.host.next()).isEqualTo("open");
+			assertThat(this.serverEvents.next()).isEqualTo("open");
 			invite();
-			onLoop(this.watched::close);
+			onLoop(this.server::close);
 			assertThat(other.getInputStream().readAllBytes()).hasSize(4);
 		}
 		awaitFree(this.port);
 	}
 
 	private Cancellable invite() {
-		return invite(this.watched, OWN);
+		return invite(this.server, OWN);
 	}
 
 	private Cancellable invite(TcpLifelines lifelines, InetSocketAddress own) {
-		return this.loop.call(() -> lifelines.invite(own, WORD, (free) -> this.port = free, this.host));
+		return this.loop.call(() -> lifelines.invite(own, SECRET, (free) -> this.port = free, this.serverEvents));
 	}
 
 	private Cancellable connect() {
-		return this.loop
-			.call(() -> this.watching.connect(OWN, new InetSocketAddress(LOOPBACK, this.port), WORD, this.guest));
+		return this.loop.call(
+				() -> this.client.connect(OWN, new InetSocketAddress(LOOPBACK, this.port), SECRET, this.clientEvents));
 	}
 
-	private Cancellable follow() throws InterruptedException {
+	private Cancellable connectAndAwaitOpen() throws InterruptedException {
 		Cancellable line = connect();
-		assertThat(List.of(this.host.next(), this.guest.next())).containsOnly("open");
+		assertThat(List.of(this.serverEvents.next(), this.clientEvents.next())).containsOnly("open");
 		return line;
 	}
 
-	private Socket call() throws IOException {
+	private Socket openRawSocket() throws IOException {
 		Socket socket = new Socket(LOOPBACK, this.port);
 		socket.setSoTimeout((int) LONG.toMillis());
 		return socket;
@@ -251,7 +251,7 @@ class TcpLifelinesTests {
 	 * Waits until the keepalive timer is in a range. In {@code /proc/net/tcp} it is timer
 	 * 2, in hundredths of a second.
 	 */
-	private void awaitKeepAlive(int endWithPort, long leastSeconds, long mostSeconds) {
+	private void awaitKeepAlive(int endWithPort, long minSeconds, long maxSeconds) {
 		String suffix = ":%04X".formatted(this.port);
 		Awaitility.await()
 			.pollDelay(Duration.ZERO)
@@ -262,7 +262,7 @@ class TcpLifelinesTests {
 				.map((line) -> line.strip().split(" +", -1))
 				.filter((columns) -> columns[endWithPort].endsWith(suffix) && columns[TIMER].startsWith("02:"))
 				.map((columns) -> Long.parseLong(columns[TIMER].substring(3), 16) / 100))
-				.anyMatch((seconds) -> seconds >= leastSeconds && seconds <= mostSeconds));
+				.anyMatch((seconds) -> seconds >= minSeconds && seconds <= maxSeconds));
 	}
 
 	private static void awaitFree(int port) {
@@ -279,22 +279,22 @@ class TcpLifelinesTests {
 		});
 	}
 
-	private static final class Log implements LifelineListener {
+	private static final class RecordingListener implements LifelineListener {
 
-		private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+		private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
 		@Override
 		public void opened() {
-			this.heard.add("open");
+			this.events.add("open");
 		}
 
 		@Override
 		public void over(boolean wasOpen) {
-			this.heard.add(wasOpen ? "broke" : "none");
+			this.events.add(wasOpen ? "broke" : "none");
 		}
 
 		String next() throws InterruptedException {
-			return this.heard.take();
+			return this.events.take();
 		}
 
 	}

@@ -17,7 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -41,9 +41,9 @@ class UdpSocketTests {
 	@EnabledOnOs(OS.LINUX)
 	@EnabledForJreRange(max = JRE.JAVA_21)
 	void portInheritedByAJvmCommandIsReportedWithAdvice() throws Exception {
-		outliveAJvm((port, heir) -> assertThatIOException()
+		withOrphanedCommand((port, command) -> assertThatIOException()
 			.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
-			.withMessageContainingAll("by process " + heir.pid(), "-XX:OnOutOfMemoryError",
+			.withMessageContainingAll("by process " + command.pid(), "-XX:OnOutOfMemoryError",
 					"-XX:+ExitOnOutOfMemoryError"));
 	}
 
@@ -54,7 +54,7 @@ class UdpSocketTests {
 			peer.setSoTimeout(20_000);
 			// The shell opens a UDP socket, reveals its port by sending, and waits
 			String script = "exec 3<>/dev/udp/127.0.0.1/" + peer.getLocalPort() + "; echo >&3; read";
-			try (Child shell = Child.of(new ProcessBuilder("bash", "-c", script).start(), (line) -> {
+			try (ChildProcess shell = ChildProcess.of(new ProcessBuilder("bash", "-c", script).start(), (line) -> {
 			})) {
 				DatagramPacket packet = new DatagramPacket(new byte[1], 1);
 				peer.receive(packet);
@@ -71,7 +71,7 @@ class UdpSocketTests {
 	@EnabledOnOs(OS.LINUX)
 	@EnabledForJreRange(min = JRE.JAVA_22)
 	void commandOfANewerJvmInheritsNoPort() throws Exception {
-		outliveAJvm((port, heir) -> assertThatNoException()
+		withOrphanedCommand((port, command) -> assertThatNoException()
 			.isThrownBy(() -> UdpSocket.bind(InetAddress.getLoopbackAddress(), port).close()));
 	}
 
@@ -80,7 +80,7 @@ class UdpSocketTests {
 	@EnabledForJreRange(min = JRE.JAVA_22)
 	void allPortsAreMarkedCloseOnExecInTheBackground() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-		try (Child jvm = JavaCommand.of(ManyPorts.class).with("-XX:OnError=true").start(lines::add)) {
+		try (ChildProcess jvm = JavaCommand.of(ManyPorts.class).withOptions("-XX:OnError=true").start(lines::add)) {
 			jvm.await();
 		}
 		assertThat(lines).contains("marked 20");
@@ -90,26 +90,26 @@ class UdpSocketTests {
 	 * Starts a JVM that binds a port and runs its out-of-memory command, kills the JVM,
 	 * and runs an action while the command is still running.
 	 */
-	private static void outliveAJvm(BiConsumer<Integer, ProcessHandle> whileItLives) throws Exception {
+	private static void withOrphanedCommand(BiConsumer<Integer, ProcessHandle> action) throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-		try (Child jvm = JavaCommand.of(Exhausted.class)
-			.with("-XX:OnOutOfMemoryError=echo held $$ && exec sleep 60 >/dev/null 2>&1")
+		try (ChildProcess jvm = JavaCommand.of(OutOfMemoryMain.class)
+			.withOptions("-XX:OnOutOfMemoryError=echo held $$ && exec sleep 60 >/dev/null 2>&1")
 			.start((line) -> {
 				if (line.startsWith("port ") || line.startsWith("held ")) {
 					lines.add(line.substring(5));
 				}
 			})) {
 			int port = Integer.parseInt(lines.poll(1, TimeUnit.MINUTES));
-			ProcessHandle heir = ProcessHandle.of(Long.parseLong(lines.poll(1, TimeUnit.MINUTES))).orElseThrow();
+			ProcessHandle command = ProcessHandle.of(Long.parseLong(lines.poll(1, TimeUnit.MINUTES))).orElseThrow();
 			try {
 				ProcessHandle process = ProcessHandle.of(jvm.pid()).orElseThrow();
 				process.destroyForcibly();
 				process.onExit().join();
 
-				whileItLives.accept(port, heir);
+				action.accept(port, command);
 			}
 			finally {
-				heir.destroyForcibly();
+				command.destroyForcibly();
 			}
 		}
 	}
@@ -126,7 +126,9 @@ class UdpSocketTests {
 	@Test
 	void ipv6AddressOnAnIpv4OnlyHostCausesAnIOException() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-		try (Child host = JavaCommand.of(Ipv4Host.class).with("-Djava.net.preferIPv4Stack=true").start(lines::add)) {
+		try (ChildProcess host = JavaCommand.of(Ipv4Host.class)
+			.withOptions("-Djava.net.preferIPv4Stack=true")
+			.start(lines::add)) {
 			host.await();
 		}
 		assertThat(lines).containsExactly("not sent: IOException", "not bound: IOException");
@@ -146,9 +148,9 @@ class UdpSocketTests {
 			report("bound", () -> UdpSocket.bind(ipv6, 0).close());
 		}
 
-		private static void report(String what, Attempt attempt) {
+		private static void report(String what, Operation operation) {
 			try {
-				attempt.make();
+				operation.run();
 				System.out.println(what);
 			}
 			catch (IOException | RuntimeException ex) {
@@ -160,9 +162,9 @@ class UdpSocketTests {
 
 	/** An operation that may throw. */
 	@FunctionalInterface
-	interface Attempt {
+	interface Operation {
 
-		void make() throws IOException;
+		void run() throws IOException;
 
 	}
 
@@ -182,7 +184,7 @@ class UdpSocketTests {
 					.socket()
 					.getLocalPort());
 			}
-			ports.forEach(CloseOnExec::markSoon);
+			ports.forEach(CloseOnExec::markAsync);
 			List<Integer> descriptors = PortHolders.ownDescriptors(ports);
 			for (int descriptor : descriptors) {
 				Awaitility.await().pollDelay(Duration.ZERO).until(() -> {
@@ -196,9 +198,9 @@ class UdpSocketTests {
 	}
 
 	/** Binds a port, and runs out of memory. */
-	static final class Exhausted {
+	static final class OutOfMemoryMain {
 
-		private Exhausted() {
+		private OutOfMemoryMain() {
 		}
 
 		public static void main(String[] arguments) throws IOException {

@@ -37,10 +37,11 @@ class AllowedNetworksTests {
 
 	private static final String LOOPBACK = "127.0.0.1";
 
-	private static final List<CidrBlock> ELSEWHERE = List.of(CidrBlock.parse("10.0.0.0/8"),
+	private static final List<CidrBlock> WITHOUT_LOOPBACK = List.of(CidrBlock.parse("10.0.0.0/8"),
 			CidrBlock.parse("fd00::/8"));
 
-	private static final List<CidrBlock> HERE = List.of(CidrBlock.parse("10.0.0.0/8"), CidrBlock.parse("127.0.0.0/8"));
+	private static final List<CidrBlock> WITH_LOOPBACK = List.of(CidrBlock.parse("10.0.0.0/8"),
+			CidrBlock.parse("127.0.0.0/8"));
 
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(40))
@@ -55,14 +56,14 @@ class AllowedNetworksTests {
 
 	private final BlockingQueue<MemberStatus> seen = new LinkedBlockingQueue<>();
 
-	private final Membership node = builder().allowedNetworks(ELSEWHERE).observer(new Observer()).build();
+	private final Membership node = builder().allowedNetworks(WITHOUT_LOOPBACK).observer(new Observer()).build();
 
-	private final DatagramSocket stranger = stranger();
+	private final DatagramSocket nonMember = nonMember();
 
 	@AfterEach
 	void close() {
 		this.node.close();
-		this.stranger.close();
+		this.nonMember.close();
 	}
 
 	@Test
@@ -76,7 +77,7 @@ class AllowedNetworksTests {
 	@Test
 	void nodeReceivesItsOwnProbes() throws Exception {
 		this.node.start();
-		awaitAnswerOfItself();
+		awaitSelfProbeAck();
 	}
 
 	/** The operating system chooses the source address of a packet. */
@@ -87,15 +88,15 @@ class AllowedNetworksTests {
 			.advertisedHost("127.0.1.1")
 			.port(0)
 			.options(FAST)
-			.allowedNetworks(ELSEWHERE)
+			.allowedNetworks(WITHOUT_LOOPBACK)
 			.observer(new Observer())
 			.start()) {
 			assertThat(other.myself().uri().host()).isEqualTo("127.0.1.1");
-			awaitAnswerOfItself();
+			awaitSelfProbeAck();
 		}
 	}
 
-	private void awaitAnswerOfItself() throws InterruptedException {
+	private void awaitSelfProbeAck() throws InterruptedException {
 		MembershipObserver.ProbeOutcome outcome;
 		do {
 			outcome = this.probed.poll(10, TimeUnit.SECONDS);
@@ -117,18 +118,18 @@ class AllowedNetworksTests {
 	void allowedNetworksCanChangeAtRuntime() throws Exception {
 		this.node.start();
 		try (Membership peer = builder().start()) {
-			assertThat(isHeard(peer, 3)).isFalse();
-			this.node.setAllowedNetworks(HERE);
-			assertThat(isHeard(peer, 100)).isTrue();
-			this.node.setAllowedNetworks(ELSEWHERE);
-			assertThat(isHeard(peer, 3)).isFalse();
+			assertThat(canReachNode(peer, 3)).isFalse();
+			this.node.setAllowedNetworks(WITH_LOOPBACK);
+			assertThat(canReachNode(peer, 100)).isTrue();
+			this.node.setAllowedNetworks(WITHOUT_LOOPBACK);
+			assertThat(canReachNode(peer, 3)).isFalse();
 		}
 	}
 
 	@Test
 	void allowedNetworksSurviveARestart() throws Exception {
 		this.node.start();
-		this.node.setAllowedNetworks(HERE);
+		this.node.setAllowedNetworks(WITH_LOOPBACK);
 		this.node.close();
 		this.node.start();
 		sendJunk(1);
@@ -141,16 +142,16 @@ class AllowedNetworksTests {
 	@Test
 	void packetFromAnotherNetworkDoesNotMarkADeadMemberNonDecryptable() throws Exception {
 		this.node.subscribe((event) -> {
-			if (event.member().uri().equals(strangerUri())) {
+			if (event.member().uri().equals(nonMemberUri())) {
 				this.seen.add(event.member().status());
 			}
 		});
 		this.node.start();
-		this.node.addMember(strangerUri());
+		this.node.addMember(nonMemberUri());
 		awaitSeen(MemberStatus.DEAD);
 		sendJunk(1);
 		assertThat(nextDropped()).isEqualTo(DropReason.FOREIGN_NETWORK);
-		this.node.setAllowedNetworks(HERE);
+		this.node.setAllowedNetworks(WITH_LOOPBACK);
 		assertThat(this.seen).isEmpty();
 		sendJunk(1);
 		awaitSeen(MemberStatus.NON_DECRYPTABLE);
@@ -164,15 +165,15 @@ class AllowedNetworksTests {
 	}
 
 	/** Probes several times, because the machine may be busy. */
-	private boolean isHeard(Membership peer, int attempts) {
-		return Probing.reaches(peer, this.node.myself().uri(), attempts);
+	private boolean canReachNode(Membership peer, int attempts) {
+		return RetryingProbes.reaches(peer, this.node.myself().uri(), attempts);
 	}
 
 	private static MembershipBuilder builder() {
 		return Membership.builder().bindAddress(LOOPBACK).advertisedHost(LOOPBACK).port(0).options(FAST);
 	}
 
-	private static DatagramSocket stranger() {
+	private static DatagramSocket nonMember() {
 		try {
 			return new DatagramSocket(0, InetAddress.getLoopbackAddress());
 		}
@@ -181,8 +182,8 @@ class AllowedNetworksTests {
 		}
 	}
 
-	private MemberUri strangerUri() {
-		return MemberUri.of(LOOPBACK, this.stranger.getLocalPort());
+	private MemberUri nonMemberUri() {
+		return MemberUri.of(LOOPBACK, this.nonMember.getLocalPort());
 	}
 
 	/** Sends a packet whose first byte is invalid in MessagePack. */
@@ -190,7 +191,7 @@ class AllowedNetworksTests {
 		byte[] junk = new byte[length];
 		junk[0] = (byte) 0xc1;
 		int port = this.node.myself().uri().port();
-		this.stranger.send(new DatagramPacket(junk, length, InetAddress.getLoopbackAddress(), port));
+		this.nonMember.send(new DatagramPacket(junk, length, InetAddress.getLoopbackAddress(), port));
 		;
 	}
 

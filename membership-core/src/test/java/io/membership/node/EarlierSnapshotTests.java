@@ -3,6 +3,8 @@ package io.membership.node;
 import java.nio.file.Path;
 
 import io.membership.MemberUri;
+import io.membership.node.snapshot.NodeSnapshot;
+import io.membership.node.snapshot.SnapshotFile;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +16,7 @@ class EarlierSnapshotTests {
 
 	@Test
 	void snapshotOfFormatOneIsReadCompletely() {
-		Snapshot snapshot = new SnapshotFile(Path.of("..", "compatibility", "snapshot-1")).read();
+		NodeSnapshot snapshot = new SnapshotFile(Path.of("..", "compatibility", "snapshot-1")).read();
 		assertThat(snapshot).isNotNull();
 		assertThat(snapshot.self()).hasToString("10.0.0.1:3301");
 		assertThat(snapshot.incarnation()).isEqualTo(1797543919);

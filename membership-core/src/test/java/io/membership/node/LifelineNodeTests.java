@@ -19,6 +19,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.net.EventLoopGroup;
 import io.membership.net.Platform;
+import io.membership.node.transport.LifelineHandshake;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +38,7 @@ class LifelineNodeTests {
 
 	private static final int SIZE = 4;
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger(Invitations.class);
+	private final Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.Invitations");
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -60,21 +61,21 @@ class LifelineNodeTests {
 
 	@Test
 	void crashIsDetectedWithoutASuspicionTimeout() {
-		begin(Platform.REAL);
+		startCluster(Platform.REAL);
 		killOne();
 	}
 
 	@Test
 	void crashIsDetectedWithoutASuspicionTimeoutOnASharedThread() {
 		try (EventLoopGroup group = new EventLoopGroup(1)) {
-			begin(group);
+			startCluster(group);
 			killOne();
 		}
 	}
 
 	@Test
 	void closedNodeReleasesItsPortAndLeaves() throws IOException {
-		begin(Platform.REAL);
+		startCluster(Platform.REAL);
 		Membership leaving = this.nodes.remove(0);
 		int port = leaving.myself().uri().port();
 		leaving.close();
@@ -84,7 +85,7 @@ class LifelineNodeTests {
 		awaitAll(leaving.myself().uri(), MemberStatus.LEFT);
 	}
 
-	private void begin(Platform platform) {
+	private void startCluster(Platform platform) {
 		for (int i = 0; i < SIZE; i++) {
 			this.nodes.add(Membership.builder()
 				.platform(platform)
@@ -99,13 +100,13 @@ class LifelineNodeTests {
 		}
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> this.nodes.stream().allMatch((node) -> watchers(node) == SIZE - 1));
+			.until(() -> this.nodes.stream().allMatch((node) -> openLifelines(node) == SIZE - 1));
 	}
 
 	private void killOne() {
-		Membership gone = this.nodes.remove(SIZE - 1);
-		MemberUri uri = gone.myself().uri();
-		gone.crash();
+		Membership crashed = this.nodes.remove(SIZE - 1);
+		MemberUri uri = crashed.myself().uri();
+		crashed.crash();
 		awaitAll(uri, MemberStatus.DEAD);
 		assertThat(this.nodes).extracting((node) -> node.member(uri).map(Member::evidence).orElseThrow())
 			.anySatisfy((evidence) -> {
@@ -121,7 +122,7 @@ class LifelineNodeTests {
 				.allMatch((node) -> node.member(member).map(Member::status).orElse(null) == status));
 	}
 
-	private long watchers(Membership node) {
+	private long openLifelines(Membership node) {
 		return this.log.list.stream()
 			.map(ILoggingEvent::getFormattedMessage)
 			.filter((line) -> line.contains("self=" + node.myself().uri() + " "))

@@ -62,7 +62,7 @@ class MembershipFacadeTests {
 	 * A DNS label has at most 63 characters, so resolving this name fails without a
 	 * query.
 	 */
-	private static final String NO_NAME = "x".repeat(64);
+	private static final String UNRESOLVABLE_HOST = "x".repeat(64);
 
 	/**
 	 * Incarnations start at 1 without the identity extension, which makes them
@@ -77,7 +77,7 @@ class MembershipFacadeTests {
 		.build();
 
 	/** Long timeouts, so that no member is suspected even on a busy machine. */
-	private static final MembershipOptions PATIENT = MembershipOptions.builder()
+	private static final MembershipOptions LONG_TIMEOUTS = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMinutes(1))
 		.ackTimeout(Duration.ofSeconds(30))
 		.antiEntropyPeriod(Duration.ofMinutes(1))
@@ -94,7 +94,7 @@ class MembershipFacadeTests {
 	}
 
 	@Nested
-	class BeforeTheStart {
+	class BeforeStartup {
 
 		@Test
 		void onlyThisNodeIsAMember() {
@@ -290,7 +290,7 @@ class MembershipFacadeTests {
 	}
 
 	@Nested
-	class TheStart {
+	class Startup {
 
 		@Test
 		void makesThisNodeAlive() {
@@ -366,7 +366,7 @@ class MembershipFacadeTests {
 	}
 
 	@Nested
-	class TheEnd {
+	class Shutdown {
 
 		@Test
 		void leavesNoThread() {
@@ -398,8 +398,8 @@ class MembershipFacadeTests {
 
 		@Test
 		void isAnnouncedToOtherMembers() throws InterruptedException {
-			Membership other = add(builder().options(PATIENT).start());
-			Membership node = add(builder().options(PATIENT).seeds(List.of(other.myself().uri())).start());
+			Membership other = add(builder().options(LONG_TIMEOUTS).start());
+			Membership node = add(builder().options(LONG_TIMEOUTS).seeds(List.of(other.myself().uri())).start());
 			other.subscribe(events()::add);
 			MemberUri uri = node.myself().uri();
 			awaitMember(other, uri, MemberStatus.ALIVE);
@@ -517,7 +517,7 @@ class MembershipFacadeTests {
 	}
 
 	@Nested
-	class ANewRun {
+	class Restart {
 
 		@RepeatedTest(50)
 		void deliversEventsEvenIfItRacedWithTheShutdown() throws InterruptedException {
@@ -662,7 +662,7 @@ class MembershipFacadeTests {
 			one.setEncryptionKey(KEY);
 			assertThat(one.probeUri(other.myself().uri()).join()).isInstanceOf(ProbeResult.NoResponse.class);
 			other.setEncryptionKey(KEY);
-			assertThat(Probing.reaches(one, other.myself().uri())).isTrue();
+			assertThat(RetryingProbes.reaches(one, other.myself().uri())).isTrue();
 		}
 
 		@Test
@@ -683,7 +683,8 @@ class MembershipFacadeTests {
 					.suspectTimeout(Duration.ofSeconds(20))
 					.build())
 				.start());
-			assertThat(node.probeUri(MemberUri.of(NO_NAME, 3301)).join()).isInstanceOf(ProbeResult.NotSent.class);
+			assertThat(node.probeUri(MemberUri.of(UNRESOLVABLE_HOST, 3301)).join())
+				.isInstanceOf(ProbeResult.NotSent.class);
 		}
 
 		@Test
@@ -722,7 +723,7 @@ class MembershipFacadeTests {
 	}
 
 	@Nested
-	class AMove {
+	class AddressChange {
 
 		@Test
 		void toAnotherHostKeepsTheSocket() {
@@ -765,7 +766,7 @@ class MembershipFacadeTests {
 			Membership node = started();
 			Membership other = started();
 			node.reinit(LOOPBACK, freePort());
-			assertThat(Probing.reaches(other, node.myself().uri())).isTrue();
+			assertThat(RetryingProbes.reaches(other, node.myself().uri())).isTrue();
 		}
 
 		@Test
@@ -787,7 +788,7 @@ class MembershipFacadeTests {
 				assertThatExceptionOfType(SocketBindException.class)
 					.isThrownBy(() -> node.reinit("localhost", port(other)));
 			}
-			assertThat(Probing.reaches(peer, before)).isTrue();
+			assertThat(RetryingProbes.reaches(peer, before)).isTrue();
 		}
 
 		@Test
@@ -830,7 +831,7 @@ class MembershipFacadeTests {
 			CountDownLatch done = new CountDownLatch(1);
 			add(fromFirstEvent((self) -> {
 				self.addMember(uri(1));
-				result.set(Probing.reaches(self, self.myself().uri()));
+				result.set(RetryingProbes.reaches(self, self.myself().uri()));
 				done.countDown();
 			}));
 			assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();

@@ -21,9 +21,9 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.SealingContext;
-import io.membership.wire.Senders;
+import io.membership.wire.PacketCipherContext;
+import io.membership.wire.PacketCodec;
+import io.membership.wire.SenderReplayCache;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,12 +72,12 @@ class RateLimitedNodeTests {
 	@Test
 	void packetsFromAnotherClusterAreRateLimitedToo() throws Exception {
 		Encryption encryption = Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.ofBytes(new byte[32]));
-		MemberUri foreigner = MemberUri.of("foreigner", 3301);
-		DatagramCodec codec = DatagramCodec.of(encryption,
-				new SealingContext("another cluster", () -> foreigner, new Random(1), new Senders()));
+		MemberUri otherClusterMember = MemberUri.of("foreigner", 3301);
+		PacketCodec codec = PacketCodec.of(encryption, new PacketCipherContext("another cluster",
+				() -> otherClusterMember, new Random(1), new SenderReplayCache()));
 		this.node.setEncryption(encryption);
 		this.node.start();
-		flood(codec.encode(new Message.Leave(foreigner, List.of())));
+		flood(codec.encode(new Message.Leave(otherClusterMember, List.of())));
 		assertThat(this.limited.await(10, TimeUnit.SECONDS)).isTrue();
 		assertThat(this.dropped.get(DropReason.OTHER_CLUSTER)).isBetween(1, JUNK / 2);
 	}
@@ -89,10 +89,10 @@ class RateLimitedNodeTests {
 	void knownPeerIsNotAffectedByTheFlood() throws Exception {
 		this.node.start();
 		try (Membership peer = builder().start()) {
-			assertThat(isHeard(peer)).isTrue();
+			assertThat(canReachNode(peer)).isTrue();
 			flood();
 			assertThat(this.limited.await(10, TimeUnit.SECONDS)).isTrue();
-			assertThat(isHeard(peer)).isTrue();
+			assertThat(canReachNode(peer)).isTrue();
 		}
 	}
 
@@ -102,7 +102,7 @@ class RateLimitedNodeTests {
 		this.node.updateOptions((options) -> options.maxDatagramsPerSource(0));
 		flood();
 		try (Membership peer = builder().start()) {
-			assertThat(isHeard(peer)).isTrue();
+			assertThat(canReachNode(peer)).isTrue();
 		}
 		assertThat(this.dropped).containsOnlyKeys(DropReason.MALFORMED);
 	}
@@ -110,8 +110,8 @@ class RateLimitedNodeTests {
 	/**
 	 * Probes several times, because the receive buffer may be full or the machine busy.
 	 */
-	private boolean isHeard(Membership peer) {
-		return Probing.reaches(peer, this.node.myself().uri(), 20);
+	private boolean canReachNode(Membership peer) {
+		return RetryingProbes.reaches(peer, this.node.myself().uri(), 20);
 	}
 
 	private static MembershipBuilder builder() {
@@ -126,12 +126,12 @@ class RateLimitedNodeTests {
 		flood(new byte[] { (byte) 0xc1 });
 	}
 
-	private void flood(byte[] datagram) throws IOException {
-		try (DatagramSocket stranger = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-			DatagramPacket junk = new DatagramPacket(datagram, datagram.length, InetAddress.getLoopbackAddress(),
+	private void flood(byte[] packet) throws IOException {
+		try (DatagramSocket nonMember = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+			DatagramPacket junk = new DatagramPacket(packet, packet.length, InetAddress.getLoopbackAddress(),
 					this.node.myself().uri().port());
 			for (int i = 0; i < JUNK; i++) {
-				stranger.send(junk);
+				nonMember.send(junk);
 			}
 		}
 	}

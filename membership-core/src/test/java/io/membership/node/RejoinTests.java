@@ -58,11 +58,11 @@ class RejoinTests {
 
 	@Test
 	void clusterReformsWithoutSeedsAfterAFullOutage() throws Exception {
-		List<Membership> before = mesh(3);
+		List<Membership> before = cluster(3);
 		Map<MemberUri, Long> incarnations = before.stream()
 			.map(Membership::myself)
 			.collect(Collectors.toMap(Member::uri, Member::incarnation));
-		await(() -> before.stream().allMatch((node) -> remembered(node, 2)));
+		await(() -> before.stream().allMatch((node) -> hasSaved(node, 2)));
 		before.forEach(Membership::crash);
 		List<Membership> after = before.stream().map((node) -> restarted(node.myself().uri().port())).toList();
 		await(() -> after.stream().allMatch((node) -> alive(node) == 3));
@@ -72,43 +72,43 @@ class RejoinTests {
 
 	@Test
 	void restartedNodeIsAcceptedWithoutARefutation() throws Exception {
-		List<Membership> mesh = mesh(3);
-		Membership crashing = mesh.get(2);
+		List<Membership> cluster = cluster(3);
+		Membership crashing = cluster.get(2);
 		MemberUri uri = crashing.myself().uri();
 		crashing.setPayload("k", "v");
 		long incarnation = crashing.myself().incarnation();
-		await(() -> read(crashing).contains("self " + uri + " " + incarnation + "\n") && remembered(crashing, 2));
+		await(() -> read(crashing).contains("self " + uri + " " + incarnation + "\n") && hasSaved(crashing, 2));
 		crashing.crash();
-		await(() -> mesh.get(0).member(uri).orElseThrow().status() == MemberStatus.DEAD);
+		await(() -> cluster.get(0).member(uri).orElseThrow().status() == MemberStatus.DEAD);
 		Membership back = restarted(uri.port());
-		await(() -> mesh.get(0).member(uri).orElseThrow().status() == MemberStatus.ALIVE);
-		assertThat(mesh.get(0).member(uri).orElseThrow().incarnation()).isEqualTo(incarnation + 1);
+		await(() -> cluster.get(0).member(uri).orElseThrow().status() == MemberStatus.ALIVE);
+		assertThat(cluster.get(0).member(uri).orElseThrow().incarnation()).isEqualTo(incarnation + 1);
 		assertThat(back.myself().incarnation()).isEqualTo(incarnation + 1);
 	}
 
 	@Test
 	void gracefulShutdownSavesTheSnapshotImmediately() {
-		List<Membership> mesh = mesh(2);
-		mesh.forEach(Membership::close);
-		List<Membership> after = mesh.stream().map((node) -> restarted(node.myself().uri().port())).toList();
+		List<Membership> cluster = cluster(2);
+		cluster.forEach(Membership::close);
+		List<Membership> after = cluster.stream().map((node) -> restarted(node.myself().uri().port())).toList();
 		await(() -> after.stream().allMatch((node) -> alive(node) == 2));
 	}
 
 	@Test
 	void startWithoutPeersKeepsTheSavedMembers() {
-		List<Membership> mesh = mesh(2);
-		mesh.forEach(Membership::close);
-		int port = mesh.get(0).myself().uri().port();
+		List<Membership> cluster = cluster(2);
+		cluster.forEach(Membership::close);
+		int port = cluster.get(0).myself().uri().port();
 		restarted(port).close();
 		restarted(port);
-		Membership other = restarted(mesh.get(1).myself().uri().port());
+		Membership other = restarted(cluster.get(1).myself().uri().port());
 		await(() -> alive(other) == 2);
 	}
 
 	@Test
 	void snapshotOfAnotherUriProvidesOnlyItsMembers() throws IOException {
-		List<Membership> mesh = mesh(2);
-		Membership node = mesh.get(0);
+		List<Membership> cluster = cluster(2);
+		Membership node = cluster.get(0);
 		node.setPayload("k", "v");
 		node.close();
 		Path moved = this.directory.resolve("moved");
@@ -120,7 +120,7 @@ class RejoinTests {
 
 	@Test
 	void aCorruptSnapshotIsIgnoredAndReplaced() throws IOException {
-		Membership node = mesh(1).get(0);
+		Membership node = cluster(1).get(0);
 		node.close();
 		Files.writeString(file(node), "membership-snapshot 1\nself");
 		Membership restarted = restarted(node.myself().uri().port());
@@ -139,7 +139,7 @@ class RejoinTests {
 
 	@Test
 	void theThreadIsNamedAfterThePortAndEndsWithTheRun() {
-		Membership node = mesh(1).get(0);
+		Membership node = cluster(1).get(0);
 		String name = "membership-" + node.myself().uri().port() + "-snapshot";
 		assertThat(threads()).contains(name);
 		node.leave();
@@ -162,7 +162,7 @@ class RejoinTests {
 
 	@Test
 	void restartInTheSameProcessIgnoresTheFile() throws IOException {
-		Membership node = mesh(1).get(0);
+		Membership node = cluster(1).get(0);
 		node.close();
 		Files.writeString(file(node), read(node).replace(" 1\nend", " 1000\nend"));
 		node.start();
@@ -170,18 +170,18 @@ class RejoinTests {
 	}
 
 	/** Starts a cluster whose first node is the seed. */
-	private List<Membership> mesh(int size) {
-		List<Membership> mesh = new ArrayList<>();
+	private List<Membership> cluster(int size) {
+		List<Membership> cluster = new ArrayList<>();
 		for (int i = 0; i < size; i++) {
 			MembershipBuilder builder = builder(0);
-			mesh.stream().findFirst().ifPresent((first) -> builder.seeds(first.myself().uri()));
+			cluster.stream().findFirst().ifPresent((first) -> builder.seeds(first.myself().uri()));
 			Membership unbound = builder.start();
 			int port = unbound.myself().uri().port();
 			unbound.crash();
-			mesh.add(add(builder.port(port).snapshotFile(file(port)).start()));
+			cluster.add(add(builder.port(port).snapshotFile(file(port)).start()));
 		}
-		await(() -> mesh.stream().allMatch((node) -> alive(node) == size));
-		return mesh;
+		await(() -> cluster.stream().allMatch((node) -> alive(node) == size));
+		return cluster;
 	}
 
 	private Membership restarted(int port) {
@@ -209,7 +209,7 @@ class RejoinTests {
 		return node.members().values().stream().filter((member) -> member.status() == MemberStatus.ALIVE).count();
 	}
 
-	private boolean remembered(Membership node, int members) {
+	private boolean hasSaved(Membership node, int members) {
 		return read(node).endsWith("\nend " + members + "\n");
 	}
 

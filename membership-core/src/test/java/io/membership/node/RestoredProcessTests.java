@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.membership.Membership;
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,8 +25,8 @@ class RestoredProcessTests {
 	@Test
 	void eachProcessHasItsOwnBootId() throws IOException, InterruptedException {
 		List<String> bootIds = new CopyOnWriteArrayList<>();
-		try (Child process = JavaCommand.of(Restored.class)
-			.with("--add-opens=java.base/java.util=ALL-UNNAMED")
+		try (ChildProcess process = JavaCommand.of(Restored.class)
+			.withOptions("--add-opens=java.base/java.util=ALL-UNNAMED")
 			.start(bootIds::add)) {
 			process.await();
 		}

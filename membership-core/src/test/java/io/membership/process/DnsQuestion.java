@@ -40,19 +40,19 @@ public final class DnsQuestion {
 
 	/**
 	 * Parses a query.
-	 * @param datagram a packet with one question
+	 * @param packet a packet with one question
 	 * @return the query
 	 */
-	public static DnsQuestion read(byte[] datagram) {
+	public static DnsQuestion read(byte[] packet) {
 		StringBuilder name = new StringBuilder();
 		int at = HEADER;
-		while (datagram[at] != 0) {
+		while (packet[at] != 0) {
 			name.append((name.length() > 0) ? "." : "")
-				.append(new String(datagram, at + 1, datagram[at], StandardCharsets.US_ASCII));
-			at += datagram[at] + 1;
+				.append(new String(packet, at + 1, packet[at], StandardCharsets.US_ASCII));
+			at += packet[at] + 1;
 		}
-		return new DnsQuestion(Arrays.copyOf(datagram, 2), Arrays.copyOfRange(datagram, HEADER, at + 5),
-				name.toString(), datagram[at + 2]);
+		return new DnsQuestion(Arrays.copyOf(packet, 2), Arrays.copyOfRange(packet, HEADER, at + 5), name.toString(),
+				packet[at + 2]);
 	}
 
 	/**

@@ -32,13 +32,13 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 	}
 
 	/** Appends JVM options. A later option overrides an earlier one. */
-	public JavaCommand with(String... more) {
+	public JavaCommand withOptions(String... more) {
 		return new JavaCommand(this.prefix, this.environment, joined(this.options, List.of(more)), this.mainClass,
 				this.arguments);
 	}
 
 	/** Appends program arguments. */
-	public JavaCommand and(Object... more) {
+	public JavaCommand withArguments(Object... more) {
 		return new JavaCommand(this.prefix, this.environment, this.options, this.mainClass,
 				joined(this.arguments, Arrays.stream(more).map(Object::toString).toList()));
 	}
@@ -46,20 +46,20 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 	/**
 	 * Prepends a wrapper command, which must {@code exec} the JVM in its own process.
 	 */
-	public JavaCommand behind(List<String> outer) {
+	public JavaCommand withPrefix(List<String> outer) {
 		return new JavaCommand(joined(outer, this.prefix), this.environment, this.options, this.mainClass,
 				this.arguments);
 	}
 
 	/** Adds an environment variable. */
-	public JavaCommand variable(String name, String value) {
+	public JavaCommand withVariable(String name, String value) {
 		Map<String, String> variables = new HashMap<>(this.environment);
 		variables.put(name, value);
 		return new JavaCommand(this.prefix, Map.copyOf(variables), this.options, this.mainClass, this.arguments);
 	}
 
 	/** Starts the process and passes its output lines to the consumer. */
-	public Child start(Consumer<String> lines) throws IOException {
+	public ChildProcess start(Consumer<String> lines) throws IOException {
 		List<String> command = new ArrayList<>(this.prefix);
 		command.add(ProcessHandle.current().info().command().orElse("java"));
 		command.addAll(this.options);
@@ -67,7 +67,7 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 		command.addAll(this.arguments);
 		ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
 		builder.environment().putAll(this.environment);
-		return Child.of(builder.start(), lines);
+		return ChildProcess.of(builder.start(), lines);
 	}
 
 	private static List<String> joined(List<String> first, List<String> second) {

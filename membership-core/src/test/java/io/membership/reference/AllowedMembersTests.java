@@ -25,31 +25,31 @@ import static io.membership.reference.Eventually.eventually;
 class AllowedMembersTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 5);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 5);
 
 	@Test
 	@Order(1)
 	void testSmoke() {
-		ReferenceNode myself = servers.node(1);
-		servers.all().forEach(myself::reaches);
+		TarantoolStyleNode myself = servers.node(1);
+		servers.all().forEach(myself::assertReaches);
 		Membership membership = myself.membership();
 
 		membership.setAllowedMembers(List.of(myself.uri(), servers.node(2).uri(), servers.node(4).uri()));
 
-		eventually(() -> servers.all().forEach((server) -> myself.sees(server, MemberStatus.ALIVE)));
-		try (Changes changes = new Changes(membership)) {
+		eventually(() -> servers.all().forEach((server) -> myself.assertStatus(server, MemberStatus.ALIVE)));
+		try (MembershipEventQueue changes = new MembershipEventQueue(membership)) {
 			changes.assertNothingChangesFor(Duration.ofSeconds(2));
 		}
-		servers.all().forEach((server) -> myself.sees(server, MemberStatus.ALIVE));
+		servers.all().forEach((server) -> myself.assertStatus(server, MemberStatus.ALIVE));
 
 		servers.node(4).stop();
 		servers.node(5).stop();
 
-		myself.eventuallySees(servers.node(4), MemberStatus.DEAD);
-		myself.sees(servers.node(2), MemberStatus.ALIVE);
-		myself.sees(servers.node(3), MemberStatus.ALIVE);
-		myself.sees(servers.node(4), MemberStatus.DEAD);
-		myself.sees(servers.node(5), null);
+		myself.awaitStatus(servers.node(4), MemberStatus.DEAD);
+		myself.assertStatus(servers.node(2), MemberStatus.ALIVE);
+		myself.assertStatus(servers.node(3), MemberStatus.ALIVE);
+		myself.assertStatus(servers.node(4), MemberStatus.DEAD);
+		myself.assertStatus(servers.node(5), null);
 	}
 
 }

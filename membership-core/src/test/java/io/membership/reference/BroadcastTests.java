@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 import io.membership.MemberStatus;
-import io.membership.net.LocalNetworks;
+import io.membership.net.LocalNetworkInterfaces;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -59,17 +59,17 @@ class BroadcastTests {
 				+ " && { ip link add net0 type dummy || { ip link add net0 type veth peer name net1"
 				+ " && ip link set net1 up; }; } && ip addr add " + ADDRESS + "/24 brd " + BROADCAST_ADDRESS
 				+ " dev net0 && ip link set net0 up";
-		assumeTrue(runApart(makeNetwork).exitCode() == 0, "this host cannot make a network namespace");
+		assumeTrue(runInNamespace(makeNetwork).exitCode() == 0, "this host cannot make a network namespace");
 
 		String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-		Outcome outcome = runApart(makeNetwork + " && exec '" + java + "' -cp '" + System.getProperty("java.class.path")
-				+ "' " + BroadcastTests.class.getName());
+		Outcome outcome = runInNamespace(makeNetwork + " && exec '" + java + "' -cp '"
+				+ System.getProperty("java.class.path") + "' " + BroadcastTests.class.getName());
 
 		assertThat(outcome.exitCode()).as(outcome.output()).isZero();
 	}
 
 	/** Runs a shell script in a temporary network namespace. */
-	private static Outcome runApart(String script) throws InterruptedException {
+	private static Outcome runInNamespace(String script) throws InterruptedException {
 		Process process;
 		try {
 			process = new ProcessBuilder("unshare", "--user", "--map-root-user", "--net", "sh", "-c", script)
@@ -97,22 +97,22 @@ class BroadcastTests {
 	/** Runs in the process of {@link #testJoin()}. */
 	public static void main(String[] arguments) {
 		// The interface may take a moment to come up
-		eventually(() -> assertThat(LocalNetworks.broadcastAddresses()).extracting(InetAddress::getHostAddress)
+		eventually(() -> assertThat(LocalNetworkInterfaces.broadcastAddresses()).extracting(InetAddress::getHostAddress)
 			.containsExactly(BROADCAST_ADDRESS));
 		join(ADDRESS, null);
 	}
 
 	private static void join(String host, @Nullable String bindAddress) {
-		try (ReferenceNodes servers = new ReferenceNodes(host, bindAddress, 2)) {
+		try (TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension(host, bindAddress, 2)) {
 			servers.start();
 
 			int networks = servers.node(2).membership().broadcast(servers.node(1).port());
 
 			assertThat(networks).isPositive();
-			servers.node(2).eventuallySees(servers.node(1), MemberStatus.ALIVE);
-			servers.node(1).eventuallySees(servers.node(2), MemberStatus.ALIVE);
-			servers.node(1).reaches(servers.node(2));
-			servers.node(2).reaches(servers.node(1));
+			servers.node(2).awaitStatus(servers.node(1), MemberStatus.ALIVE);
+			servers.node(1).awaitStatus(servers.node(2), MemberStatus.ALIVE);
+			servers.node(1).assertReaches(servers.node(2));
+			servers.node(2).assertReaches(servers.node(1));
 		}
 	}
 

@@ -16,12 +16,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DeadMyselfTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes(ReferenceNodes.unresolvable("not-available"), 1);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension(
+			TarantoolStyleNodesExtension.unresolvable("not-available"), 1);
 
 	@Test
 	@Order(1)
 	void testDead() {
-		servers.node(1).eventuallySees(servers.node(1), MemberStatus.DEAD);
+		servers.node(1).awaitStatus(servers.node(1), MemberStatus.DEAD);
 	}
 
 }

@@ -16,7 +16,7 @@ final class Eventually {
 	 * This timeout is longer because all nodes share one process, and other builds may
 	 * share the machine.
 	 */
-	static final Duration PATIENCE = Duration.ofSeconds(10);
+	static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	/** Shorter than Tarantool's 0.1 s, because polling in the same process is cheap. */
 	private static final long PAUSE_MILLIS = 20;
@@ -26,12 +26,12 @@ final class Eventually {
 
 	/** Retries an assertion with the default timeout. */
 	static void eventually(ThrowingCallable assertion) {
-		eventually(PATIENCE, assertion);
+		eventually(TIMEOUT, assertion);
 	}
 
 	/** Retries an assertion with the given timeout. */
-	static void eventually(Duration patience, ThrowingCallable assertion) {
-		long deadline = System.nanoTime() + patience.toNanos();
+	static void eventually(Duration timeout, ThrowingCallable assertion) {
+		long deadline = System.nanoTime() + timeout.toNanos();
 		while (true) {
 			try {
 				assertion.call();

@@ -28,20 +28,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 class FalseRumorsTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 3);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 3);
 
-	private static final Duration A_WHILE = Duration.ofSeconds(2);
+	private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
 
-	private final Rumors rumors = new Rumors();
+	private final StatusRecorder recorder = new StatusRecorder();
 
 	@Test
 	@Order(1)
 	void testSetup() {
-		server().subscribe(this.rumors);
+		server().subscribe(this.recorder);
 
-		servers.node(1).reaches(servers.node(2));
-		servers.node(1).reaches(servers.node(3));
-		assertThat(this.rumors.heard).isEmpty();
+		servers.node(1).assertReaches(servers.node(2));
+		servers.node(1).assertReaches(servers.node(3));
+		assertThat(this.recorder.nonAlive).isEmpty();
 	}
 
 	/** Direct probes time out, but indirect probes still succeed. */
@@ -50,7 +50,7 @@ class FalseRumorsTests {
 	void testIndirectPing() {
 		server().updateOptions((options) -> options.ackTimeout(Duration.ZERO));
 
-		assertNoRumorFor(A_WHILE);
+		assertNoRumorFor(QUIET_PERIOD);
 	}
 
 	/**
@@ -61,8 +61,9 @@ class FalseRumorsTests {
 	void testFlickering() {
 		server().updateOptions((options) -> options.indirectProbes(0));
 
-		eventually(() -> assertThat(this.rumors.heard).isEqualTo(Map.of(servers.node(1).uri(), MemberStatus.SUSPECT,
-				servers.node(2).uri(), MemberStatus.SUSPECT, servers.node(3).uri(), MemberStatus.SUSPECT)));
+		eventually(
+				() -> assertThat(this.recorder.nonAlive).isEqualTo(Map.of(servers.node(1).uri(), MemberStatus.SUSPECT,
+						servers.node(2).uri(), MemberStatus.SUSPECT, servers.node(3).uri(), MemberStatus.SUSPECT)));
 	}
 
 	@Test
@@ -72,19 +73,19 @@ class FalseRumorsTests {
 
 		// Check the listener's state, because the member list is updated before the
 		// listener runs
-		eventually(() -> assertThat(this.rumors.latest).isEqualTo(Map.of(servers.node(1).uri(), MemberStatus.ALIVE,
+		eventually(() -> assertThat(this.recorder.latest).isEqualTo(Map.of(servers.node(1).uri(), MemberStatus.ALIVE,
 				servers.node(2).uri(), MemberStatus.ALIVE, servers.node(3).uri(), MemberStatus.ALIVE)));
-		servers.all().forEach((server) -> servers.node(1).sees(server, MemberStatus.ALIVE));
-		this.rumors.heard.clear();
+		servers.all().forEach((server) -> servers.node(1).assertStatus(server, MemberStatus.ALIVE));
+		this.recorder.nonAlive.clear();
 
-		assertNoRumorFor(A_WHILE);
+		assertNoRumorFor(QUIET_PERIOD);
 	}
 
 	private void assertNoRumorFor(Duration time) {
-		try (Changes changes = new Changes(server(), Rumors::isRumor)) {
+		try (MembershipEventQueue changes = new MembershipEventQueue(server(), StatusRecorder::isRumor)) {
 			changes.assertNothingChangesFor(time);
 		}
-		assertThat(this.rumors.heard).isEmpty();
+		assertThat(this.recorder.nonAlive).isEmpty();
 	}
 
 	private static Membership server() {
@@ -92,9 +93,9 @@ class FalseRumorsTests {
 	}
 
 	/** Records each member's latest status, and its latest status other than alive. */
-	private static final class Rumors implements MembershipListener {
+	private static final class StatusRecorder implements MembershipListener {
 
-		private final Map<MemberUri, MemberStatus> heard = new ConcurrentHashMap<>();
+		private final Map<MemberUri, MemberStatus> nonAlive = new ConcurrentHashMap<>();
 
 		private final Map<MemberUri, MemberStatus> latest = new ConcurrentHashMap<>();
 
@@ -103,7 +104,7 @@ class FalseRumorsTests {
 			if (event instanceof MemberStatusChangedEvent change) {
 				this.latest.put(change.member().uri(), change.status());
 				if (isRumor(change)) {
-					this.heard.put(change.member().uri(), change.status());
+					this.nonAlive.put(change.member().uri(), change.status());
 				}
 			}
 		}

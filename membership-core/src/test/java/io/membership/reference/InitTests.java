@@ -23,52 +23,52 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class InitTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2);
 
 	@Test
 	@Order(1)
 	void testJoin() {
 		servers.node(1).membership().addMember(servers.node(2).uri());
 
-		servers.node(2).eventuallySees(servers.node(1), MemberStatus.ALIVE);
+		servers.node(2).awaitStatus(servers.node(1), MemberStatus.ALIVE);
 	}
 
 	@Test
 	@Order(2)
 	void testDeath() {
 		servers.node(2).stop();
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.SUSPECT);
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.DEAD);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.SUSPECT);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.DEAD);
 
-		servers.node(2).startAgain(ReferenceNode.TUNED);
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.ALIVE);
-		servers.node(2).eventuallySees(servers.node(1), MemberStatus.ALIVE);
+		servers.node(2).restart(TarantoolStyleNode.TUNED);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.ALIVE);
+		servers.node(2).awaitStatus(servers.node(1), MemberStatus.ALIVE);
 	}
 
 	@Test
 	@Order(3)
 	void testReinit() {
-		ReferenceNode observer = servers.node(2);
+		TarantoolStyleNode observer = servers.node(2);
 		Membership moving = servers.node(1).membership();
 		MemberUri original = servers.node(1).uri();
 		moving.addMember(observer.uri());
-		observer.eventuallySees(original, MemberStatus.ALIVE);
+		observer.awaitStatus(original, MemberStatus.ALIVE);
 
 		MemberUri otherHost = MemberUri.of("127.0.0.1", original.port());
 		moving.reinit(otherHost.host(), otherHost.port());
-		observer.eventuallySees(original, MemberStatus.DEAD);
-		observer.eventuallySees(otherHost, MemberStatus.ALIVE);
+		observer.awaitStatus(original, MemberStatus.DEAD);
+		observer.awaitStatus(otherHost, MemberStatus.ALIVE);
 
 		MemberUri otherPort = moveToAnyPort(moving, "127.0.0.1");
 		try (SilentPort left = new SilentPort(original.port())) {
-			observer.eventuallySees(original, MemberStatus.DEAD);
-			observer.eventuallySees(otherHost, MemberStatus.DEAD);
-			observer.eventuallySees(otherPort, MemberStatus.ALIVE);
+			observer.awaitStatus(original, MemberStatus.DEAD);
+			observer.awaitStatus(otherHost, MemberStatus.DEAD);
+			observer.awaitStatus(otherPort, MemberStatus.ALIVE);
 		}
 
 		moving.reinit(original.host(), original.port());
-		servers.node(1).eventuallySees(observer, MemberStatus.ALIVE);
-		observer.eventuallySees(original, MemberStatus.ALIVE);
+		servers.node(1).awaitStatus(observer, MemberStatus.ALIVE);
+		observer.awaitStatus(original, MemberStatus.ALIVE);
 	}
 
 	/** Moves the node to a free port, retrying if the port is taken in the meantime. */
@@ -97,9 +97,9 @@ class InitTests {
 			.isThrownBy(() -> servers.node(1).membership().reinit("localhost", used))
 			.withMessage("Socket bind error (" + used + "/udp): Address already in use");
 
-		servers.node(1).reaches(servers.node(1));
-		servers.node(1).reaches(servers.node(2));
-		servers.node(2).reaches(servers.node(1));
+		servers.node(1).assertReaches(servers.node(1));
+		servers.node(1).assertReaches(servers.node(2));
+		servers.node(2).assertReaches(servers.node(1));
 	}
 
 }

@@ -20,20 +20,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MemberClockDiffTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2);
 
 	@Test
 	@Order(1)
 	void testClockDiff() {
-		servers.node(1).reaches(servers.node(2));
+		servers.node(1).assertReaches(servers.node(2));
 
-		servers.node(2).eventuallySees(servers.node(1), MemberStatus.ALIVE);
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.ALIVE);
+		servers.node(2).awaitStatus(servers.node(1), MemberStatus.ALIVE);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.ALIVE);
 		eventuallyKnowsTheClockOf(servers.node(1), servers.node(2));
 		eventuallyKnowsTheClockOf(servers.node(2), servers.node(1));
 	}
 
-	private static void eventuallyKnowsTheClockOf(ReferenceNode other, ReferenceNode server) {
+	private static void eventuallyKnowsTheClockOf(TarantoolStyleNode other, TarantoolStyleNode server) {
 		eventually(() -> assertThat(server.membership().member(other.uri())).map(Member::clockDelta).isPresent());
 	}
 

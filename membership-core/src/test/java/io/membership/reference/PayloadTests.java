@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PayloadTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2);
 
 	@Test
 	@Order(1)
@@ -53,14 +53,14 @@ class PayloadTests {
 	 * drops the invalid one and gossips the valid one.
 	 */
 	private static void rumorWithANumberForPayload() throws IOException {
-		try (SilentPort somebody = new SilentPort(0)) {
-			somebody.send(deadWithPayload37(somebody.uri(), "13301", somebody.uri().toString()), servers.node(1).uri());
+		try (SilentPort sender = new SilentPort(0)) {
+			sender.send(deadWithPayload37(sender.uri(), "13301", sender.uri().toString()), servers.node(1).uri());
 
-			eventuallyIsSeen(somebody.uri(), MemberStatus.DEAD, Map.of());
+			eventuallyIsSeen(sender.uri(), MemberStatus.DEAD, Map.of());
 			assertThat(servers.node(1).dropped(DropReason.BAD_EVENT)).isOne();
 			assertThat(servers.node(2).dropped(DropReason.BAD_EVENT)).isZero();
 			assertThat(servers.all()).allSatisfy((server) -> assertThat(server.membership().members())
-				.containsOnlyKeys(servers.node(1).uri(), servers.node(2).uri(), somebody.uri()));
+				.containsOnlyKeys(servers.node(1).uri(), servers.node(2).uri(), sender.uri()));
 		}
 	}
 
@@ -82,7 +82,7 @@ class PayloadTests {
 
 	private static void eventuallyIsSeen(MemberUri uri, MemberStatus status, Map<String, Object> payload) {
 		eventually(() -> {
-			servers.node(2).sees(uri, status);
+			servers.node(2).assertStatus(uri, status);
 			assertThat(servers.node(2).payloadOf(uri)).isEqualTo(payload);
 		});
 	}

@@ -30,25 +30,25 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class ProbeUriTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 1);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 1);
 
 	private static final Logger LOGGER = (Logger) LoggerFactory.getLogger("io.membership.net");
 
 	@Test
 	@Order(1)
 	void testProbeUri() {
-		ReferenceNode server = servers.node(1);
+		TarantoolStyleNode server = servers.node(1);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();
 		LOGGER.addAppender(log);
-		try (SilentPort nobody = new SilentPort(0)) {
-			server.reaches(server);
-			assertThat(server.probe(nobody.uri())).isEqualTo(new ProbeResult.NoResponse());
+		try (SilentPort silent = new SilentPort(0)) {
+			server.assertReaches(server);
+			assertThat(server.probe(silent.uri())).isEqualTo(new ProbeResult.NoResponse());
 			assertThat(server.probe(MemberUri.of("127.0.0.1", server.port()))).isEqualTo(new ProbeResult.NoResponse());
 			assertIsRefused(":::");
 
 			assertIsRefused("unix/:/dev/null");
-			MemberUri unknownHost = MemberUri.of(ReferenceNodes.unresolvable("unknown-host"), 9);
+			MemberUri unknownHost = MemberUri.of(TarantoolStyleNodesExtension.unresolvable("unknown-host"), 9);
 			// Retry, because the DNS lookup may take longer than the ack timeout
 			eventually(() -> assertThat(server.probe(unknownHost)).isInstanceOf(ProbeResult.NotSent.class));
 			assertIsRefused("-:/");

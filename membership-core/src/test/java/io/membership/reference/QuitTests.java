@@ -26,14 +26,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 class QuitTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2);
 
 	/**
 	 * Options that keep a node from probing during the test. A probing node would learn
 	 * that it was marked as left and refute that. The original relies on timing to avoid
 	 * this.
 	 */
-	private static final MembershipOptions RETICENT = ReferenceNode.TUNED.toBuilder()
+	private static final MembershipOptions PASSIVE = TarantoolStyleNode.TUNED.toBuilder()
 		.protocolPeriod(Duration.ofMinutes(1))
 		.antiEntropyPeriod(Duration.ofMinutes(1))
 		.suspectTimeout(Duration.ofMinutes(1))
@@ -44,7 +44,7 @@ class QuitTests {
 	void testJoin() {
 		servers.node(1).membership().addMember(servers.node(2).uri());
 
-		servers.node(2).eventuallySees(servers.node(1), MemberStatus.ALIVE);
+		servers.node(2).awaitStatus(servers.node(1), MemberStatus.ALIVE);
 	}
 
 	@Test
@@ -52,33 +52,33 @@ class QuitTests {
 	void testQuit() {
 		assertThat(servers.node(2).membership().leave()).isTrue();
 
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.LEFT);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.LEFT);
 		assertThat(servers.node(2).membership().leave()).isFalse();
 	}
 
 	/**
 	 * A restarted Tarantool node has an empty member list and incarnation 1, like a new
-	 * process here. {@link ReferenceEncryptionTests} covers {@code rejoin()}.
+	 * process here. {@link TarantoolEncryptionTests} covers {@code rejoin()}.
 	 */
 	@Test
 	@Order(3)
 	void testRejoin() {
-		servers.node(2).startAgain(RETICENT);
+		servers.node(2).restart(PASSIVE);
 		servers.node(1).membership().addMember(servers.node(2).uri());
 
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.ALIVE);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.ALIVE);
 	}
 
 	@Test
 	@Order(4)
 	void testMarkLeft() {
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.ALIVE);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.ALIVE);
 		// Wait for the PING from which server 2 learns its new incarnation
 		eventually(() -> assertThat(servers.node(1).membership().member(servers.node(2).uri())).map(Member::incarnation)
 			.contains(servers.node(2).membership().myself().incarnation()));
 
 		assertThat(servers.node(1).membership().markLeft(servers.node(2).uri())).isTrue();
-		servers.node(1).eventuallySees(servers.node(2), MemberStatus.LEFT);
+		servers.node(1).awaitStatus(servers.node(2), MemberStatus.LEFT);
 
 		assertThat(servers.node(1).membership().markLeft(servers.node(2).uri())).isFalse();
 		try (SilentPort unknown = new SilentPort(0)) {
@@ -93,12 +93,12 @@ class QuitTests {
 	@Test
 	@Order(5)
 	void quitBeforeANameIsResolved() throws IOException {
-		try (SilentPort somebody = new SilentPort(0)) {
-			servers.node(1).membership().addMember(somebody.uri());
+		try (SilentPort peer = new SilentPort(0)) {
+			servers.node(1).membership().addMember(peer.uri());
 
 			assertThat(servers.node(1).membership().leave()).isTrue();
 
-			try (MessageUnpacker message = MessagePack.newDefaultUnpacker(somebody.receive())) {
+			try (MessageUnpacker message = MessagePack.newDefaultUnpacker(peer.receive())) {
 				assertThat(message.unpackArrayHeader()).isEqualTo(4);
 				assertThat(message.unpackString()).isEqualTo(servers.node(1).uri().toString());
 				assertThat(message.unpackString()).isEqualTo("LEAVE");

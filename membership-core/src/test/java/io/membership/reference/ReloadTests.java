@@ -29,67 +29,67 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReloadTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2, "YY");
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2, "YY");
 
-	private static final Duration A_WHILE = Duration.ofSeconds(1);
+	private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
 
 	@Test
 	@Order(1)
 	void testReloadSlow() {
 		Membership reloaded = servers.node(1).membership();
-		servers.all().forEach(ReferenceNode::bePatient);
-		servers.node(1).reaches(servers.node(2));
-		servers.node(2).sees(servers.node(1), MemberStatus.ALIVE);
+		servers.all().forEach(TarantoolStyleNode::relaxTimeouts);
+		servers.node(1).assertReaches(servers.node(2));
+		servers.node(2).assertStatus(servers.node(1), MemberStatus.ALIVE);
 
-		try (Changes guard = new Changes(servers.node(2).membership())) {
+		try (MembershipEventQueue events = new MembershipEventQueue(servers.node(2).membership())) {
 			reloaded.start();
-			guard.assertNothingChangesFor(A_WHILE);
+			events.assertNothingChangesFor(QUIET_PERIOD);
 
 			reloaded.reinit("localhost", servers.node(1).port());
-			guard.assertNothingChangesFor(A_WHILE);
+			events.assertNothingChangesFor(QUIET_PERIOD);
 
 			reload(servers.node(1));
-			guard.assertNothingChangesFor(A_WHILE);
+			events.assertNothingChangesFor(QUIET_PERIOD);
 
-			servers.node(1).reaches(servers.node(2));
-			guard.assertNothingChangesFor(Duration.ZERO);
+			servers.node(1).assertReaches(servers.node(2));
+			events.assertNothingChangesFor(Duration.ZERO);
 		}
 	}
 
 	@Test
 	@Order(2)
 	void testReloadFast() {
-		ReferenceNode reloaded = servers.node(1);
-		ReferenceNode other = servers.node(2);
-		reloaded.reaches(other);
-		other.sees(reloaded, MemberStatus.ALIVE);
+		TarantoolStyleNode reloaded = servers.node(1);
+		TarantoolStyleNode other = servers.node(2);
+		reloaded.assertReaches(other);
+		other.assertStatus(reloaded, MemberStatus.ALIVE);
 		MembershipOptions options = reloaded.membership().options();
 
 		reload(reloaded);
 		assertThat(reloaded.membership().options()).isEqualTo(options);
 		other.membership().setPayload("k", "v1");
-		other.reaches(reloaded);
+		other.assertReaches(reloaded);
 		assertThat(reloaded.payloadOf(other.uri())).isEqualTo(Map.of("k", "v1"));
 
-		try (Changes changes = new Changes(reloaded.membership())) {
+		try (MembershipEventQueue changes = new MembershipEventQueue(reloaded.membership())) {
 			reload(reloaded);
 			other.membership().setPayload("k", "v2");
-			changes.awaitNext(Eventually.PATIENCE);
+			changes.awaitNext(Eventually.TIMEOUT);
 			assertThat(reloaded.payloadOf(other.uri())).isEqualTo(Map.of("k", "v2"));
 		}
 
 		other.encrypt("YY");
 		reload(other);
-		reloaded.eventuallySees(other, MemberStatus.NON_DECRYPTABLE);
-		other.eventuallySees(reloaded, MemberStatus.NON_DECRYPTABLE);
+		reloaded.awaitStatus(other, MemberStatus.NON_DECRYPTABLE);
+		other.awaitStatus(reloaded, MemberStatus.NON_DECRYPTABLE);
 
 		reloaded.encrypt("YY");
-		reloaded.eventuallySees(other, MemberStatus.ALIVE);
-		other.eventuallySees(reloaded, MemberStatus.ALIVE);
+		reloaded.awaitStatus(other, MemberStatus.ALIVE);
+		other.awaitStatus(reloaded, MemberStatus.ALIVE);
 	}
 
 	/** Repeats all calls with which an application sets up its node. */
-	private static void reload(ReferenceNode server) {
+	private static void reload(TarantoolStyleNode server) {
 		Membership membership = server.membership();
 		membership.start();
 		membership.reinit("localhost", server.port());

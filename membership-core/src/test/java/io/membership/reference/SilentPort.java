@@ -56,7 +56,7 @@ final class SilentPort implements AutoCloseable {
 	byte[] receive() {
 		DatagramPacket packet = new DatagramPacket(new byte[MAX_DATAGRAM], MAX_DATAGRAM);
 		try {
-			this.socket.setSoTimeout(Math.toIntExact(Eventually.PATIENCE.toMillis()));
+			this.socket.setSoTimeout(Math.toIntExact(Eventually.TIMEOUT.toMillis()));
 			this.socket.receive(packet);
 		}
 		catch (SocketTimeoutException ex) {

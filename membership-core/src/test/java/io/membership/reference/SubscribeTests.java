@@ -13,26 +13,26 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Port of Tarantool's {@code test/integration/subscribe_test.lua}.
  * <p>
  * The original allows 1 s for the last change; this port allows
- * {@link Eventually#PATIENCE}.
+ * {@link Eventually#TIMEOUT}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SubscribeTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2);
 
 	@Test
 	@Order(1)
 	void testSubscribe() {
-		servers.all().forEach(ReferenceNode::bePatient);
+		servers.all().forEach(TarantoolStyleNode::relaxTimeouts);
 		servers.node(1).membership().addMember(servers.node(2).uri());
 
-		try (Changes changes = new Changes(servers.node(1).membership())) {
+		try (MembershipEventQueue changes = new MembershipEventQueue(servers.node(1).membership())) {
 			changes.assertNothingChangesFor(Duration.ofSeconds(1));
 
 			servers.node(2).membership().setPayload("foo", "bar");
-			changes.awaitNext(Eventually.PATIENCE);
+			changes.awaitNext(Eventually.TIMEOUT);
 		}
 	}
 

@@ -19,21 +19,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SyncTests {
 
 	@RegisterExtension
-	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 2);
 
 	@Test
 	@Order(1)
 	void testSync() {
-		try (SilentPort nobody = new SilentPort(0)) {
-			servers.node(1).membership().addMember(nobody.uri());
-			servers.node(1).eventuallySees(nobody.uri(), MemberStatus.DEAD);
+		try (SilentPort silent = new SilentPort(0)) {
+			servers.node(1).membership().addMember(silent.uri());
+			servers.node(1).awaitStatus(silent.uri(), MemberStatus.DEAD);
 
 			// Wait until gossip about the death has ended; the original sleeps instead
 			eventually(() -> assertThat(servers.node(1).membership().state().pendingRumors()).isZero());
 
 			servers.node(2).membership().addMember(servers.node(1).uri());
-			servers.node(2).eventuallySees(servers.node(1), MemberStatus.ALIVE);
-			servers.node(2).eventuallySees(nobody.uri(), MemberStatus.DEAD);
+			servers.node(2).awaitStatus(servers.node(1), MemberStatus.ALIVE);
+			servers.node(2).awaitStatus(silent.uri(), MemberStatus.DEAD);
 		}
 	}
 

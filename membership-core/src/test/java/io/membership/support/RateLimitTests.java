@@ -14,9 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RateLimitTests {
 
-	private static final long BEGIN = Long.MAX_VALUE - Duration.ofSeconds(1).toNanos();
+	private static final long START_NANOS = Long.MAX_VALUE - Duration.ofSeconds(1).toNanos();
 
-	private long now = BEGIN;
+	private long now = START_NANOS;
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 3, 100, 5000, 1_000_000 })
@@ -30,22 +30,22 @@ class RateLimitTests {
 			"100, 10, 1", "100, 9, 0" })
 	void permitsAreReplenishedOverTime(int perSecond, long millis, int expected) {
 		RateLimit limit = RateLimit.perSecond(perSecond);
-		long used = this.now;
-		while (!limit.isUsedUp(used, this.now)) {
-			used = limit.use(used, this.now);
+		long state = this.now;
+		while (!limit.isExhausted(state, this.now)) {
+			state = limit.consume(state, this.now);
 		}
 		this.now += Duration.ofMillis(millis).toNanos();
-		assertThat(passed(limit, used, 2 * perSecond)).isEqualTo(expected);
+		assertThat(passed(limit, state, 2 * perSecond)).isEqualTo(expected);
 	}
 
 	@Test
 	void sustainedRateDoesNotExceedTheLimit() {
 		RateLimit limit = RateLimit.perSecond(100);
-		long used = this.now;
+		long state = this.now;
 		int passed = 0;
 		for (int i = 0; i < 60_000; i++) {
-			if (!limit.isUsedUp(used, this.now)) {
-				used = limit.use(used, this.now);
+			if (!limit.isExhausted(state, this.now)) {
+				state = limit.consume(state, this.now);
 				passed++;
 			}
 			this.now += Duration.ofMillis(1).toNanos();
@@ -56,20 +56,20 @@ class RateLimitTests {
 	@Test
 	void callerWithinTheLimitIsNeverRejected() {
 		RateLimit limit = RateLimit.perSecond(100);
-		long used = this.now;
+		long state = this.now;
 		for (int i = 0; i < 10_000; i++) {
-			assertThat(limit.isUsedUp(used, this.now)).isFalse();
-			used = limit.use(used, this.now);
+			assertThat(limit.isExhausted(state, this.now)).isFalse();
+			state = limit.consume(state, this.now);
 			this.now += Duration.ofMillis(10).toNanos();
 		}
 	}
 
-	private int passed(RateLimit limit, long usedBefore, int attempts) {
-		long used = usedBefore;
+	private int passed(RateLimit limit, long initialState, int attempts) {
+		long state = initialState;
 		int passed = 0;
 		for (int i = 0; i < attempts; i++) {
-			if (!limit.isUsedUp(used, this.now)) {
-				used = limit.use(used, this.now);
+			if (!limit.isExhausted(state, this.now)) {
+				state = limit.consume(state, this.now);
 				passed++;
 			}
 		}

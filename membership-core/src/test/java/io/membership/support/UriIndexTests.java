@@ -14,16 +14,16 @@ class UriIndexTests {
 
 	@Test
 	void findsIndexesAbove16Bits() {
-		IntFunction<MemberUri> uriAt = (place) -> MemberUri.of("m" + place, 1);
+		IntFunction<MemberUri> uriAt = (index) -> MemberUri.of("m" + index, 1);
 		UriIndex large = new UriIndex(uriAt);
-		for (int place = 65_500; place < 65_600; place++) {
-			large.add(uriAt.apply(place), place);
+		for (int index = 65_500; index < 65_600; index++) {
+			large.add(uriAt.apply(index), index);
 		}
 
-		for (int place = 65_599; place >= 65_500; place--) {
-			assertThat(large.find(uriAt.apply(place))).isEqualTo(place);
-			large.remove(uriAt.apply(place));
-			assertThat(large.find(uriAt.apply(place))).isEqualTo(UriIndex.ABSENT);
+		for (int index = 65_599; index >= 65_500; index--) {
+			assertThat(large.find(uriAt.apply(index))).isEqualTo(index);
+			large.remove(uriAt.apply(index));
+			assertThat(large.find(uriAt.apply(index))).isEqualTo(UriIndex.ABSENT);
 		}
 	}
 

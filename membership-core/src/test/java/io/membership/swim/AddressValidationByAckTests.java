@@ -3,13 +3,12 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.List;
 
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,9 +19,9 @@ class AddressValidationByAckTests {
 
 	private static final Duration MOMENT = Duration.ofMillis(1);
 
-	private final VirtualMesh cluster = new VirtualMesh(40);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(40);
 
-	private final VirtualNode node = this.cluster.node(1, VirtualMesh.BARELY_EXTENDED);
+	private final VirtualNode node = this.cluster.node(1, VirtualSwimCluster.MINIMAL_EXTENSIONS);
 
 	private final FakePeer target = this.cluster.peer(2);
 
@@ -32,7 +31,7 @@ class AddressValidationByAckTests {
 	void learnOfTheTargetByGossip() {
 		this.node.begin(this.prober);
 		this.cluster.advance(Duration.ofSeconds(5));
-		this.prober.tell(this.node.uri(), this.target.alive(1));
+		this.prober.gossip(this.node.uri(), this.target.alive(1));
 		this.cluster.advance(MOMENT);
 	}
 
@@ -40,13 +39,13 @@ class AddressValidationByAckTests {
 	void directAckValidatesTheAddress() {
 		acknowledge(this.target, this.target.uri(), awaitPingAt(this.target));
 		assertThat(isValid()).as("%s", this.cluster).isTrue();
-		assertThat(this.node.environment().confirmed()).contains(this.target.uri());
+		assertThat(this.node.environment().confirmedAddresses()).contains(this.target.uri());
 	}
 
 	@Test
 	void ackValidatesNoAddressOnceIndirectProbersKnowTheProbe() {
 		acknowledge(this.prober, this.target.uri(), awaitPingAt(this.prober));
-		assertThat(this.node.environment().confirmed()).as("the ACK was accepted").contains(this.target.uri());
+		assertThat(this.node.environment().confirmedAddresses()).as("the ACK was accepted").contains(this.target.uri());
 		assertThat(isValid()).as("%s", this.cluster).isFalse();
 	}
 
@@ -54,16 +53,16 @@ class AddressValidationByAckTests {
 	void relayedAckValidatesNoAddressAndRecordsTheRelay() {
 		acknowledge(this.prober, this.prober.uri(), awaitPingAt(this.prober));
 		assertThat(isValid()).as("%s", this.cluster).isFalse();
-		assertThat(this.node.parts().table().notes(this.target.uri()).via()).isEqualTo(this.prober.uri());
+		assertThat(this.node.parts().table().flags(this.target.uri()).via()).isEqualTo(this.prober.uri());
 	}
 
 	@Test
 	void directAckFromAnotherMemberMarksTheAddressAsUnreliable() {
 		ProbeData probe = awaitPingAt(this.target);
-		this.node.environment().doubted().clear();
+		this.node.environment().recheckedAddresses().clear();
 		acknowledge(this.prober, this.prober.uri(), probe);
 		assertThat(isValid()).as("%s", this.cluster).isFalse();
-		assertThat(this.node.environment().doubted()).contains(this.target.uri());
+		assertThat(this.node.environment().recheckedAddresses()).contains(this.target.uri());
 	}
 
 	@Test
@@ -71,7 +70,7 @@ class AddressValidationByAckTests {
 		this.node.protocol().call(this.target.uri(), this.prober.uri(), () -> {
 		});
 		acknowledge(this.prober, this.target.uri(), awaitPingAt(this.prober));
-		assertThat(this.node.environment().confirmed()).as("the ACK was accepted").contains(this.target.uri());
+		assertThat(this.node.environment().confirmedAddresses()).as("the ACK was accepted").contains(this.target.uri());
 		assertThat(isValid()).as("%s", this.cluster).isFalse();
 	}
 
@@ -92,7 +91,7 @@ class AddressValidationByAckTests {
 
 	private void acknowledge(FakePeer from, MemberUri claimedSender, ProbeData probe) {
 		from.send(this.node.uri(),
-				new Message.Ack(claimedSender, probe.answered(this.cluster.time().micros()), List.of()));
+				new Message.Ack(claimedSender, probe.withAnsweredAt(this.cluster.time().micros()), List.of()));
 		this.cluster.advance(MOMENT);
 	}
 

@@ -8,9 +8,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -18,12 +15,15 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.swim.sync.RecentUpdates;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 
-import static io.membership.swim.Samples.alive;
-import static io.membership.swim.Samples.payload;
-import static io.membership.swim.Samples.rumor;
-import static io.membership.swim.Samples.uri;
-import static io.membership.swim.Samples.urisOf;
+import static io.membership.swim.SwimTestData.alive;
+import static io.membership.swim.SwimTestData.payload;
+import static io.membership.swim.SwimTestData.rumor;
+import static io.membership.swim.SwimTestData.uri;
+import static io.membership.swim.SwimTestData.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -32,126 +32,126 @@ import static org.assertj.core.api.Assertions.tuple;
  */
 class AntiEntropyTests {
 
-	private static final Duration A_MOMENT = Duration.ofMillis(2);
+	private static final Duration MOMENT = Duration.ofMillis(2);
 
 	private static final Duration PERIOD = Duration.ofSeconds(1);
 
-	private final VirtualMesh mesh = new VirtualMesh(2);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(2);
 
-	private final VirtualNode node = this.mesh.node(1, VirtualMesh.BARELY_EXTENDED);
+	private final VirtualNode node = this.cluster.node(1, VirtualSwimCluster.MINIMAL_EXTENSIONS);
 
-	private final FakePeer peer = this.mesh.peer(2);
+	private final FakePeer peer = this.cluster.peer(2);
 
 	@Nested
-	class TheSchedule {
+	class Schedule {
 
 		@Test
 		void unansweredRequestIsRetriedAfterTwoPeriods() {
 			beginWithPeerOnly();
-			Duration first = untilAsked();
-			assertThat(untilAsked()).isEqualTo(PERIOD.multipliedBy(2));
+			Duration first = untilNextRequest();
+			assertThat(untilNextRequest()).isEqualTo(PERIOD.multipliedBy(2));
 			assertThat(first).isLessThan(Duration.ofSeconds(30));
 		}
 
 		@Test
 		void responseWithoutUpdatesDoublesTheIntervalUpToTheAntiEntropyPeriod() {
 			beginWithPeerOnly();
-			untilAsked();
-			assertThat(Stream.generate(this::pauseAfterAnAnswer).limit(5)).containsExactly(2L, 4L, 8L, 10L, 10L);
+			untilNextRequest();
+			assertThat(Stream.generate(this::intervalAfterResponse).limit(5)).containsExactly(2L, 4L, 8L, 10L, 10L);
 		}
 
 		@Test
 		void responseWithUpdatesResetsTheInterval() {
-			beginCalmly();
+			beginAtMaxInterval();
 			answer(dead(3));
-			assertThat(untilAsked()).isBetween(PERIOD, PERIOD.plus(A_MOMENT));
+			assertThat(untilNextRequest()).isBetween(PERIOD, PERIOD.plus(MOMENT));
 		}
 
 		@Test
 		void incomingRequestWithUpdatesResetsTheInterval() {
-			beginCalmly();
+			beginAtMaxInterval();
 			answer();
 			peer().send(node().uri(), new Message.SyncRequest(peer().uri(), List.of(dead(3)), List.of()));
-			assertThat(untilAsked()).isBetween(PERIOD, PERIOD.plus(A_MOMENT));
+			assertThat(untilNextRequest()).isBetween(PERIOD, PERIOD.plus(MOMENT));
 		}
 
 		@Test
 		void knownEntryDoesNotResetTheInterval() {
-			beginCalmly();
+			beginAtMaxInterval();
 			answer(dead(3));
-			untilAsked();
+			untilNextRequest();
 			answer(dead(3));
-			assertThat(untilAsked()).isBetween(PERIOD.multipliedBy(2), PERIOD.multipliedBy(2).plus(A_MOMENT));
+			assertThat(untilNextRequest()).isBetween(PERIOD.multipliedBy(2), PERIOD.multipliedBy(2).plus(MOMENT));
 		}
 
 		@Test
 		void responseIsAcceptedFromAnySender() {
-			beginCalmly();
-			FakePeer somebody = mesh().peer(9);
-			somebody.send(node().uri(), new Message.SyncAck(somebody.uri(), List.of(), List.of()));
-			assertThat(untilAsked()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(10).plus(A_MOMENT));
+			beginAtMaxInterval();
+			FakePeer nonMember = cluster().peer(9);
+			nonMember.send(node().uri(), new Message.SyncAck(nonMember.uri(), List.of(), List.of()));
+			assertThat(untilNextRequest()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(10).plus(MOMENT));
 		}
 
 		@Test
 		void unsolicitedResponseDoesNotChangeTheSchedule() {
-			beginCalmly();
+			beginAtMaxInterval();
 			answer();
-			mesh().advance(Duration.ofSeconds(5));
+			cluster().advance(Duration.ofSeconds(5));
 			answer();
-			assertThat(untilAsked()).isLessThanOrEqualTo(Duration.ofSeconds(5).plus(A_MOMENT));
+			assertThat(untilNextRequest()).isLessThanOrEqualTo(Duration.ofSeconds(5).plus(MOMENT));
 		}
 
 		@Test
 		void changedPeriodAppliesAfterTheNextResponse() {
-			beginCalmly();
+			beginAtMaxInterval();
 			node().protocol()
 				.setOptions(MembershipOptions.REFERENCE.toBuilder().antiEntropyPeriod(Duration.ofSeconds(4)).build());
 			answer();
-			assertThat(untilAsked()).isBetween(Duration.ofSeconds(4), Duration.ofSeconds(4).plus(A_MOMENT));
+			assertThat(untilNextRequest()).isBetween(Duration.ofSeconds(4), Duration.ofSeconds(4).plus(MOMENT));
 		}
 
 		@Test
 		void singleNodeSendsNoRequests() {
 			node().begin();
-			mesh().advance(Duration.ofMillis(59_500));
+			cluster().advance(Duration.ofMillis(59_500));
 			int probesWithAcks = 2 * 60;
-			assertThat(mesh().datagrams()).isEqualTo(probesWithAcks);
+			assertThat(cluster().packetCount()).isEqualTo(probesWithAcks);
 		}
 
 		@Test
 		void singleNodeSendsARequestToItsFirstPeerWithinAPeriod() {
 			node().begin();
-			mesh().advance(Duration.ofMinutes(1));
-			peer().tell(node().uri(), alive(2));
-			assertThat(untilAsked()).isLessThanOrEqualTo(PERIOD.plus(A_MOMENT));
+			cluster().advance(Duration.ofMinutes(1));
+			peer().gossip(node().uri(), alive(2));
+			assertThat(untilNextRequest()).isLessThanOrEqualTo(PERIOD.plus(MOMENT));
 		}
 
 		@Test
 		void requestsGoOnlyToAliveMembers() {
 			node().begin();
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 1));
-			mesh().advance(Duration.ofMinutes(10));
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 1));
+			cluster().advance(Duration.ofMinutes(10));
 			assertThat(peer().received(Message.SyncRequest.class)).isEmpty();
 		}
 
 		/** Starts the node so that the peer is the only possible sync partner. */
 		private void beginWithPeerOnly() {
-			mesh().cut(node().uri(), node().uri());
+			cluster().cut(node().uri(), node().uri());
 			node().begin(peer().answering());
 			node().declareSelf(MemberStatus.SUSPECT);
-			mesh().until("this node considers itself dead", Duration.ofSeconds(30),
+			cluster().until("this node considers itself dead", Duration.ofSeconds(30),
 					() -> node().sees(node(), MemberStatus.DEAD));
-			peer().forget();
+			peer().clearReceived();
 		}
 
 		/**
 		 * Starts the node with the peer only, and runs until the interval is at its
 		 * maximum and a request is pending.
 		 */
-		private void beginCalmly() {
+		private void beginAtMaxInterval() {
 			beginWithPeerOnly();
-			untilAsked();
-			while (pauseAfterAnAnswer() < 10) {
+			untilNextRequest();
+			while (intervalAfterResponse() < 10) {
 				assertThat(requests()).isLessThan(10);
 			}
 		}
@@ -161,38 +161,38 @@ class AntiEntropyTests {
 			return rumor(uri(number), MemberStatus.DEAD, 1);
 		}
 
-		private long pauseAfterAnAnswer() {
+		private long intervalAfterResponse() {
 			answer();
-			return untilAsked().toSeconds();
+			return untilNextRequest().toSeconds();
 		}
 
-		private Duration untilAsked() {
+		private Duration untilNextRequest() {
 			int before = requests();
-			return mesh().until("the peer receives a request", Duration.ofMinutes(1), () -> requests() > before);
+			return cluster().until("the peer receives a request", Duration.ofMinutes(1), () -> requests() > before);
 		}
 
 		private int requests() {
 			return peer().received(Message.SyncRequest.class).size();
 		}
 
-		private void answer(Rumor... news) {
-			peer().send(node().uri(), new Message.SyncAck(peer().uri(), List.of(news), List.of()));
+		private void answer(Rumor... updates) {
+			peer().send(node().uri(), new Message.SyncAck(peer().uri(), List.of(updates), List.of()));
 		}
 
 	}
 
 	@Nested
-	class ARequest {
+	class Request {
 
 		@Test
 		void containsTheWholeMemberList() {
 			node().begin(peer().answering());
 			node().protocol().setPayload(Map.of("k", "v"));
 			Rumor dead = rumor(uri(3), MemberStatus.DEAD, 7);
-			peer().tell(node().uri(), dead);
-			mesh().advance(A_MOMENT);
+			peer().gossip(node().uri(), dead);
+			cluster().advance(MOMENT);
 			FakePeer.introduce(uri(3), node());
-			mesh().until("the peer receives a request", Duration.ofMinutes(5),
+			cluster().until("the peer receives a request", Duration.ofMinutes(5),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			assertThat(peer().last(Message.SyncRequest.class).entries()).containsExactlyInAnyOrder(
 					rumor(node().uri(), MemberStatus.ALIVE, 2, payload("k", "v")), alive(2), dead);
@@ -201,7 +201,7 @@ class AntiEntropyTests {
 		@Test
 		void carriesNoPiggybackedRumors() {
 			node().begin(peer().answering());
-			mesh().until("the peer receives a request", Duration.ofMinutes(5),
+			cluster().until("the peer receives a request", Duration.ofMinutes(5),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			assertThat(peer().last(Message.SyncRequest.class).rumors()).isEmpty();
 		}
@@ -210,10 +210,10 @@ class AntiEntropyTests {
 		void fillsExactlyOnePacket() {
 			node().begin(peer().answering());
 			for (int i = 10; i < 250; i++) {
-				peer().tell(node().uri(), alive(i));
+				peer().gossip(node().uri(), alive(i));
 			}
 			node().protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().suspicionEnabled(false).build());
-			mesh().until("the peer receives a request", Duration.ofMinutes(60),
+			cluster().until("the peer receives a request", Duration.ofMinutes(60),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			int index = peer().received().indexOf(peer().last(Message.SyncRequest.class));
 			int oneEntry = 14;
@@ -223,86 +223,87 @@ class AntiEntropyTests {
 	}
 
 	@Nested
-	class AnAnswer {
+	class Response {
 
 		@Test
 		void containsMembersThatTheRequesterLacks() {
 			node().begin();
-			tell(alive(3), alive(4));
-			assertThat(urisOf(ask(alive(1), alive(2), alive(3)))).containsExactly(uri(4));
+			gossip(alive(3), alive(4));
+			assertThat(urisOf(request(alive(1), alive(2), alive(3)))).containsExactly(uri(4));
 		}
 
 		@Test
 		void containsNewerStatesThanTheRequesterHas() {
 			node().begin();
 			Rumor later = rumor(uri(3), MemberStatus.DEAD, 2);
-			tell(later, alive(4));
+			gossip(later, alive(4));
 			FakePeer.introduce(uri(3), node());
-			assertThat(ask(alive(1), alive(3), alive(4))).containsExactly(later);
+			assertThat(request(alive(1), alive(3), alive(4))).containsExactly(later);
 		}
 
 		@Test
 		void carriesPayloads() {
 			node().begin();
-			Rumor rich = rumor(uri(3), MemberStatus.DEAD, 2, payload("k", "v"));
-			tell(rich);
+			Rumor withPayload = rumor(uri(3), MemberStatus.DEAD, 2, payload("k", "v"));
+			gossip(withPayload);
 			FakePeer.introduce(uri(3), node());
-			assertThat(ask(alive(1))).containsExactly(rich);
+			assertThat(request(alive(1))).containsExactly(withPayload);
 		}
 
 		@Test
 		void omitsEntriesLearnedFromTheRequest() {
 			node().begin();
-			assertThat(ask(alive(1), alive(5), rumor(uri(6), MemberStatus.LEFT, 8))).isEmpty();
+			assertThat(request(alive(1), alive(5), rumor(uri(6), MemberStatus.LEFT, 8))).isEmpty();
 		}
 
 		@Test
 		void omitsEntriesThatAreNewerInTheRequest() {
 			node().begin();
-			tell(alive(3));
-			assertThat(ask(alive(1), rumor(uri(3), MemberStatus.ALIVE, 9))).isEmpty();
+			gossip(alive(3));
+			assertThat(request(alive(1), rumor(uri(3), MemberStatus.ALIVE, 9))).isEmpty();
 		}
 
 		@Test
 		void carriesNoPiggybackedRumors() {
 			node().begin();
-			ask();
+			request();
 			assertThat(peer().last(Message.SyncAck.class).rumors()).isEmpty();
 		}
 
 		@Test
 		void namesThisNodeAsSender() {
 			node().begin();
-			ask();
+			request();
 			assertThat(peer().last(Message.SyncAck.class).sender()).isEqualTo(node().uri());
 		}
 
 		@Test
 		void goesToTheSenderFieldInsteadOfTheSourceAddress() {
 			node().begin();
-			FakePeer spokenFor = mesh().peer(9).answering();
-			peer().send(node().uri(), new Message.SyncRequest(spokenFor.uri(), List.of(), List.of()));
-			mesh().advance(A_MOMENT);
-			assertThat(spokenFor.received(Message.SyncAck.class)).hasSize(1);
+			FakePeer claimedSender = cluster().peer(9).answering();
+			peer().send(node().uri(), new Message.SyncRequest(claimedSender.uri(), List.of(), List.of()));
+			cluster().advance(MOMENT);
+			assertThat(claimedSender.received(Message.SyncAck.class)).hasSize(1);
 		}
 
 		@Test
 		void containsAllRecentUpdatesIfOnlyTheRequesterLacksDigests() {
-			VirtualNode comparing = mesh().node(3, MembershipOptions.DEFAULTS).begin();
-			List<MemberUri> joined = IntStream.range(10, 250).mapToObj(Samples::uri).toList();
-			joined.forEach((uri) -> peer().tell(comparing.uri(), rumor(uri, MemberStatus.ALIVE, 1).withBootId(1)));
+			VirtualNode comparing = cluster().node(3, MembershipOptions.DEFAULTS).begin();
+			List<MemberUri> joined = IntStream.range(10, 250).mapToObj(SwimTestData::uri).toList();
+			joined.forEach((uri) -> peer().gossip(comparing.uri(), rumor(uri, MemberStatus.ALIVE, 1).withBootId(1)));
 			peer().answering();
-			assertThat(toldWithin(Duration.ofSeconds(1), comparing)).containsAll(joined);
-			mesh().advance(LateNews.LIFETIME.multipliedBy(2).plusSeconds(30));
-			assertThat(toldWithin(Duration.ofSeconds(1), comparing)).hasSizeLessThan(joined.size());
-			peer().tell(comparing.uri(), peer().alive(100));
-			assertThat(toldWithin(Duration.ofSeconds(1), comparing)).as("after the peer's restart").containsAll(joined);
+			assertThat(entriesSentWithin(Duration.ofSeconds(1), comparing)).containsAll(joined);
+			cluster().advance(RecentUpdates.LIFETIME.multipliedBy(2).plusSeconds(30));
+			assertThat(entriesSentWithin(Duration.ofSeconds(1), comparing)).hasSizeLessThan(joined.size());
+			peer().gossip(comparing.uri(), peer().alive(100));
+			assertThat(entriesSentWithin(Duration.ofSeconds(1), comparing)).as("after the peer's restart")
+				.containsAll(joined);
 		}
 
-		private Set<MemberUri> toldWithin(Duration time, VirtualNode comparing) {
-			peer().forget();
+		private Set<MemberUri> entriesSentWithin(Duration time, VirtualNode comparing) {
+			peer().clearReceived();
 			peer().send(comparing.uri(), new Message.SyncRequest(peer().uri(), List.of(), List.of()));
-			mesh().advance(time);
+			cluster().advance(time);
 			return peer().received(Message.SyncAck.class)
 				.stream()
 				.flatMap((answer) -> answer.entries().stream())
@@ -314,23 +315,23 @@ class AntiEntropyTests {
 		void isWithheldFromAnUnvalidatedAddress() {
 			node().begin().protocol().setOptions(MembershipOptions.DEFAULTS);
 			for (int i = 10; i < 250; i++) {
-				tell(alive(i));
+				gossip(alive(i));
 			}
-			FakePeer spokenFor = mesh().peer(9);
+			FakePeer claimedSender = cluster().peer(9);
 			for (int i = 0; i < 10; i++) {
-				peer().send(node().uri(), new Message.SyncRequest(spokenFor.uri(), List.of(), List.of()));
+				peer().send(node().uri(), new Message.SyncRequest(claimedSender.uri(), List.of(), List.of()));
 			}
-			mesh().advance(A_MOMENT);
-			assertThat(spokenFor.received()).singleElement().isInstanceOf(Message.Ping.class);
+			cluster().advance(MOMENT);
+			assertThat(claimedSender.received()).singleElement().isInstanceOf(Message.Ping.class);
 		}
 
 		@Test
 		void fillsExactlyOnePacket() {
 			node().begin();
 			for (int i = 10; i < 250; i++) {
-				tell(alive(i));
+				gossip(alive(i));
 			}
-			ask();
+			request();
 			int oneEntry = 14;
 			assertThat(peer().sizes()).last().satisfies((size) -> assertThat(size).isBetween(1472 - oneEntry, 1472));
 		}
@@ -339,27 +340,27 @@ class AntiEntropyTests {
 		void isShuffledEachTime() {
 			node().begin();
 			for (int i = 10; i < 40; i++) {
-				tell(alive(i));
+				gossip(alive(i));
 			}
-			assertThat(urisOf(ask())).isNotEqualTo(urisOf(ask()));
+			assertThat(urisOf(request())).isNotEqualTo(urisOf(request()));
 		}
 
-		private List<Rumor> ask(Rumor... entries) {
+		private List<Rumor> request(Rumor... entries) {
 			peer().answering();
 			peer().send(node().uri(), new Message.SyncRequest(peer().uri(), List.of(entries), List.of()));
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			return peer().last(Message.SyncAck.class).entries();
 		}
 
-		private void tell(Rumor... rumors) {
-			peer().tell(node().uri(), rumors);
-			mesh().advance(A_MOMENT);
+		private void gossip(Rumor... rumors) {
+			peer().gossip(node().uri(), rumors);
+			cluster().advance(MOMENT);
 		}
 
 	}
 
 	@Nested
-	class WhatIsLearned {
+	class ReceivedEntry {
 
 		@Test
 		void fromARequestIsApplied() {
@@ -371,7 +372,7 @@ class AntiEntropyTests {
 		@Test
 		void fromAnUnsolicitedResponseIsApplied() {
 			node().begin();
-			mesh().advance(Duration.ofSeconds(5));
+			cluster().advance(Duration.ofSeconds(5));
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
 			assertThat(node().member(uri(3)).status()).isEqualTo(MemberStatus.DEAD);
 		}
@@ -382,7 +383,7 @@ class AntiEntropyTests {
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
 			FakePeer.introduce(uri(3), node());
 			peer().ping(node().uri());
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(peer().last(Message.Ack.class).rumors())
 				.contains(rumor(uri(3), MemberStatus.DEAD, 4).withTimeToLive(1));
 		}
@@ -399,7 +400,7 @@ class AntiEntropyTests {
 		@Test
 		void isIgnoredIfOutdated() {
 			node().begin();
-			peer().tell(node().uri(), rumor(uri(3), MemberStatus.ALIVE, 9));
+			peer().gossip(node().uri(), rumor(uri(3), MemberStatus.ALIVE, 9));
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.LEFT, 8)), List.of()));
 			assertThat(node().member(uri(3)).status()).isEqualTo(MemberStatus.ALIVE);
 		}
@@ -431,21 +432,22 @@ class AntiEntropyTests {
 		@Test
 		void fromARequestWithoutASenderIsAppliedWithoutAResponse() {
 			node().begin();
-			mesh().advance(A_MOMENT);
-			int before = mesh().datagrams();
+			cluster().advance(MOMENT);
+			int before = cluster().packetCount();
 			node().protocol().inbox().receive(new Message.SyncRequest(null, List.of(alive(3)), List.of()));
-			assertThat(List.of(node().member(uri(3)) != null, mesh().datagrams() - before)).containsExactly(true, 0);
+			assertThat(List.of(node().member(uri(3)) != null, cluster().packetCount() - before)).containsExactly(true,
+					0);
 		}
 
 		private void receive(Message message) {
 			peer().send(node().uri(), message);
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 		}
 
 	}
 
-	private VirtualMesh mesh() {
-		return this.mesh;
+	private VirtualSwimCluster cluster() {
+		return this.cluster;
 	}
 
 	private VirtualNode node() {

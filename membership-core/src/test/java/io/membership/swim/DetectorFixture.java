@@ -7,81 +7,85 @@ import java.util.Map;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message.Ability;
-import io.membership.message.Supplement;
+import io.membership.message.Message.Capability;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.probe.LifelineMonitor;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.Suspicion;
 
-import static io.membership.swim.Samples.EVIDENCE;
-import static io.membership.swim.Samples.rumor;
-import static io.membership.swim.VirtualMesh.uri;
+import static io.membership.swim.SwimTestData.EVIDENCE;
+import static io.membership.swim.SwimTestData.rumor;
+import static io.membership.swim.VirtualSwimCluster.uri;
 
 /**
  * Provides the member table, lifelines (idle TCP connections for crash detection) and
  * ICMP refusals of the node {@code uri(1)}, for tests that call one class of the failure
  * detector directly. No packet is delivered. The random seed is 1.
  */
-final class DetectorFixture {
+public final class DetectorFixture {
 
-	static final MemberUri SELF = uri(1);
+	public static final MemberUri SELF = uri(1);
 
-	final VirtualEnvironment environment = VirtualEnvironment.lonely();
+	public final VirtualEnvironment environment = VirtualEnvironment.isolated();
 
 	private final Map<MemberUri, LifelineListener> listeners = this.environment.withLifelines();
 
-	MembershipOptions options = MembershipOptions.DEFAULTS;
+	public MembershipOptions options = MembershipOptions.DEFAULTS;
 
-	final ProtocolFixture context;
+	public final ProtocolFixture context;
 
-	final MemberTable table;
+	public final MemberTable table;
 
-	final Lifelines lifelines;
+	final LifelineMonitor lifelines;
 
-	final Refusals refusals;
+	public final IcmpRefusalFilter refusals;
 
-	DetectorFixture() {
-		this(new Unwired());
+	public DetectorFixture() {
+		this(new NoOpListeners());
 	}
 
-	DetectorFixture(Unwired listeners) {
+	public DetectorFixture(NoOpListeners listeners) {
 		this.context = new ProtocolFixture(this.environment, () -> this.options, SELF, listeners);
 		this.context.addresses().trustAll();
 		this.table = this.context.table();
-		this.lifelines = this.context.newLifelines();
-		this.refusals = this.context.newRefusals(this.lifelines);
+		this.lifelines = this.context.newLifelineMonitor();
+		this.refusals = this.context.newRefusalFilter(this.lifelines);
 		add(SELF);
-		this.lifelines.begin();
+		this.lifelines.applyOptions();
 	}
 
 	/** Adds alive members that can send a NACK. */
-	void add(MemberUri... members) {
+	public void add(MemberUri... members) {
 		for (MemberUri member : members) {
 			set(member, MemberStatus.ALIVE, 1);
-			this.table.learn(member, Ability.NEGATIVE_ACKS.bit());
+			this.table.recordPeerData(member, Capability.NEGATIVE_ACKS.bit());
 		}
 	}
 
-	void set(MemberUri member, MemberStatus status, long incarnation) {
-		this.table.adopt(rumor(member, status, incarnation), EVIDENCE);
+	public void set(MemberUri member, MemberStatus status, long incarnation) {
+		this.table.apply(rumor(member, status, incarnation), EVIDENCE);
 	}
 
-	Suspicion suspect(MemberUri member, List<MemberUri> accusers, List<MemberUri> refused) {
-		this.table.adopt(rumor(member, MemberStatus.SUSPECT, 1).with(Supplement.ofAccusers(accusers, refused)),
+	public Suspicion suspect(MemberUri member, List<MemberUri> suspecters, List<MemberUri> refused) {
+		this.table.apply(rumor(member, MemberStatus.SUSPECT, 1).with(RumorSupplement.ofSuspicion(suspecters, refused)),
 				EVIDENCE);
 		return this.table.suspicionOf(member);
 	}
 
 	/** Opens a lifeline to the member. A node opens no more than four lifelines. */
-	void openLifeline(MemberUri member) {
-		this.table.learn(member, Ability.NEGATIVE_ACKS.bit() | Ability.LIFELINES.bit());
-		this.lifelines.begin();
+	public void openLifeline(MemberUri member) {
+		this.table.recordPeerData(member, Capability.NEGATIVE_ACKS.bit() | Capability.LIFELINES.bit());
+		this.lifelines.applyOptions();
 		this.listeners.get(member).opened();
 	}
 
 	/** Breaks the lifeline to the member without notifying the class under test. */
-	void breakLifeline(MemberUri member) {
+	public void breakLifeline(MemberUri member) {
 		this.listeners.get(member).over(true);
 	}
 
-	void advance(Duration duration) {
+	public void advance(Duration duration) {
 		this.environment.time().advance(duration);
 	}
 

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.state.Suspicion;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -33,83 +33,85 @@ class DynamicSuspicionTests {
 		.build();
 
 	/** Options for a node that raises no suspicions of its own. */
-	private static final MembershipOptions HEARSAY_ONLY = DYNAMIC.toBuilder().suspicionEnabled(false).build();
+	private static final MembershipOptions GOSSIP_ONLY = DYNAMIC.toBuilder().suspicionEnabled(false).build();
 
-	private static final Duration A_MOMENT = Duration.ofMillis(2);
+	private static final Duration MOMENT = Duration.ofMillis(2);
 
-	private final VirtualMesh mesh = new VirtualMesh(41);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(41);
 
-	private final VirtualNode node = this.mesh.node(1, DYNAMIC);
+	private final VirtualNode node = this.cluster.node(1, DYNAMIC);
 
-	private final FakePeer suspect = this.mesh.peer(2);
+	private final FakePeer suspect = this.cluster.peer(2);
 
-	private final List<FakePeer> others = Stream.of(3, 4, 5, 6, 7).map((n) -> this.mesh.peer(n).answering()).toList();
+	private final List<FakePeer> others = Stream.of(3, 4, 5, 6, 7)
+		.map((n) -> this.cluster.peer(n).answering())
+		.toList();
 
 	@Nested
-	class Hearsay {
+	class GossipedSuspicion {
 
 		@ParameterizedTest
 		@CsvSource({ "1, 18000", "2, 10500", "3, 6113", "4, 3000", "5, 3000" })
-		void timesOutSoonerWithMoreSuspectingMembers(int accusers, int millis) {
-			begin(HEARSAY_ONLY);
-			hearSuspicionBy(accusers);
+		void timesOutSoonerWithMoreSuspectingMembers(int suspecters, int millis) {
+			begin(GOSSIP_ONLY);
+			receiveSuspicionsFrom(suspecters);
 			assertThat(untilDead()).isCloseTo(Duration.ofMillis(millis), Duration.ofMillis(10));
 		}
 
 		@Test
 		void withoutSuspectingMembersGetsTheMaximumTimeout() {
 			begin(DYNAMIC);
-			others().forEach((other) -> other.tell(node().uri(), suspicion()));
+			others().forEach((other) -> other.gossip(node().uri(), suspicion()));
 			assertThat(untilDead()).isCloseTo(Duration.ofSeconds(18), Duration.ofMillis(10));
 		}
 
 		@Test
 		void accumulatesConfirmations() {
 			begin(DYNAMIC);
-			hearSuspicionBy(1);
-			mesh().advance(Duration.ofSeconds(2));
-			others().get(4).tell(node().uri(), suspicion(uri(4)), suspicion(uri(5)), suspicion(uri(6)));
+			receiveSuspicionsFrom(1);
+			cluster().advance(Duration.ofSeconds(2));
+			others().get(4).gossip(node().uri(), suspicion(uri(4)), suspicion(uri(5)), suspicion(uri(6)));
 			assertThat(untilDead()).isCloseTo(Duration.ofSeconds(1), Duration.ofMillis(10));
 		}
 
 		@Test
 		void confirmedLateLeavesOnlyTheFinalPing() {
 			begin(DYNAMIC);
-			hearSuspicionBy(1);
-			mesh().advance(Duration.ofSeconds(5));
-			others().get(4).tell(node().uri(), suspicion(uri(4), uri(5), uri(6)));
-			assertThat(untilDead()).isCloseTo(DYNAMIC.ackTimeout(), A_MOMENT);
+			receiveSuspicionsFrom(1);
+			cluster().advance(Duration.ofSeconds(5));
+			others().get(4).gossip(node().uri(), suspicion(uri(4), uri(5), uri(6)));
+			assertThat(untilDead()).isCloseTo(DYNAMIC.ackTimeout(), MOMENT);
 		}
 
 		@Test
 		void ofAnOlderIncarnationConfirmsNothing() {
 			begin(DYNAMIC);
-			suspect().tell(node().uri(), suspect().alive(2));
-			mesh().advance(A_MOMENT);
-			tell(suspicion(2, uri(3)), suspicion(1, uri(4), uri(5), uri(6)));
-			assertThat(suspicionHere().accusers()).containsExactly(uri(3));
+			suspect().gossip(node().uri(), suspect().alive(2));
+			cluster().advance(MOMENT);
+			gossip(suspicion(2, uri(3)), suspicion(1, uri(4), uri(5), uri(6)));
+			assertThat(localSuspicion().suspectingMembers()).containsExactly(uri(3));
 		}
 
 		@Test
 		void ofANewerIncarnationRestartsTheSuspicion() {
 			begin(DYNAMIC);
-			tell(suspicion(1, uri(3), uri(4)), suspicion(2, uri(5)));
-			assertThat(suspicionHere().accusers()).containsExactly(uri(5));
+			gossip(suspicion(1, uri(3), uri(4)), suspicion(2, uri(5)));
+			assertThat(localSuspicion().suspectingMembers()).containsExactly(uri(5));
 		}
 
 		@Test
 		void thatWasAlreadyRefutedIsIgnored() {
 			begin(DYNAMIC);
-			tell(suspicion(1, uri(3)), suspect().alive(2), suspicion(1, uri(4)));
+			gossip(suspicion(1, uri(3)), suspect().alive(2), suspicion(1, uri(4)));
 			assertThat(node().statusOf(suspect())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void thatOnlyAddsAConfirmationPublishesNoEvent() {
 			begin(DYNAMIC);
-			tell(suspicion(uri(3)));
+			gossip(suspicion(uri(3)));
 			int events = node().events().size();
-			tell(suspicion(uri(4)));
+			gossip(suspicion(uri(4)));
 			assertThat(node().events()).hasSize(events);
 		}
 
@@ -121,81 +123,82 @@ class DynamicSuspicionTests {
 		@Test
 		void isGossipedWithAllSuspectingMembers() {
 			begin(DYNAMIC);
-			tell(suspicion(uri(3)));
+			gossip(suspicion(uri(3)));
 			exhaustRumors();
-			tell(suspicion(uri(4)));
-			assertThat(accusersToldTo(others().get(2))).containsExactly(uri(3), uri(4));
+			gossip(suspicion(uri(4)));
+			assertThat(suspectersSentTo(others().get(2))).containsExactly(uri(3), uri(4));
 		}
 
 		@Test
 		void thatIsAlreadyKnownIsNotGossiped() {
 			begin(DYNAMIC);
-			tell(suspicion(uri(3)));
+			gossip(suspicion(uri(3)));
 			exhaustRumors();
-			tell(suspicion(uri(3)));
+			gossip(suspicion(uri(3)));
 			assertThat(node().protocol().state().pendingRumors()).isZero();
 		}
 
 		@Test
 		void thatDoesNotShortenTheTimeoutIsNotGossiped() {
 			begin(DYNAMIC);
-			tell(suspicion(uri(3), uri(4), uri(5), uri(6)));
+			gossip(suspicion(uri(3), uri(4), uri(5), uri(6)));
 			exhaustRumors();
-			tell(suspicion(uri(7)));
+			gossip(suspicion(uri(7)));
 			assertThat(node().protocol().state().pendingRumors()).isZero();
 		}
 
 		@Test
 		void isIgnoredWithoutTheExtension() {
 			begin(MembershipOptions.REFERENCE.toBuilder().extensions(Set.of(MembershipExtension.GOSSIP)).build());
-			tell(suspicion(uri(3)));
+			gossip(suspicion(uri(3)));
 			exhaustRumors();
-			tell(suspicion(uri(4)));
-			assertThat(suspicionHere().accusers()).containsExactly(uri(3));
+			gossip(suspicion(uri(4)));
+			assertThat(localSuspicion().suspectingMembers()).containsExactly(uri(3));
 		}
 
 		@Test
 		void isAddedWhenThisNodesProbeFails() {
 			begin(DYNAMIC);
-			tell(suspicion(uri(3)));
-			mesh().until("this node confirms the suspicion", Duration.ofSeconds(17),
-					() -> suspicionHere().accusers().contains(node().uri()));
-			assertThat(suspicionHere().accusers()).containsExactly(uri(3), node().uri());
+			gossip(suspicion(uri(3)));
+			cluster().until("this node confirms the suspicion", Duration.ofSeconds(17),
+					() -> localSuspicion().suspectingMembers().contains(node().uri()));
+			assertThat(localSuspicion().suspectingMembers()).containsExactly(uri(3), node().uri());
 		}
 
 	}
 
 	@Nested
-	class AnOwnSuspicion {
+	class LocalSuspicion {
 
 		@Test
 		void namesThisNode() {
 			begin(DYNAMIC);
 			untilSuspect();
-			assertThat(accusersToldTo(others().get(0))).containsExactly(node().uri());
+			assertThat(suspectersSentTo(others().get(0))).containsExactly(node().uri());
 		}
 
 		@Test
 		void namesNoMemberWithoutTheExtension() {
 			begin(MembershipOptions.REFERENCE);
 			untilSuspect();
-			mesh().advance(Duration.ofSeconds(2));
-			assertThat(others()).allSatisfy((other) -> assertThat(other.received()).allSatisfy(
-					(message) -> assertThat(message.rumors()).allMatch((event) -> event.says(Supplement.NONE))));
+			cluster().advance(Duration.ofSeconds(2));
+			assertThat(others())
+				.allSatisfy((other) -> assertThat(other.received()).allSatisfy((message) -> assertThat(message.rumors())
+					.allMatch((event) -> event.hasSupplement(RumorSupplement.NONE))));
 		}
 
 		@Test
 		void ofThisNodeItselfNamesNoMember() {
 			begin(DYNAMIC);
 			node().declareSelf(MemberStatus.SUSPECT);
-			assertThat(node().parts().abilities().ownSupplement().accusers()).isEmpty();
+			assertThat(node().parts().capabilities().ownSupplement().suspectedBy()).isEmpty();
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.SUSPECT);
 		}
 
 		@Test
 		void continuesWhenThisNodeChangesItsUri() {
-			begin(HEARSAY_ONLY);
-			tell(suspicion(uri(3), uri(4), uri(5), uri(6)));
+			begin(GOSSIP_ONLY);
+			gossip(suspicion(uri(3), uri(4), uri(5), uri(6)));
 			node().moveTo(uri(20));
 			assertThat(untilDead()).isCloseTo(Duration.ofSeconds(3), Duration.ofMillis(10));
 		}
@@ -203,37 +206,37 @@ class DynamicSuspicionTests {
 		@Test
 		void expiresBetweenProtocolPeriods() {
 			begin(DYNAMIC);
-			mesh().advance(Duration.ofMillis(300));
-			tell(suspicion(uri(3), uri(4), uri(5), uri(6)));
+			cluster().advance(Duration.ofMillis(300));
+			gossip(suspicion(uri(3), uri(4), uri(5), uri(6)));
 			untilDead();
-			assertThat(mesh().time().elapsed().toMillis() % 1000).isBetween(300L, 310L);
+			assertThat(cluster().time().elapsed().toMillis() % 1000).isBetween(300L, 310L);
 		}
 
 	}
 
 	@Nested
-	class ASignOfLife {
+	class AckFromTheSuspect {
 
 		@Test
 		void restartsTheTimeoutAndKeepsTheConfirmations() {
-			begin(HEARSAY_ONLY);
+			begin(GOSSIP_ONLY);
 			suspect().answering();
-			tell(suspicion(uri(3)));
-			mesh().advance(Duration.ofSeconds(40));
+			gossip(suspicion(uri(3)));
+			cluster().advance(Duration.ofSeconds(40));
 			assertThat(node().statusOf(suspect())).isEqualTo(MemberStatus.SUSPECT);
-			assertThat(suspicionHere().accusers()).containsExactly(uri(3));
+			assertThat(localSuspicion().suspectingMembers()).containsExactly(uri(3));
 		}
 
 	}
 
 	@Nested
-	class AChangeOfOptions {
+	class OptionChange {
 
 		@Test
 		void enablingTheExtensionExtendsTheTimeout() {
 			begin(MembershipOptions.REFERENCE);
-			tell(suspicion(uri(3)));
-			mesh().advance(Duration.ofSeconds(1));
+			gossip(suspicion(uri(3)));
+			cluster().advance(Duration.ofSeconds(1));
 			node().protocol().setOptions(DYNAMIC);
 			assertThat(untilDead()).isBetween(Duration.ofSeconds(16), Duration.ofMillis(17_100));
 		}
@@ -241,8 +244,8 @@ class DynamicSuspicionTests {
 		@Test
 		void disablingTheExtensionRestoresTheFixedTimeout() {
 			begin(DYNAMIC);
-			tell(suspicion(uri(3)));
-			mesh().advance(Duration.ofSeconds(1));
+			gossip(suspicion(uri(3)));
+			cluster().advance(Duration.ofSeconds(1));
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
 			assertThat(untilDead()).isBetween(Duration.ofMillis(1900), Duration.ofMillis(3000));
 		}
@@ -250,7 +253,7 @@ class DynamicSuspicionTests {
 	}
 
 	@Nested
-	class AMixedMesh {
+	class MixedCluster {
 
 		/**
 		 * The members without the extension declare the suspect dead after their fixed
@@ -259,21 +262,21 @@ class DynamicSuspicionTests {
 		@Test
 		void detectsAFailureAsFastAsTarantool() {
 			List<VirtualNode> nodes = Stream.of(11, 12, 13, 14, 15, 16)
-				.map((n) -> mesh().node(n, (n % 2 == 0) ? DYNAMIC : MembershipOptions.REFERENCE))
+				.map((n) -> cluster().node(n, (n % 2 == 0) ? DYNAMIC : MembershipOptions.REFERENCE))
 				.toList();
 			nodes.forEach((each) -> each.begin(nodes.toArray(VirtualNode[]::new)));
-			mesh().advance(Duration.ofSeconds(10));
+			cluster().advance(Duration.ofSeconds(10));
 			VirtualNode victim = nodes.get(0);
 			victim.crash();
-			Duration dead = mesh().until("dead everywhere", Duration.ofSeconds(20),
+			Duration dead = cluster().until("dead everywhere", Duration.ofSeconds(20),
 					() -> nodes.stream().skip(1).allMatch((each) -> each.sees(victim, MemberStatus.DEAD)));
-			assertThat(dead).as(mesh().toString()).isLessThan(Duration.ofSeconds(12));
+			assertThat(dead).as(cluster().toString()).isLessThan(Duration.ofSeconds(12));
 		}
 
 	}
 
-	private VirtualMesh mesh() {
-		return this.mesh;
+	private VirtualSwimCluster cluster() {
+		return this.cluster;
 	}
 
 	private VirtualNode node() {
@@ -296,49 +299,50 @@ class DynamicSuspicionTests {
 		this.node.protocol().setOptions(options);
 	}
 
-	private void hearSuspicionBy(int accusers) {
-		this.others.stream().limit(accusers).forEach((other) -> tell(suspicion(other.uri())));
+	private void receiveSuspicionsFrom(int suspecters) {
+		this.others.stream().limit(suspecters).forEach((other) -> gossip(suspicion(other.uri())));
 	}
 
-	private void tell(Rumor... rumors) {
-		this.others.get(4).tell(this.node.uri(), rumors);
-		this.mesh.advance(A_MOMENT);
+	private void gossip(Rumor... rumors) {
+		this.others.get(4).gossip(this.node.uri(), rumors);
+		this.cluster.advance(MOMENT);
 	}
 
-	private Rumor suspicion(MemberUri... accusers) {
-		return suspicion(1, accusers);
+	private Rumor suspicion(MemberUri... suspecters) {
+		return suspicion(1, suspecters);
 	}
 
-	private Rumor suspicion(long incarnation, MemberUri... accusers) {
+	private Rumor suspicion(long incarnation, MemberUri... suspecters) {
 		return new Rumor(this.suspect.uri(), MemberStatus.SUSPECT, incarnation, null, 0,
-				Supplement.ofAccusers(Arrays.asList(accusers), List.of()));
+				RumorSupplement.ofSuspicion(Arrays.asList(suspecters), List.of()));
 	}
 
-	private Suspicion suspicionHere() {
+	private Suspicion localSuspicion() {
 		return this.node.parts().table().suspicionOf(this.suspect.uri());
 	}
 
 	private void untilSuspect() {
-		this.mesh.until("suspect", Duration.ofSeconds(20), () -> this.node.sees(this.suspect, MemberStatus.SUSPECT));
+		this.cluster.until("suspect", Duration.ofSeconds(20), () -> this.node.sees(this.suspect, MemberStatus.SUSPECT));
 	}
 
 	private Duration untilDead() {
-		return this.mesh.until("dead", Duration.ofSeconds(30), () -> this.node.sees(this.suspect, MemberStatus.DEAD));
+		return this.cluster.until("dead", Duration.ofSeconds(30),
+				() -> this.node.sees(this.suspect, MemberStatus.DEAD));
 	}
 
 	/** Pings the node until its ACKs have carried all pending rumors. */
 	private void exhaustRumors() {
 		while (this.node.protocol().state().pendingRumors() > 0) {
 			this.others.get(4).ping(this.node.uri());
-			this.mesh.advance(A_MOMENT);
+			this.cluster.advance(MOMENT);
 		}
 	}
 
 	/** Returns the suspecting members listed in the next rumor about the suspect. */
-	private List<MemberUri> accusersToldTo(FakePeer other) {
-		other.forget();
+	private List<MemberUri> suspectersSentTo(FakePeer other) {
+		other.clearReceived();
 		other.ping(this.node.uri());
-		this.mesh.advance(A_MOMENT);
+		this.cluster.advance(MOMENT);
 		return other.last(Message.Ack.class)
 			.rumors()
 			.stream()
@@ -346,7 +350,7 @@ class DynamicSuspicionTests {
 			.findFirst()
 			.orElseThrow()
 			.supplement()
-			.accusers();
+			.suspectedBy();
 	}
 
 }

@@ -10,11 +10,12 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
 import io.membership.message.Publication;
-import io.membership.message.Supplement;
-import io.membership.publication.Publications;
-import io.membership.wire.DatagramCodec;
+import io.membership.message.RumorSupplement;
+import io.membership.publication.EventBroadcaster;
+import io.membership.swim.state.Environment;
+import io.membership.wire.PacketCodec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +38,7 @@ class EventsAboveMtuTests {
 
 	private static final Duration LIFETIME = Duration.ofSeconds(30);
 
-	private VirtualMesh cluster = new VirtualMesh(40);
+	private VirtualSwimCluster cluster = new VirtualSwimCluster(40);
 
 	@ParameterizedTest
 	@CsvSource({ "2, 1", "5, 3", "5, 100", "40, 1" })
@@ -52,7 +53,7 @@ class EventsAboveMtuTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
 	void onlyPathsToTheAffectedMemberAreReported(long seed) {
-		this.cluster = new VirtualMesh(seed);
+		this.cluster = new VirtualSwimCluster(seed);
 		List<VirtualNode> nodes = settled(40);
 		VirtualNode affected = nodes.remove(7);
 		nodes.forEach((node) -> limit(node, affected, LIMIT));
@@ -66,15 +67,15 @@ class EventsAboveMtuTests {
 	/** Each of the six paths carries requests, answers, offers and challenges. */
 	@ParameterizedTest
 	@CsvSource({ "3, 1400", "100, 5000" })
-	void repairOfUndeliverableEventsBacksOff(int events, int mostPackets) {
+	void repairOfUndeliverableEventsBacksOff(int events, int maxPackets) {
 		List<VirtualNode> nodes = settled(5);
 		nodes.subList(0, 2).forEach((near) -> nodes.subList(2, 5).forEach((far) -> limit(near, far, LIMIT)));
-		int before = this.cluster.datagrams();
+		int before = this.cluster.packetCount();
 		this.cluster.advance(LIFETIME);
-		int idle = this.cluster.datagrams() - before;
+		int idle = this.cluster.packetCount() - before;
 		publish(nodes.get(0), events, OVERSIZED);
 		this.cluster.advance(LIFETIME);
-		assertThat(this.cluster.datagrams() - before - 2 * idle).as("%s", this.cluster).isLessThan(mostPackets);
+		assertThat(this.cluster.packetCount() - before - 2 * idle).as("%s", this.cluster).isLessThan(maxPackets);
 	}
 
 	@ParameterizedTest
@@ -148,13 +149,13 @@ class EventsAboveMtuTests {
 		publish(node, 1, bytes);
 		this.cluster.advance(SECOND);
 		Publication event = older.last(Message.Published.class).published().get(0);
-		older.forget();
+		older.clearReceived();
 		for (int i = 0; i < 400; i++) {
-			older.send(node.uri(), new Message.MissedPublished(older.uri(), List.of(event.id()), List.of()));
+			older.send(node.uri(), new Message.EventRequest(older.uri(), List.of(event.id()), List.of()));
 			this.cluster.advance(Duration.ofMillis(50));
 		}
 		assertThat(older.received(Message.Published.class)).hasSizeBetween(15, 25);
-		assertThat(older.received(Message.RecentlyPublished.class)).hasSizeLessThan(30);
+		assertThat(older.received(Message.EventOffer.class)).hasSizeLessThan(30);
 		assertThat(node.environment().lossyPaths().contains(older.uri())).isEqualTo(isReported);
 	}
 
@@ -166,8 +167,8 @@ class EventsAboveMtuTests {
 		publish(node, 8, 100);
 		this.cluster.advance(SECOND);
 		List<Long> ids = received(older).stream().map(Publication::id).toList();
-		older.forget();
-		older.send(node.uri(), new Message.MissedPublished(older.uri(), ids, List.of()));
+		older.clearReceived();
+		older.send(node.uri(), new Message.EventRequest(older.uri(), ids, List.of()));
 		this.cluster.advance(Duration.ofMillis(1));
 		assertThat(received(older)).hasSize(8);
 		assertThat(older.sizes()).allMatch((size) -> size <= Environment.SAFE_BYTES);
@@ -181,17 +182,16 @@ class EventsAboveMtuTests {
 		FakePeer older = olderRelease(node);
 		for (long second = 0; second < 25; second++) {
 			if (second == 0 || isStillOffered) {
-				older.send(node.uri(),
-						new Message.RecentlyPublished(older.uri(), List.of(7L, 1000 * second), List.of()));
+				older.send(node.uri(), new Message.EventOffer(older.uri(), List.of(7L, 1000 * second), List.of()));
 			}
 			this.cluster.advance(SECOND);
 		}
-		assertThat(older.received(Message.MissedPublished.class)).hasSizeBetween(15, 25);
+		assertThat(older.received(Message.EventRequest.class)).hasSizeBetween(15, 25);
 		assertThat(node.environment().lossyPaths().contains(older.uri())).isEqualTo(isStillOffered);
 		this.cluster.advance(Duration.ofSeconds(15));
-		older.forget();
+		older.clearReceived();
 		this.cluster.advance(LIFETIME);
-		assertThat(older.received(Message.MissedPublished.class)).isEmpty();
+		assertThat(older.received(Message.EventRequest.class)).isEmpty();
 	}
 
 	@ParameterizedTest
@@ -216,7 +216,7 @@ class EventsAboveMtuTests {
 	@ValueSource(doubles = { 0.1, 0.3, 0.5 })
 	void randomLossIsNotReported(double loss) {
 		for (int seed = 1; seed <= 20; seed++) {
-			this.cluster = new VirtualMesh(seed);
+			this.cluster = new VirtualSwimCluster(seed);
 			List<VirtualNode> nodes = settled(2);
 			this.cluster.setLossEverywhere(loss);
 			for (int i = 0; i < 20; i++) {
@@ -247,21 +247,21 @@ class EventsAboveMtuTests {
 		FakePeer older = olderRelease(node);
 		offer(older, node, LongStream.range(100, 130));
 		this.cluster.advance(SECOND);
-		older.forget();
+		older.clearReceived();
 		offer(older, node, LongStream.range(1, 6));
 		this.cluster.advance(Duration.ofMillis(60));
-		assertThat(older.received(Message.MissedPublished.class)).extracting(Message.MissedPublished::missed)
+		assertThat(older.received(Message.EventRequest.class)).extracting(Message.EventRequest::missed)
 			.contains(List.of(1L), List.of(2L), List.of(3L), List.of(4L), List.of(5L));
 	}
 
 	private static void offer(FakePeer peer, VirtualNode node, LongStream ids) {
 		List<Long> idsAndAges = ids.flatMap((id) -> LongStream.of(id, 0)).boxed().toList();
-		peer.send(node.uri(), new Message.RecentlyPublished(peer.uri(), idsAndAges, List.of()));
+		peer.send(node.uri(), new Message.EventOffer(peer.uri(), idsAndAges, List.of()));
 	}
 
 	/** Drops larger packets in one direction. */
 	private void limit(VirtualNode from, VirtualNode to, int bytes) {
-		this.cluster.route(from, to.uri(), new VirtualMesh.Endpoint() {
+		this.cluster.route(from, to.uri(), new VirtualSwimCluster.Endpoint() {
 
 			@Override
 			public MemberUri uri() {
@@ -287,9 +287,9 @@ class EventsAboveMtuTests {
 	}
 
 	private FakePeer olderRelease(VirtualNode node) {
-		int abilities = Ability.PUBLICATIONS.bit() | Ability.GOSSIP.bit();
+		int abilities = Capability.PUBLICATIONS.bit() | Capability.GOSSIP.bit();
 		FakePeer peer = this.cluster.peer(99).answering().announcing(abilities);
-		peer.tell(node.uri(), peer.alive(1).with(Supplement.ofSelf(abilities, 77)));
+		peer.gossip(node.uri(), peer.alive(1).with(RumorSupplement.ofSelf(abilities, 77)));
 		this.cluster.advance(Duration.ofSeconds(10));
 		return peer;
 	}
@@ -300,8 +300,8 @@ class EventsAboveMtuTests {
 
 	private static void publish(VirtualNode node, int count, int bytes) {
 		IntStream.range(0, count)
-			.forEach(
-					(i) -> Publications.of(node.protocol()).publish(DatagramCodec.publication("e", "x".repeat(bytes))));
+			.forEach((i) -> EventBroadcaster.of(node.protocol())
+				.publish(PacketCodec.encodeEvent("e", "x".repeat(bytes))));
 	}
 
 	private void assertNoReport(List<VirtualNode> nodes) {

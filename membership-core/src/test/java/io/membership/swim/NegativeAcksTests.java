@@ -8,11 +8,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -20,9 +15,13 @@ import io.membership.MembershipExtension;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -38,65 +37,65 @@ class NegativeAcksTests {
 				MembershipExtension.DYNAMIC_SUSPICION))
 		.build();
 
-	private static final Duration A_MOMENT = Duration.ofMillis(2);
+	private static final Duration MOMENT = Duration.ofMillis(2);
 
 	private static final Duration PERIOD = Duration.ofSeconds(1);
 
-	private static final Duration PATIENCE = Duration.ofMillis(160);
+	private static final Duration NACK_DELAY = Duration.ofMillis(160);
 
-	private final VirtualMesh mesh = new VirtualMesh(43);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(43);
 
-	private final VirtualNode node = this.mesh.node(1, WITH_NACK);
+	private final VirtualNode node = this.cluster.node(1, WITH_NACK);
 
-	private final FakePeer target = this.mesh.peer(2);
+	private final FakePeer target = this.cluster.peer(2);
 
 	@Nested
-	class AHelper {
+	class IndirectProber {
 
-		private final FakePeer prober = mesh().peer(3);
+		private final FakePeer prober = cluster().peer(3);
 
 		@Test
 		void sendsANackShortlyBeforeTheAckTimeout() {
-			ProbeData probe = ask();
-			mesh().advance(PATIENCE);
+			ProbeData probe = requestProbe();
+			cluster().advance(NACK_DELAY);
 			assertThat(nacks()).isEmpty();
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(nacks()).extracting(Message.Nack::sender, Message.Nack::data, Message.Nack::refused)
 				.containsExactly(tuple(node().uri(), probe, false));
 		}
 
 		@Test
 		void forwardsTheProbe() {
-			ProbeData probe = ask();
-			mesh().advance(A_MOMENT);
+			ProbeData probe = requestProbe();
+			cluster().advance(MOMENT);
 			assertThat(target().last(Message.Ping.class).data()).isEqualTo(probe);
 		}
 
 		@Test
 		void sendsNoNackIfTheTargetAnswers() {
-			ProbeData probe = ask();
-			mesh().advance(A_MOMENT);
+			ProbeData probe = requestProbe();
+			cluster().advance(MOMENT);
 			target().ack(node().uri(), probe);
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(this.prober.received(Message.Ack.class)).hasSize(1);
 			assertThat(nacks()).isEmpty();
 		}
 
 		@Test
 		void sendsANackDespiteAnAckForAnotherProbe() {
-			ProbeData probe = ask();
-			mesh().advance(A_MOMENT);
+			ProbeData probe = requestProbe();
+			cluster().advance(MOMENT);
 			target().ack(node().uri(), ProbeData.of(this.prober.uri(), target().uri(), probe.sentAt() + 1));
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).hasSize(1);
 		}
 
 		@Test
 		void sendsOneNackForADuplicatedRequest() {
-			ProbeData probe = ask();
-			mesh().advance(A_MOMENT);
+			ProbeData probe = requestProbe();
+			cluster().advance(MOMENT);
 			this.prober.send(node().uri(), new Message.Ping(this.prober.uri(), probe, List.of()));
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).hasSize(1);
 		}
 
@@ -104,17 +103,17 @@ class NegativeAcksTests {
 		void sendsNoNackToAProberWithoutTheCapability() {
 			begin(List.of(this.prober));
 			ping(this.prober.uri());
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).isEmpty();
 			assertThat(target().received(Message.Ping.class)).isNotEmpty();
 		}
 
 		@Test
 		void sendsNoNackForARelayedRequest() {
-			FakePeer other = mesh().peer(4);
+			FakePeer other = cluster().peer(4);
 			begin(List.of(capable(this.prober), other));
 			ping(other.uri());
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).isEmpty();
 			assertThat(other.received(Message.Nack.class)).isEmpty();
 		}
@@ -124,7 +123,7 @@ class NegativeAcksTests {
 			begin(List.of(capable(this.prober)));
 			node().protocol().removeMember(target().uri());
 			ping(this.prober.uri());
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).isEmpty();
 		}
 
@@ -133,31 +132,31 @@ class NegativeAcksTests {
 			begin(List.of(capable(this.prober)));
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
 			ping(this.prober.uri());
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).isEmpty();
 		}
 
 		@Test
 		void sendsNoNackAfterTheExtensionIsDisabled() {
-			ask();
-			mesh().advance(A_MOMENT);
+			requestProbe();
+			cluster().advance(MOMENT);
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).isEmpty();
 		}
 
 		@Test
 		void sendsNoNackAfterLeaving() {
-			ask();
-			mesh().advance(A_MOMENT);
+			requestProbe();
+			cluster().advance(MOMENT);
 			node().protocol().leave();
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).isEmpty();
 		}
 
 		@Test
 		void limitsTheNumberOfPendingNacks() {
-			List<FakePeer> probers = IntStream.range(0, 20).mapToObj((i) -> capable(mesh().peer(100 + i))).toList();
+			List<FakePeer> probers = IntStream.range(0, 20).mapToObj((i) -> capable(cluster().peer(100 + i))).toList();
 			begin(probers);
 			for (FakePeer each : probers) {
 				for (int i = 0; i < 64; i++) {
@@ -165,13 +164,13 @@ class NegativeAcksTests {
 							new Message.Ping(each.uri(), ProbeData.of(each.uri(), target().uri(), i), List.of()));
 				}
 			}
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(probers.stream().mapToInt((each) -> each.received(Message.Nack.class).size()).sum())
 				.isEqualTo(1024);
 		}
 
 		/** Sends the node a request to probe the target. */
-		private ProbeData ask() {
+		private ProbeData requestProbe() {
 			begin(List.of(capable(this.prober)));
 			return ping(this.prober.uri());
 		}
@@ -179,7 +178,7 @@ class NegativeAcksTests {
 		private ProbeData ping(MemberUri sender) {
 			ProbeData probe = this.prober.data(this.prober.uri(), target().uri(), Map.of());
 			this.prober.send(node().uri(), new Message.Ping(sender, probe, List.of()));
-			mesh().advance(Duration.ofNanos(200_000));
+			cluster().advance(Duration.ofNanos(200_000));
 			return probe;
 		}
 
@@ -190,7 +189,7 @@ class NegativeAcksTests {
 	}
 
 	@Nested
-	class AProber {
+	class Prober {
 
 		@Test
 		void prefersIndirectProbersThatSupportNacks() {
@@ -199,80 +198,80 @@ class NegativeAcksTests {
 			begin(others);
 			node().protocol().setOptions(WITH_NACK.toBuilder().indirectProbes(1).build());
 			for (int i = 0; i < 5; i++) {
-				askedAbout(List.of(capable));
-				assertThat(requests(capable)).as(mesh().toString()).hasSize(1);
-				others.forEach(FakePeer::forget);
+				awaitIndirectProbes(List.of(capable));
+				assertThat(requests(capable)).as(cluster().toString()).hasSize(1);
+				others.forEach(FakePeer::clearReceived);
 				target().ack(node().uri(), target().last(Message.Ping.class).data());
-				mesh().advance(A_MOMENT);
+				cluster().advance(MOMENT);
 			}
 		}
 
 		@Test
 		void suspectsImmediatelyWhenAllIndirectProbersSendNacks() {
-			List<FakePeer> helpers = beginWithCapable(3);
-			askedAbout(helpers);
-			helpers.forEach(NegativeAcksTests.this::nack);
-			mesh().advance(A_MOMENT);
+			List<FakePeer> indirectProbers = beginWithCapable(3);
+			awaitIndirectProbes(indirectProbers);
+			indirectProbers.forEach(NegativeAcksTests.this::nack);
+			cluster().advance(MOMENT);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.SUSPECT);
 		}
 
 		@Test
 		void recordsNackSendersAsSuspectingMembers() {
-			List<FakePeer> helpers = beginWithCapable(2);
-			askedAbout(helpers);
-			helpers.forEach(NegativeAcksTests.this::nack);
-			mesh().advance(A_MOMENT);
-			assertThat(node().parts().table().suspicionOf(target().uri()).accusers())
-				.containsExactlyInAnyOrder(node().uri(), helpers.get(0).uri(), helpers.get(1).uri())
+			List<FakePeer> indirectProbers = beginWithCapable(2);
+			awaitIndirectProbes(indirectProbers);
+			indirectProbers.forEach(NegativeAcksTests.this::nack);
+			cluster().advance(MOMENT);
+			assertThat(node().parts().table().suspicionOf(target().uri()).suspectingMembers())
+				.containsExactlyInAnyOrder(node().uri(), indirectProbers.get(0).uri(), indirectProbers.get(1).uri())
 				.startsWith(node().uri());
 		}
 
 		@Test
 		void waitsForThePeriodIfANackIsMissing() {
-			List<FakePeer> helpers = beginWithCapable(3);
-			askedAbout(helpers);
-			nack(helpers.get(0));
-			nack(helpers.get(1));
-			mesh().advance(Duration.ofMillis(700));
+			List<FakePeer> indirectProbers = beginWithCapable(3);
+			awaitIndirectProbes(indirectProbers);
+			nack(indirectProbers.get(0));
+			nack(indirectProbers.get(1));
+			cluster().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
-			mesh().advance(PERIOD.multipliedBy(2));
-			assertThat(node().parts().table().suspicionOf(target().uri()).accusers()).hasSize(3);
+			cluster().advance(PERIOD.multipliedBy(2));
+			assertThat(node().parts().table().suspicionOf(target().uri()).suspectingMembers()).hasSize(3);
 		}
 
 		@Test
 		void waitsForThePeriodIfAnIndirectProberLacksNackSupport() {
-			List<FakePeer> helpers = peers(2);
-			capable(helpers.get(0));
-			begin(helpers);
-			askedAbout(helpers);
-			nack(helpers.get(0));
-			mesh().advance(Duration.ofMillis(700));
+			List<FakePeer> indirectProbers = peers(2);
+			capable(indirectProbers.get(0));
+			begin(indirectProbers);
+			awaitIndirectProbes(indirectProbers);
+			nack(indirectProbers.get(0));
+			cluster().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
 		}
 
 		@Test
 		void ignoresAnUnsolicitedNack() {
-			List<FakePeer> helpers = beginWithCapable(1);
-			FakePeer stranger = mesh().peer(77);
-			askedAbout(helpers);
-			stranger.send(node().uri(),
-					new Message.Nack(stranger.uri(), requests(helpers.get(0)).get(0).data(), false, List.of()));
-			mesh().advance(Duration.ofMillis(500));
+			List<FakePeer> indirectProbers = beginWithCapable(1);
+			FakePeer nonMember = cluster().peer(77);
+			awaitIndirectProbes(indirectProbers);
+			nonMember.send(node().uri(), new Message.Nack(nonMember.uri(),
+					requests(indirectProbers.get(0)).get(0).data(), false, List.of()));
+			cluster().advance(Duration.ofMillis(500));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void treatsALateAckAsASignOfLife() {
-			List<FakePeer> helpers = beginWithCapable(2);
-			askedAbout(helpers);
-			helpers.forEach(NegativeAcksTests.this::nack);
-			mesh().advance(Duration.ofMillis(100));
-			long before = node().parts().table().suspicionOf(target().uri()).sinceNanos();
-			target().ack(node().uri(), requests(helpers.get(0)).get(0).data());
-			mesh().advance(A_MOMENT);
+			List<FakePeer> indirectProbers = beginWithCapable(2);
+			awaitIndirectProbes(indirectProbers);
+			indirectProbers.forEach(NegativeAcksTests.this::nack);
+			cluster().advance(Duration.ofMillis(100));
+			long before = node().parts().table().suspicionOf(target().uri()).timeoutStartNanos();
+			target().ack(node().uri(), requests(indirectProbers.get(0)).get(0).data());
+			cluster().advance(MOMENT);
 			assertThat(node().environment().counts().probed()).last().isEqualTo(ProbeOutcome.INDIRECT);
-			assertThat(node().parts().table().suspicionOf(target().uri()).sinceNanos() - before)
+			assertThat(node().parts().table().suspicionOf(target().uri()).timeoutStartNanos() - before)
 				.isGreaterThan(Duration.ofMillis(90).toNanos());
 		}
 
@@ -282,24 +281,24 @@ class NegativeAcksTests {
 		 */
 		@Test
 		void ignoresNacksQueuedDuringAPause() {
-			List<FakePeer> helpers = beginWithCapable(2);
+			List<FakePeer> indirectProbers = beginWithCapable(2);
 			node().protocol().setOptions(WITH_NACK.toBuilder().extensions(MembershipOptions.ALL_EXTENSIONS).build());
-			askedAbout(helpers);
-			helpers.forEach(NegativeAcksTests.this::nack);
-			mesh().time().freeze(PERIOD.multipliedBy(5));
-			target().ack(node().uri(), requests(helpers.get(0)).get(0).data());
-			mesh().advance(PERIOD);
+			awaitIndirectProbes(indirectProbers);
+			indirectProbers.forEach(NegativeAcksTests.this::nack);
+			cluster().time().freeze(PERIOD.multipliedBy(5));
+			target().ack(node().uri(), requests(indirectProbers.get(0)).get(0).data());
+			cluster().advance(PERIOD);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void suspectsOnlyOncePerProbe() {
-			List<FakePeer> helpers = beginWithCapable(2);
-			askedAbout(helpers);
-			helpers.forEach(NegativeAcksTests.this::nack);
-			mesh().advance(A_MOMENT);
-			target().tell(node().uri(), target().alive(2));
-			mesh().advance(PERIOD);
+			List<FakePeer> indirectProbers = beginWithCapable(2);
+			awaitIndirectProbes(indirectProbers);
+			indirectProbers.forEach(NegativeAcksTests.this::nack);
+			cluster().advance(MOMENT);
+			target().gossip(node().uri(), target().alive(2));
+			cluster().advance(PERIOD);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 		}
 
@@ -310,27 +309,27 @@ class NegativeAcksTests {
 		@ParameterizedTest
 		@CsvSource({ "3, 0, 4", "3, 1, 3", "3, 2, 2", "3, 3, 1", "0, 0, 2" })
 		void lowersLocalHealthForEachMissingNackWhenTheTargetRefutes(int capable, int nacks, int multiplier) {
-			List<FakePeer> helpers = peers(3);
-			helpers.stream().limit(capable).forEach(NegativeAcksTests.this::capable);
-			begin(helpers);
-			askedAbout(helpers);
+			List<FakePeer> indirectProbers = peers(3);
+			indirectProbers.stream().limit(capable).forEach(NegativeAcksTests.this::capable);
+			begin(indirectProbers);
+			awaitIndirectProbes(indirectProbers);
 			assertThat(node().environment().counts().multiplier()).isEqualTo(1);
-			helpers.stream().limit(nacks).forEach(NegativeAcksTests.this::nack);
-			mesh().until("the probe is over", PERIOD.multipliedBy(2),
+			indirectProbers.stream().limit(nacks).forEach(NegativeAcksTests.this::nack);
+			cluster().until("the probe is over", PERIOD.multipliedBy(2),
 					() -> node().environment().counts().probed().contains(ProbeOutcome.FAILED));
 			assertThat(node().environment().counts().multiplier()).isEqualTo(1);
-			target().tell(node().uri(), target().alive(2));
-			mesh().advance(PERIOD);
+			target().gossip(node().uri(), target().alive(2));
+			cluster().advance(PERIOD);
 			assertThat(node().environment().counts().multiplier()).isEqualTo(multiplier);
 		}
 
 		/** The fault may be on this node. */
 		@Test
 		void doesNotGossipASuspicionThatNoNackConfirms() {
-			List<FakePeer> helpers = beginWithCapable(3);
-			askedAbout(helpers);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
-			mesh().advance(A_MOMENT);
+			List<FakePeer> indirectProbers = beginWithCapable(3);
+			awaitIndirectProbes(indirectProbers);
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			cluster().advance(MOMENT);
 			assertThat(target().last(Message.Ping.class).rumors()).first()
 				.extracting(Rumor::uri, Rumor::status)
 				.containsExactly(target().uri(), MemberStatus.SUSPECT);
@@ -341,60 +340,60 @@ class NegativeAcksTests {
 		void gossipsASuspicionIfIndirectProbesAreDisabled() {
 			beginWithCapable(3);
 			node().protocol().setOptions(WITH_NACK.toBuilder().indirectProbes(0).build());
-			mesh().until("suspect", PERIOD.multipliedBy(6), () -> node().sees(target(), MemberStatus.SUSPECT));
+			cluster().until("suspect", PERIOD.multipliedBy(6), () -> node().sees(target(), MemberStatus.SUSPECT));
 			assertThat(node().protocol().state().pendingRumors()).isEqualTo(1);
 		}
 
 		@Test
 		void gossipsASuspicionThatANackConfirms() {
-			List<FakePeer> helpers = beginWithCapable(3);
-			askedAbout(helpers);
-			nack(helpers.get(0));
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			List<FakePeer> indirectProbers = beginWithCapable(3);
+			awaitIndirectProbes(indirectProbers);
+			nack(indirectProbers.get(0));
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
 			assertThat(node().protocol().state().pendingRumors()).isEqualTo(1);
 		}
 
 		@Test
 		void gossipsASuspicionOnceANackConfirmsALaterProbe() {
-			List<FakePeer> helpers = beginWithCapable(3);
+			List<FakePeer> indirectProbers = beginWithCapable(3);
 			node().protocol().setOptions(WITH_NACK.toBuilder().suspectTimeout(Duration.ofMinutes(1)).build());
-			askedAbout(helpers);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
-			helpers.forEach(FakePeer::forget);
-			askedAbout(helpers);
-			nack(helpers.get(0));
-			mesh().advance(PERIOD);
+			awaitIndirectProbes(indirectProbers);
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			indirectProbers.forEach(FakePeer::clearReceived);
+			awaitIndirectProbes(indirectProbers);
+			nack(indirectProbers.get(0));
+			cluster().advance(PERIOD);
 			assertThat(node().protocol().state().pendingRumors()).isEqualTo(1);
-			assertThat(node().parts().table().suspicionOf(target().uri()).accusers()).containsExactly(node().uri(),
-					helpers.get(0).uri());
+			assertThat(node().parts().table().suspicionOf(target().uri()).suspectingMembers())
+				.containsExactly(node().uri(), indirectProbers.get(0).uri());
 		}
 
 		@Test
 		void dropsNacksWithoutTheExtension() {
-			List<FakePeer> helpers = beginWithCapable(2);
+			List<FakePeer> indirectProbers = beginWithCapable(2);
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
-			askedAbout(helpers);
-			helpers.forEach(NegativeAcksTests.this::nack);
-			mesh().advance(Duration.ofMillis(500));
+			awaitIndirectProbes(indirectProbers);
+			indirectProbers.forEach(NegativeAcksTests.this::nack);
+			cluster().advance(Duration.ofMillis(500));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 			assertThat(node().environment().counts().dropped()).containsOnly(DropReason.UNKNOWN_TYPE).hasSize(2);
 		}
 
 		private List<FakePeer> beginWithCapable(int count) {
-			List<FakePeer> helpers = peers(count);
-			helpers.forEach(NegativeAcksTests.this::capable);
-			begin(helpers);
-			return helpers;
+			List<FakePeer> indirectProbers = peers(count);
+			indirectProbers.forEach(NegativeAcksTests.this::capable);
+			begin(indirectProbers);
+			return indirectProbers;
 		}
 
 		private List<FakePeer> peers(int count) {
-			return IntStream.range(0, count).mapToObj((i) -> mesh().peer(11 + i).answering()).toList();
+			return IntStream.range(0, count).mapToObj((i) -> cluster().peer(11 + i).answering()).toList();
 		}
 
 	}
 
 	@Nested
-	class AMixedMesh {
+	class MixedCluster {
 
 		/**
 		 * Tarantool nodes send no NACKs, so a prober must not wait for them or count them
@@ -404,41 +403,42 @@ class NegativeAcksTests {
 		void detectsACrashAsTarantoolDoes() {
 			List<VirtualNode> nodes = new ArrayList<>();
 			for (int i = 0; i < 10; i++) {
-				nodes.add(mesh().node(11 + i, (i % 2 == 0) ? WITH_NACK : MembershipOptions.REFERENCE));
+				nodes.add(cluster().node(11 + i, (i % 2 == 0) ? WITH_NACK : MembershipOptions.REFERENCE));
 			}
 			nodes.forEach((each) -> each.begin(nodes.toArray(VirtualNode[]::new)));
-			mesh().advance(Duration.ofSeconds(20));
+			cluster().advance(Duration.ofSeconds(20));
 			assertThat(nodes).allMatch((each) -> each.environment().counts().multiplier() == 1);
 			VirtualNode victim = nodes.get(1);
 			victim.crash();
-			Duration dead = mesh().until("dead everywhere", Duration.ofSeconds(20),
+			Duration dead = cluster().until("dead everywhere", Duration.ofSeconds(20),
 					() -> nodes.stream()
 						.filter((each) -> each != victim)
 						.allMatch((each) -> each.sees(victim, MemberStatus.DEAD)));
-			assertThat(dead).as(mesh().toString()).isLessThan(Duration.ofSeconds(8));
-			assertThat(nodes).as(mesh().toString())
+			assertThat(dead).as(cluster().toString()).isLessThan(Duration.ofSeconds(8));
+			assertThat(nodes).as(cluster().toString())
 				.noneMatch((each) -> each.environment().counts().dropped().contains(DropReason.UNKNOWN_TYPE));
 		}
 
 		@Test
 		void suspectsSoonerIfAllMembersSupportNacks() {
-			List<VirtualNode> nodes = mesh().star(5, WITH_NACK);
-			mesh().advance(Duration.ofSeconds(30));
+			List<VirtualNode> nodes = cluster().star(5, WITH_NACK);
+			cluster().advance(Duration.ofSeconds(30));
 			VirtualNode victim = nodes.get(3);
 			victim.crash();
-			mesh().until("a node suspects the victim", Duration.ofSeconds(20),
+			cluster().until("a node suspects the victim", Duration.ofSeconds(20),
 					() -> nodes.stream().anyMatch((each) -> each.sees(victim, MemberStatus.SUSPECT)));
 			VirtualNode first = nodes.stream()
 				.filter((each) -> each.sees(victim, MemberStatus.SUSPECT))
 				.findFirst()
 				.get();
-			assertThat(first.parts().table().suspicionOf(victim.uri()).accusers()).as(mesh().toString()).hasSize(4);
+			assertThat(first.parts().table().suspicionOf(victim.uri()).suspectingMembers()).as(cluster().toString())
+				.hasSize(4);
 		}
 
 	}
 
-	private VirtualMesh mesh() {
-		return this.mesh;
+	private VirtualSwimCluster cluster() {
+		return this.cluster;
 	}
 
 	private VirtualNode node() {
@@ -450,7 +450,7 @@ class NegativeAcksTests {
 	}
 
 	private FakePeer capable(FakePeer peer) {
-		return peer.announcing(Ability.NEGATIVE_ACKS.bit());
+		return peer.announcing(Capability.NEGATIVE_ACKS.bit());
 	}
 
 	/**
@@ -459,26 +459,26 @@ class NegativeAcksTests {
 	 */
 	private void begin(List<FakePeer> others) {
 		this.node.begin(Stream.concat(Stream.of(this.target), others.stream()).toArray(FakePeer[]::new));
-		others.forEach((other) -> other.tell(this.node.uri(), other.alive(2)));
-		this.mesh.advance(A_MOMENT);
+		others.forEach((other) -> other.gossip(this.node.uri(), other.alive(2)));
+		this.cluster.advance(MOMENT);
 	}
 
 	/** Advances time until all indirect probers have a request to probe the target. */
-	private void askedAbout(List<FakePeer> helpers) {
-		this.mesh.until("indirect probes are requested", Duration.ofSeconds(60),
-				() -> helpers.stream().noneMatch((helper) -> requests(helper).isEmpty()));
+	private void awaitIndirectProbes(List<FakePeer> indirectProbers) {
+		this.cluster.until("indirect probes are requested", Duration.ofSeconds(60),
+				() -> indirectProbers.stream().noneMatch((indirectProber) -> requests(indirectProber).isEmpty()));
 	}
 
-	private List<Message.Ping> requests(FakePeer helper) {
-		return helper.received(Message.Ping.class)
+	private List<Message.Ping> requests(FakePeer indirectProber) {
+		return indirectProber.received(Message.Ping.class)
 			.stream()
 			.filter((ping) -> this.target.uri().equals(ping.data().target()))
 			.toList();
 	}
 
-	private void nack(FakePeer helper) {
-		ProbeData probe = requests(helper).get(0).data();
-		helper.send(this.node.uri(), new Message.Nack(helper.uri(), probe, false, List.of()));
+	private void nack(FakePeer indirectProber) {
+		ProbeData probe = requests(indirectProber).get(0).data();
+		indirectProber.send(this.node.uri(), new Message.Nack(indirectProber.uri(), probe, false, List.of()));
 	}
 
 }

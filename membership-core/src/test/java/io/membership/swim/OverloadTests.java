@@ -4,15 +4,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Test;
-
 import io.membership.Evidence;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.probe.HostFailureDetector;
+import io.membership.swim.probe.Probe;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,52 +22,52 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class OverloadTests {
 
-	private static final Evidence HEARSAY = Evidence.own(Evidence.Cause.RUMOR);
+	private static final Evidence RUMOR_EVIDENCE = Evidence.own(Evidence.Cause.RUMOR);
 
-	private final VirtualMesh mesh = new VirtualMesh(9);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(9);
 
-	private final VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS);
+	private final VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS);
 
-	private final Parts parts = this.node.parts();
+	private final Wiring parts = this.node.parts();
 
-	private final List<FakePeer> peers = IntStream.range(2, 102).mapToObj(this.mesh::peer).toList();
+	private final List<FakePeer> peers = IntStream.range(2, 102).mapToObj(this.cluster::peer).toList();
 
 	@Test
 	void probesOfSuspectsOnTheSameHostAreLimited() {
 		this.node.begin();
-		MemberUri accuser = MemberUri.of("elsewhere", 1);
-		this.parts.table().adopt(Samples.rumor(accuser, MemberStatus.ALIVE, 1), HEARSAY);
-		List<Rumor> neighbours = IntStream.range(20_000, 20_100)
-			.mapToObj((port) -> Samples.rumor(MemberUri.of(this.node.uri().host(), port), MemberStatus.ALIVE, 1))
+		MemberUri suspectingMember = MemberUri.of("elsewhere", 1);
+		this.parts.table().apply(SwimTestData.rumor(suspectingMember, MemberStatus.ALIVE, 1), RUMOR_EVIDENCE);
+		List<Rumor> sameHostMembers = IntStream.range(20_000, 20_100)
+			.mapToObj((port) -> SwimTestData.rumor(MemberUri.of(this.node.uri().host(), port), MemberStatus.ALIVE, 1))
 			.toList();
-		neighbours.forEach((known) -> this.parts.table().adopt(known, HEARSAY));
-		Supplement accusation = Supplement.ofAccusers(List.of(accuser), List.of());
-		neighbours
-			.forEach((known) -> this.parts.table().adopt(known.as(MemberStatus.SUSPECT).with(accusation), HEARSAY));
-		this.mesh.advance(Duration.ofMillis(1));
-		assertThat(this.parts.probes().count(Probe.Reason.NEIGHBOUR)).isEqualTo(Neighbours.MOST_KNOCKS);
+		sameHostMembers.forEach((known) -> this.parts.table().apply(known, RUMOR_EVIDENCE));
+		RumorSupplement accusation = RumorSupplement.ofSuspicion(List.of(suspectingMember), List.of());
+		sameHostMembers.forEach(
+				(known) -> this.parts.table().apply(known.as(MemberStatus.SUSPECT).with(accusation), RUMOR_EVIDENCE));
+		this.cluster.advance(Duration.ofMillis(1));
+		assertThat(this.parts.probes().count(Probe.Reason.SAME_HOST)).isEqualTo(HostFailureDetector.MAX_REFUSAL_PROBES);
 	}
 
 	@Test
 	void gossipValidatesNoMoreAddressesWhileValidationsArePending() {
 		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
-		List<FakePeer> unheard = this.peers.subList(3, 100);
-		unheard.forEach((peer) -> this.parts.rumors().spread(peer.alive(1), HEARSAY));
-		this.mesh.advance(Duration.ofMillis(900));
-		assertThat(unheard).filteredOn((peer) -> !peer.received(Message.Ping.class).isEmpty()).hasSizeBetween(1, 3);
+		List<FakePeer> unvalidated = this.peers.subList(3, 100);
+		unvalidated.forEach((peer) -> this.parts.gossip().applyAndGossip(peer.alive(1), RUMOR_EVIDENCE));
+		this.cluster.advance(Duration.ofMillis(900));
+		assertThat(unvalidated).filteredOn((peer) -> !peer.received(Message.Ping.class).isEmpty()).hasSizeBetween(1, 3);
 	}
 
 	@Test
 	void lateAcksDoNotTriggerExtraProbes() {
 		this.peers.forEach(FakePeer::answering);
 		this.node.begin(this.peers.toArray(FakePeer[]::new));
-		this.mesh.setLatency(Duration.ofMillis(350), Duration.ofMillis(350));
-		this.mesh.advance(Duration.ofMillis(2900));
-		this.peers.forEach(FakePeer::silent);
-		this.mesh.advance(Duration.ofSeconds(2));
-		assertThat(this.parts.probes().count(Probe.Reason.HASTE)).isZero();
-		this.mesh.until("an extra probe", Duration.ofSeconds(5),
-				() -> this.parts.probes().count(Probe.Reason.HASTE) > 0);
+		this.cluster.setLatency(Duration.ofMillis(350), Duration.ofMillis(350));
+		this.cluster.advance(Duration.ofMillis(2900));
+		this.peers.forEach(FakePeer::stopAnswering);
+		this.cluster.advance(Duration.ofSeconds(2));
+		assertThat(this.parts.probes().count(Probe.Reason.EXPEDITED)).isZero();
+		this.cluster.until("an extra probe", Duration.ofSeconds(5),
+				() -> this.parts.probes().count(Probe.Reason.EXPEDITED) > 0);
 	}
 
 }

@@ -11,12 +11,39 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.DeathVerifier;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.DuplicateUriDetector;
+import io.membership.swim.gossip.ForeignClusterFilter;
+import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.gossip.LocalMember;
+import io.membership.swim.gossip.MemberAdmission;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.gossip.PingQueue;
+import io.membership.swim.gossip.SuspicionVerifier;
+import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.probe.LifelineMonitor;
+import io.membership.swim.probe.ProbeRouting;
+import io.membership.swim.probe.ProbeSchedule;
+import io.membership.swim.probe.ReplayProtection;
+import io.membership.swim.probe.InflightProbes;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberStore;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Suspicion;
+import io.membership.swim.sync.AntiEntropyScheduler;
+import io.membership.swim.sync.DivergenceTracker;
+import io.membership.swim.sync.PushPullExchange;
 
 /**
  * Holds the basic state of one node, and constructs single protocol classes on top of it
  * for unit tests.
  */
-final class ProtocolFixture {
+public final class ProtocolFixture {
 
 	private final Environment environment;
 
@@ -24,139 +51,147 @@ final class ProtocolFixture {
 
 	private final LocalHealth health;
 
-	private final Clock clock;
+	private final PauseAwareClock clock;
 
 	private final MemberTable table;
 
-	private final Abilities abilities;
+	private final Capabilities capabilities;
 
 	private final AddressValidation addresses;
 
-	ProtocolFixture(Environment environment, Supplier<MembershipOptions> options, MemberUri self, Unwired listeners) {
+	public ProtocolFixture(Environment environment, Supplier<MembershipOptions> options, MemberUri self,
+			NoOpListeners listeners) {
 		this.environment = environment;
 		this.options = options;
 		this.health = new LocalHealth(this.environment, this.environment, this.options);
-		this.clock = new Clock(this.environment, this.environment, this.options, this.health, listeners);
+		this.clock = new PauseAwareClock(this.environment, this.environment, this.options, this.health, listeners);
 		MemberStore members = new MemberStore();
 		this.table = new MemberTable(this.environment, this.environment, this.environment, this.options, this.clock,
 				members, self, listeners, listeners);
-		this.abilities = new Abilities(this.environment, this.environment, this.environment, this.options, this.table);
+		this.capabilities = new Capabilities(this.environment, this.environment, this.environment, this.options,
+				this.table);
 		this.addresses = new AddressValidation(this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.abilities, members,
+				this.health, this.table, this.capabilities, members,
 				new SuspicionVerifier(options, this.clock, (member, onAnswered) -> {
 				}), listeners);
 	}
 
 	/** Returns the components of a complete protocol, for tests in any package. */
-	static Parts partsOf(SwimProtocol protocol) {
-		return protocol.parts();
+	public static InflightProbes probesOf(SwimProtocol protocol) {
+		return protocol.wiring().probes();
 	}
 
-	LocalHealth health() {
+	public LocalHealth health() {
 		return this.health;
 	}
 
-	Clock clock() {
+	public PauseAwareClock clock() {
 		return this.clock;
 	}
 
-	MemberTable table() {
+	public MemberTable table() {
 		return this.table;
 	}
 
-	Abilities abilities() {
-		return this.abilities;
+	public Capabilities capabilities() {
+		return this.capabilities;
 	}
 
-	AddressValidation addresses() {
+	public AddressValidation addresses() {
 		return this.addresses;
 	}
 
-	Dissemination newDissemination() {
+	public Dissemination newDissemination() {
 		return new Dissemination(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.abilities, this.addresses);
+				this.health, this.table, this.capabilities, this.addresses);
 	}
 
-	Messenger newMessenger(Dissemination dissemination) {
-		return new Messenger(this.health, this.table, this.abilities, this.addresses, dissemination);
+	public PiggybackSender newPiggybackSender(Dissemination dissemination) {
+		return new PiggybackSender(this.health, this.table, this.capabilities, this.addresses, dissemination);
 	}
 
-	Paths newPaths(Messenger messenger, Refusals refusals) {
-		return new Paths(this.environment, this.environment, this.options, this.health, this.table, this.abilities,
-				messenger, refusals);
+	public ProbeRouting newProbeRouting(PiggybackSender messenger, IcmpRefusalFilter refusals) {
+		return new ProbeRouting(this.environment, this.environment, this.options, this.health, this.table,
+				this.capabilities, messenger, refusals);
 	}
 
-	Asker newAsker(Asker.Pace pace, Predicate<MemberUri> isMissed, Consumer<MemberUri> ping) {
-		return new Asker(this.environment, this.options, this.clock, pace, isMissed, ping);
+	public PingQueue newPingQueue(PingQueue.Pace pace, Predicate<MemberUri> isMissed, Consumer<MemberUri> ping) {
+		return new PingQueue(this.environment, this.options, this.clock, pace, isMissed, ping);
 	}
 
-	ViewExchange newViewExchange() {
-		return new ViewExchange(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.abilities, this.addresses);
+	public PushPullExchange newPushPullExchange() {
+		return new PushPullExchange(this.environment, this.environment, this.environment, this.options, this.clock,
+				this.health, this.table, this.capabilities, this.addresses);
 	}
 
-	Divergence newDivergence(ViewExchange exchange) {
-		return new Divergence(this.environment, this.options, this.clock, this.table, this.abilities, exchange);
+	public DivergenceTracker newDivergenceTracker(PushPullExchange exchange) {
+		return new DivergenceTracker(this.environment, this.options, this.clock, this.table, this.capabilities,
+				exchange);
 	}
 
-	ProbeSchedule newProbeSchedule() {
+	public ProbeSchedule newProbeSchedule() {
 		return new ProbeSchedule(this.environment, this.environment, this.options, this.table, this.addresses);
 	}
 
-	Refusals newRefusals(Lifelines lifelines) {
-		return new Refusals(this.environment, this.environment, this.environment, this.options, this.table,
-				this.abilities, lifelines);
+	IcmpRefusalFilter newRefusalFilter(LifelineMonitor lifelines) {
+		return new IcmpRefusalFilter(this.environment, this.environment, this.environment, this.options, this.table,
+				this.capabilities, lifelines);
 	}
 
-	DuplicateUriDetector newDuplicateUriDetector() {
-		return new DuplicateUriDetector(this.environment, this.environment, this.options, this.table, this.abilities);
+	public DuplicateUriDetector newDuplicateUriDetector() {
+		return new DuplicateUriDetector(this.environment, this.environment, this.options, this.table,
+				this.capabilities);
 	}
 
-	Freshness newFreshness(LongSupplier roundTripNanos) {
-		return new Freshness(this.environment, this.environment, this.options, this.clock, this.table, this.abilities,
-				this.addresses, roundTripNanos);
+	public ReplayProtection newReplayProtection(LongSupplier roundTripNanos) {
+		return new ReplayProtection(this.environment, this.environment, this.options, this.clock, this.table,
+				this.capabilities, this.addresses, roundTripNanos);
 	}
 
-	DeathVerifier newDeathVerifier(Refusals refusals, Dissemination dissemination, DeathVerifier.Requests requests) {
-		return new DeathVerifier(this.options, this.table, this.abilities, refusals, dissemination, requests);
+	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, Dissemination dissemination,
+			DeathVerifier.Requests requests) {
+		return new DeathVerifier(this.options, this.table, this.capabilities, refusals, dissemination, requests);
 	}
 
-	Hearsay newHearsay(Dissemination dissemination, Consumer<MemberUri> greet) {
-		return new Hearsay(this.environment, this.environment, this.environment, this.options, this.clock, this.table,
-				this.abilities, dissemination, greet);
+	public ForeignClusterFilter newForeignClusterFilter(Dissemination dissemination, Consumer<MemberUri> contact) {
+		return new ForeignClusterFilter(this.environment, this.environment, this.environment, this.options, this.clock,
+				this.table, this.capabilities, dissemination, contact);
 	}
 
-	Admission newAdmission(Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
+	MemberAdmission newAdmission(Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
 			Runnable onAbilitiesChanged) {
-		return new Admission(this.environment, this.environment, this.options, this.clock, this.table, this.abilities,
-				this.addresses, isSeed, ping, onAbilitiesChanged);
+		return new MemberAdmission(this.environment, this.environment, this.options, this.clock, this.table,
+				this.capabilities, this.addresses, isSeed, ping, onAbilitiesChanged);
 	}
 
-	Rumors newRumors(Dissemination dissemination, Self self, DeathVerifier verifier, Hearsay hearsay,
-			Admission admission) {
-		return new Rumors(this.clock, this.table, this.abilities, dissemination, self, verifier, hearsay, admission);
+	public GossipHandler newGossipHandler(Dissemination dissemination, LocalMember self, DeathVerifier verifier,
+			ForeignClusterFilter foreignClusterFilter, MemberAdmission admission) {
+		return new GossipHandler(this.clock, this.table, this.capabilities, dissemination, self, verifier,
+				foreignClusterFilter, admission);
 	}
 
-	Lifelines newLifelines() {
-		return new Lifelines(this.environment, this.options, this.clock, this.table, this.abilities, this.addresses,
-				(member, otherWatcher) -> {
+	LifelineMonitor newLifelineMonitor() {
+		return new LifelineMonitor(this.environment, this.options, this.clock, this.table, this.capabilities,
+				this.addresses, (member, otherWatcher) -> {
 				});
 	}
 
-	Self newSelf(Dissemination dissemination) {
-		return new Self(this.environment, this.environment, this.environment, this.options, this.health, this.table,
-				this.abilities, dissemination, newDuplicateUriDetector());
+	public LocalMember newLocalMember(Dissemination dissemination) {
+		return new LocalMember(this.environment, this.environment, this.environment, this.options, this.health,
+				this.table, this.capabilities, dissemination, newDuplicateUriDetector());
 	}
 
-	Reconciliation newReconciliation(Dissemination dissemination, BiConsumer<Rumor, Evidence> onRumor) {
-		ViewExchange exchange = newViewExchange();
-		return new Reconciliation(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.abilities, dissemination, exchange, newDivergence(exchange), onRumor);
+	public AntiEntropyScheduler newAntiEntropyScheduler(Dissemination dissemination,
+			BiConsumer<Rumor, Evidence> onRumor) {
+		PushPullExchange exchange = newPushPullExchange();
+		return new AntiEntropyScheduler(this.environment, this.environment, this.environment, this.options, this.clock,
+				this.health, this.table, this.capabilities, dissemination, exchange, newDivergenceTracker(exchange),
+				onRumor);
 	}
 
-	Suspicion newSuspicion(MemberUri suspect) {
+	public Suspicion newSuspicion(MemberUri suspect) {
 		return new Suspicion(this.environment, this.environment, this.options, this.clock, this.table, suspect,
-				new Unwired());
+				new NoOpListeners());
 	}
 
 }

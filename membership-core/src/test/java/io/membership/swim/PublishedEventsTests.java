@@ -5,11 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.membership.EncryptionKey;
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
@@ -18,14 +13,18 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
 import io.membership.message.Publication;
-import io.membership.message.Supplement;
-import io.membership.publication.Publications;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Sealing;
+import io.membership.message.RumorSupplement;
+import io.membership.publication.EventBroadcaster;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -37,27 +36,27 @@ class PublishedEventsTests {
 	/** The rate limit that the wire protocol specifies. */
 	private static final int PER_SECOND = 50;
 
-	private static final int AT_ONCE = 100;
+	private static final int BURST = 100;
 
 	private static final int JITTER = 10;
 
-	private static final Duration KEPT = Duration.ofSeconds(30);
+	private static final Duration RETENTION = Duration.ofSeconds(30);
 
-	private static final MembershipOptions ON = MembershipOptions.DEFAULTS;
+	private static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
 
 	private static final Duration SOON = Duration.ofMillis(50);
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private static final int BOOT = 77;
+	private static final int BOOT_ID = 77;
 
-	private final VirtualMesh mesh = new VirtualMesh(19);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(19);
 
 	@Test
 	void allOtherMembersReceiveAnEventPromptlyAndOnce() {
-		List<VirtualNode> nodes = settled(20);
+		List<VirtualNode> nodes = formedCluster(20);
 		publish(nodes.get(4), "prices-changed", List.of("EUR", 7L));
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		for (VirtualNode node : nodes) {
 			if (node != nodes.get(4)) {
 				PublishedEvent event = node.environment().published().get(0);
@@ -67,15 +66,15 @@ class PublishedEventsTests {
 				assertThat(event.age()).isLessThan(SOON);
 			}
 		}
-		this.mesh.advance(Duration.ofMinutes(2));
-		assertHeard(nodes, 1, nodes.get(4));
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertReceived(nodes, 1, nodes.get(4));
 	}
 
 	@Test
 	void anEventNeedsNoValue() {
-		List<VirtualNode> nodes = settled(2);
+		List<VirtualNode> nodes = formedCluster(2);
 		publish(nodes.get(0), "reload", null);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		assertThat(nodes.get(1).environment().published()).singleElement()
 			.satisfies((event) -> assertThat(event.value()).isNull());
 	}
@@ -84,136 +83,136 @@ class PublishedEventsTests {
 	@ValueSource(doubles = { 0.1, 0.3, 0.5 })
 	@Tag("slow")
 	void memberRequestsMissedEvents(double loss) {
-		List<VirtualNode> nodes = settled(40);
-		this.mesh.setLossEverywhere(loss);
+		List<VirtualNode> nodes = formedCluster(40);
+		this.cluster.setLossEverywhere(loss);
 		for (int i = 0; i < 5; i++) {
 			publish(nodes.get(i), "event", i);
-			this.mesh.advance(SECOND);
+			this.cluster.advance(SECOND);
 		}
-		this.mesh.advance(Duration.ofSeconds(20));
+		this.cluster.advance(Duration.ofSeconds(20));
 		List<VirtualNode> others = nodes.subList(5, 40);
-		assertHeard(others, 5, null);
-		this.mesh.advance(Duration.ofMinutes(1));
-		assertHeard(others, 5, null);
+		assertReceived(others, 5, null);
+		this.cluster.advance(Duration.ofMinutes(1));
+		assertReceived(others, 5, null);
 	}
 
 	@Test
 	void laterJoinerDoesNotReceiveEarlierEvents() {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		VirtualNode newcomer = join(6);
-		this.mesh.advance(Duration.ofMinutes(2));
+		this.cluster.advance(Duration.ofMinutes(2));
 		assertThat(newcomer.environment().published()).isEmpty();
 	}
 
 	@Test
 	void newMemberReceivesEventsPublishedAfterItJoined() {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		VirtualNode newcomer = join(6);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		assertThat(newcomer.environment().published()).hasSize(1);
 	}
 
 	@Test
 	void restartedMemberDoesNotReceiveAnEventAgain() {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(Duration.ofMillis(1));
+		this.cluster.advance(Duration.ofMillis(1));
 		assertThat(nodes.get(3).environment().published()).hasSize(1);
 		VirtualNode successor = nodes.get(3).restart(4).begin();
 		successor.protocol().join(List.of(uri(1)), 0);
-		this.mesh.advance(Duration.ofMinutes(2));
+		this.cluster.advance(Duration.ofMinutes(2));
 		assertThat(successor.environment().published()).isEmpty();
 	}
 
 	@Test
 	void eventsOfARestartedOriginAreDelivered() {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		VirtualNode successor = nodes.get(0).restart(1).begin();
 		successor.protocol().join(List.of(uri(2)), 0);
-		this.mesh.advance(SECOND);
+		this.cluster.advance(SECOND);
 		publish(successor, "event", 2);
-		this.mesh.advance(Duration.ofMinutes(1));
-		assertHeard(nodes.subList(1, 5), 2, null);
+		this.cluster.advance(Duration.ofMinutes(1));
+		assertReceived(nodes.subList(1, 5), 2, null);
 		assertThat(successor.environment().published()).isEmpty();
 	}
 
 	@Test
 	void memberReceivesEventsAfterAShortPartition() {
-		List<VirtualNode> nodes = settled(6);
+		List<VirtualNode> nodes = formedCluster(6);
 		isolate(nodes, 6);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(Duration.ofSeconds(10));
+		this.cluster.advance(Duration.ofSeconds(10));
 		assertThat(nodes.get(5).environment().published()).isEmpty();
 		heal(nodes, 6);
-		this.mesh.advance(Duration.ofMinutes(2));
-		assertHeard(nodes, 1, nodes.get(0));
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertReceived(nodes, 1, nodes.get(0));
 	}
 
 	@Test
 	void memberMissesEventsAfterALongPartition() {
-		List<VirtualNode> nodes = settled(6);
+		List<VirtualNode> nodes = formedCluster(6);
 		isolate(nodes, 6);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(KEPT.plusSeconds(1));
+		this.cluster.advance(RETENTION.plusSeconds(1));
 		heal(nodes, 6);
-		this.mesh.advance(Duration.ofMinutes(2));
+		this.cluster.advance(Duration.ofMinutes(2));
 		assertThat(nodes.get(5).environment().published()).isEmpty();
-		assertHeard(nodes.subList(1, 5), 1, null);
+		assertReceived(nodes.subList(1, 5), 1, null);
 	}
 
 	@Test
 	void expiredEventCausesNoTraffic() {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(KEPT.plusSeconds(1));
+		this.cluster.advance(RETENTION.plusSeconds(1));
 		FakePeer peer = capable(9, nodes.get(0));
-		this.mesh.advance(Duration.ofMinutes(1));
+		this.cluster.advance(Duration.ofMinutes(1));
 		assertThat(peer.received()).noneMatch((message) -> message.type() == MembershipObserver.MessageType.EVENTS);
 	}
 
 	@Test
 	void memberWithoutTheCapabilityReceivesNoEvents() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
-		FakePeer reference = this.mesh.peer(2).answering();
-		FakePeer earlier = this.mesh.peer(3).answering().announcing(15);
-		reference.tell(node.uri(), reference.alive(1));
-		earlier.tell(node.uri(), earlier.alive(1));
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
+		FakePeer tarantool = this.cluster.peer(2).answering();
+		FakePeer earlier = this.cluster.peer(3).answering().announcing(15);
+		tarantool.gossip(node.uri(), tarantool.alive(1));
+		earlier.gossip(node.uri(), earlier.alive(1));
 		FakePeer capable = capable(4, node);
-		this.mesh.advance(SECOND);
+		this.cluster.advance(SECOND);
 		publish(node, "event", 1);
-		this.mesh.advance(Duration.ofSeconds(5));
+		this.cluster.advance(Duration.ofSeconds(5));
 		assertThat(capable.received(Message.Published.class)).hasSize(1);
-		assertThat(capable.received(Message.RecentlyPublished.class)).isNotEmpty();
-		for (FakePeer peer : List.of(reference, earlier)) {
+		assertThat(capable.received(Message.EventOffer.class)).isNotEmpty();
+		for (FakePeer peer : List.of(tarantool, earlier)) {
 			assertThat(peer.received()).noneMatch((message) -> message.type() == MembershipObserver.MessageType.EVENTS);
 		}
 	}
 
 	@Test
 	void nodeWithoutGossipNeitherPublishesNorReceives() {
-		VirtualNode node = this.mesh.node(1).begin();
+		VirtualNode node = this.cluster.node(1).begin();
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> publish(node, "event", 1))
 			.withMessageContaining("gossip");
-		FakePeer peer = this.mesh.peer(2);
-		peer.tell(node.uri(), peer.alive(1));
-		say(peer, node, event(1, 0));
+		FakePeer peer = this.cluster.peer(2);
+		peer.gossip(node.uri(), peer.alive(1));
+		sendEvents(peer, node, event(1, 0));
 		assertThat(node.environment().published()).isEmpty();
 	}
 
 	@Test
 	void allMembersShareOneRateLimit() {
-		List<VirtualNode> nodes = settled(5);
-		publishMany(nodes.get(0), AT_ONCE);
-		assertRefused(nodes.get(0));
-		this.mesh.advance(SECOND);
+		List<VirtualNode> nodes = formedCluster(5);
+		publishMany(nodes.get(0), BURST);
+		assertRejected(nodes.get(0));
+		this.cluster.advance(SECOND);
 		publishMany(nodes.get(3), PER_SECOND - 10);
-		this.mesh.advance(Duration.ofMillis(100));
+		this.cluster.advance(Duration.ofMillis(100));
 		publishMany(nodes.get(1), 10);
 		nodes.forEach((node) -> assertThatExceptionOfType(EventRejectedException.class)
 			.isThrownBy(() -> publishMany(node, 20)));
@@ -221,19 +220,19 @@ class PublishedEventsTests {
 
 	@Test
 	void rateLimitRefillsWhileIdle() {
-		List<VirtualNode> nodes = settled(3);
+		List<VirtualNode> nodes = formedCluster(3);
 		for (int i = 0; i < 3; i++) {
-			publishMany(nodes.get(i), AT_ONCE);
-			assertRefused(nodes.get(i));
-			this.mesh.advance(Duration.ofSeconds(3));
+			publishMany(nodes.get(i), BURST);
+			assertRejected(nodes.get(i));
+			this.cluster.advance(Duration.ofSeconds(3));
 		}
-		assertHeard(nodes, 2 * AT_ONCE, null);
+		assertReceived(nodes, 2 * BURST, null);
 	}
 
 	/** Many instances publish cache evictions continuously. */
 	@Test
 	void evictionsLeaveRoomForOtherEvents() {
-		List<VirtualNode> nodes = settled(40);
+		List<VirtualNode> nodes = formedCluster(40);
 		int refused = 0;
 		for (int i = 0; i < 10 * nodes.size(); i++) {
 			try {
@@ -242,45 +241,46 @@ class PublishedEventsTests {
 			catch (EventRejectedException ex) {
 				refused++;
 			}
-			this.mesh.advance(Duration.ofMillis(12));
+			this.cluster.advance(Duration.ofMillis(12));
 		}
 		assertThat(refused).isBetween(1, 200);
-		publishMany(nodes.get(0), AT_ONCE / 2 - 10);
+		publishMany(nodes.get(0), BURST / 2 - 10);
 	}
 
 	private static void publishMany(VirtualNode node, int count) {
 		IntStream.range(0, count).forEach((i) -> publish(node, "event", i));
 	}
 
-	private static void assertRefused(VirtualNode node) {
+	private static void assertRejected(VirtualNode node) {
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> publish(node, "event", 0))
 			.withMessageContaining("50 events per second");
 	}
 
 	@Test
 	void burstIsBatchedIntoFewPackets() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		IntStream.range(0, AT_ONCE).forEach((i) -> publish(node, "event", i));
-		this.mesh.advance(Duration.ofMillis(100));
+		IntStream.range(0, BURST).forEach((i) -> publish(node, "event", i));
+		this.cluster.advance(Duration.ofMillis(100));
 		List<Message.Published> received = peer.received(Message.Published.class);
-		assertThat(received.stream().mapToInt((message) -> message.published().size()).sum()).isEqualTo(AT_ONCE);
+		assertThat(received.stream().mapToInt((message) -> message.published().size()).sum()).isEqualTo(BURST);
 		assertThat(received).hasSizeLessThan(6);
-		assertThat(peer.sizes()).allMatch((size) -> size <= ON.maxPacketSize());
+		assertThat(peer.sizes()).allMatch((size) -> size <= OPTIONS.maxPacketSize());
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void largestEventFillsAPacket(boolean encrypted) {
-		List<VirtualNode> nodes = settled(3);
+		List<VirtualNode> nodes = formedCluster(3);
 		if (encrypted) {
-			nodes.forEach((node) -> node.environment().seal(Sealing.aes256Cbc(EncryptionKey.of("secret"))));
+			nodes.forEach(
+					(node) -> node.environment().setEncryption(PacketCipher.aes256Cbc(EncryptionKey.of("secret"))));
 		}
 		int largest = largest(nodes.get(0));
-		assertThat(largest).isBetween(ON.maxPacketSize() - 100, ON.maxPacketSize() - 60);
-		this.mesh.advance(SOON);
-		assertHeard(nodes, 1, nodes.get(0));
-		assertThat(this.mesh.largestDatagram()).isLessThanOrEqualTo(ON.maxPacketSize());
+		assertThat(largest).isBetween(OPTIONS.maxPacketSize() - 100, OPTIONS.maxPacketSize() - 60);
+		this.cluster.advance(SOON);
+		assertReceived(nodes, 1, nodes.get(0));
+		assertThat(this.cluster.largestPacketSize()).isLessThanOrEqualTo(OPTIONS.maxPacketSize());
 		assertThatExceptionOfType(InvalidPayloadException.class)
 			.isThrownBy(() -> publish(nodes.get(0), "event", "x".repeat(largest + 1)))
 			.withMessageContaining("1 bytes too large")
@@ -289,7 +289,7 @@ class PublishedEventsTests {
 
 	/** Publishes the longest text that fits. */
 	private static int largest(VirtualNode node) {
-		for (int length = ON.maxPacketSize(); length > 0; length--) {
+		for (int length = OPTIONS.maxPacketSize(); length > 0; length--) {
 			try {
 				publish(node, "event", "x".repeat(length));
 				return length;
@@ -304,173 +304,176 @@ class PublishedEventsTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 256, 300, 65_507 })
 	void eventsAreDeliveredWithAnyMaxPacketSize(int maxPacketSize) {
-		MembershipOptions options = ON.toBuilder().maxPacketSize(maxPacketSize).build();
-		List<VirtualNode> nodes = settled(20, options);
-		this.mesh.setLossEverywhere(0.3);
+		MembershipOptions options = OPTIONS.toBuilder().maxPacketSize(maxPacketSize).build();
+		List<VirtualNode> nodes = formedCluster(20, options);
+		this.cluster.setLossEverywhere(0.3);
 		publishMany(nodes.get(0), 10);
-		this.mesh.advance(Duration.ofSeconds(30));
-		assertHeard(nodes, 10, nodes.get(0));
-		assertThat(this.mesh.largestDatagram()).isLessThanOrEqualTo(maxPacketSize);
+		this.cluster.advance(Duration.ofSeconds(30));
+		assertReceived(nodes, 10, nodes.get(0));
+		assertThat(this.cluster.largestPacketSize()).isLessThanOrEqualTo(maxPacketSize);
 	}
 
 	@Test
 	void rumorsAreSentBeforeEvents() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(Duration.ofSeconds(20));
-		peer.forget();
-		this.mesh.time().freeze(Duration.ofMillis(1));
+		this.cluster.advance(Duration.ofSeconds(20));
+		peer.clearReceived();
+		this.cluster.time().freeze(Duration.ofMillis(1));
 		node.protocol().addMember(uri(3));
 		publish(node, "event", 1);
-		this.mesh.advance(SOON);
-		List<Message> news = peer.received()
+		this.cluster.advance(SOON);
+		List<Message> messages = peer.received()
 			.stream()
 			.filter((message) -> message instanceof Message.Gossip || message instanceof Message.Published)
 			.toList();
-		assertThat(news.get(0)).isInstanceOf(Message.Gossip.class);
-		assertThat(news.get(1)).isInstanceOf(Message.Published.class);
-		assertThat(news.get(1).rumors()).isEmpty();
+		assertThat(messages.get(0)).isInstanceOf(Message.Gossip.class);
+		assertThat(messages.get(1)).isInstanceOf(Message.Published.class);
+		assertThat(messages.get(1).rumors()).isEmpty();
 	}
 
 	@Test
 	void eventsPublishedBeforeLeavingAreDelivered() {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		publish(nodes.get(0), "event", 1);
 		publish(nodes.get(0), "event", 2);
 		publish(nodes.get(0), "event", 3);
 		nodes.get(0).protocol().leave();
-		this.mesh.advance(SOON);
-		assertHeard(nodes.subList(1, 5), 3, null);
+		this.cluster.advance(SOON);
+		assertReceived(nodes.subList(1, 5), 3, null);
 	}
 
 	@Test
 	void eventsFromANonMemberAreIgnored() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
-		this.mesh.advance(Duration.ofSeconds(5));
-		FakePeer stranger = this.mesh.peer(2);
-		say(stranger, node, event(1, 0));
-		stranger.send(node.uri(), new Message.RecentlyPublished(stranger.uri(), List.of(5L, 0L), List.of()));
-		this.mesh.advance(SOON);
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
+		this.cluster.advance(Duration.ofSeconds(5));
+		FakePeer nonMember = this.cluster.peer(2);
+		sendEvents(nonMember, node, event(1, 0));
+		nonMember.send(node.uri(), new Message.EventOffer(nonMember.uri(), List.of(5L, 0L), List.of()));
+		this.cluster.advance(SOON);
 		assertThat(node.environment().published()).isEmpty();
-		assertThat(stranger.received()).isEmpty();
+		assertThat(nonMember.received()).isEmpty();
 	}
 
 	@Test
 	void eventsOfAnUnlistedOriginAreIgnored() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
 		node.protocol().setAllowedMembers(List.of(uri(1), uri(2)));
-		this.mesh.advance(Duration.ofSeconds(5));
-		say(peer, node, new Publication(uri(3), BOOT, 1, 0, DatagramCodec.publication("event", 1)), event(1, 0));
+		this.cluster.advance(Duration.ofSeconds(5));
+		sendEvents(peer, node, new Publication(uri(3), BOOT_ID, 1, 0, PacketCodec.encodeEvent("event", 1)),
+				event(1, 0));
 		assertThat(node.environment().published()).extracting(PublishedEvent::origin).containsExactly(uri(2));
 	}
 
 	@Test
 	void oldEventsAreIgnored() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(Duration.ofSeconds(10));
-		say(peer, node, event(1, 12_000), event(2, Long.MAX_VALUE), event(3, 9000));
+		this.cluster.advance(Duration.ofSeconds(10));
+		sendEvents(peer, node, event(1, 12_000), event(2, Long.MAX_VALUE), event(3, 9000));
 		assertThat(node.environment().published()).hasSize(1);
-		this.mesh.advance(Duration.ofSeconds(30));
-		say(peer, node, event(4, 30_001), event(5, 29_000));
+		this.cluster.advance(Duration.ofSeconds(30));
+		sendEvents(peer, node, event(4, 30_001), event(5, 29_000));
 		assertThat(node.environment().published()).hasSize(2);
 	}
 
 	@Test
 	void pauseIsAddedToTheAgeOfQueuedEvents() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(Duration.ofMinutes(1));
+		this.cluster.advance(Duration.ofMinutes(1));
 		peer.send(node.uri(), new Message.Published(peer.uri(), List.of(event(1, 500)), List.of()));
-		this.mesh.time().freeze(Duration.ofSeconds(5));
-		this.mesh.advance(SOON);
+		this.cluster.time().freeze(Duration.ofSeconds(5));
+		this.cluster.advance(SOON);
 		assertThat(node.environment().published()).singleElement()
 			.satisfies((event) -> assertThat(event.age()).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(7)));
 		peer.send(node.uri(), new Message.Published(peer.uri(), List.of(event(2, 500)), List.of()));
-		this.mesh.time().freeze(Duration.ofSeconds(40));
-		this.mesh.advance(SOON);
+		this.cluster.time().freeze(Duration.ofSeconds(40));
+		this.cluster.advance(SOON);
 		assertThat(node.environment().published()).hasSize(1);
 	}
 
 	@Test
 	void eventPublishedRightAfterAPauseIsDelivered() {
-		List<VirtualNode> nodes = settled(2);
-		this.mesh.time().freeze(Duration.ofMinutes(1));
+		List<VirtualNode> nodes = formedCluster(2);
+		this.cluster.time().freeze(Duration.ofMinutes(1));
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(Duration.ofMillis(200));
+		this.cluster.advance(Duration.ofMillis(200));
 		assertThat(nodes.get(0).environment().published()).isEmpty();
-		this.mesh.advance(SECOND);
-		assertHeard(nodes, 1, nodes.get(0));
+		this.cluster.advance(SECOND);
+		assertReceived(nodes, 1, nodes.get(0));
 	}
 
 	@Test
 	void suspendedMachineDoesNotResendEarlierEvents() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(Duration.ofSeconds(5));
+		this.cluster.advance(Duration.ofSeconds(5));
 		publish(node, "event", 1);
-		this.mesh.advance(SECOND);
-		Message.RecentlyPublished recent = peer.last(Message.RecentlyPublished.class);
+		this.cluster.advance(SECOND);
+		Message.EventOffer recent = peer.last(Message.EventOffer.class);
 		node.environment().setClockAhead(Duration.ofHours(1));
-		this.mesh.advance(Duration.ofMillis(500));
-		peer.forget();
-		peer.send(node.uri(), new Message.MissedPublished(peer.uri(), List.of(recent.recent().get(0)), List.of()));
-		this.mesh.advance(Duration.ofSeconds(5));
+		this.cluster.advance(Duration.ofMillis(500));
+		peer.clearReceived();
+		peer.send(node.uri(), new Message.EventRequest(peer.uri(), List.of(recent.recent().get(0)), List.of()));
+		this.cluster.advance(Duration.ofSeconds(5));
 		assertThat(peer.received()).noneMatch((message) -> message.type() == MembershipObserver.MessageType.EVENTS);
 	}
 
 	@Test
 	void aClockThatIsSetBackChangesNothing() {
-		List<VirtualNode> nodes = settled(4);
+		List<VirtualNode> nodes = formedCluster(4);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		nodes.forEach((node) -> node.environment().setClockAhead(Duration.ofHours(-1)));
 		publish(nodes.get(0), "event", 2);
-		this.mesh.advance(Duration.ofMinutes(2));
-		assertHeard(nodes, 2, nodes.get(0));
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertReceived(nodes, 2, nodes.get(0));
 	}
 
 	@Test
 	void aFloodIsBounded() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(Duration.ofSeconds(5));
+		this.cluster.advance(Duration.ofSeconds(5));
 		for (int i = 0; i < 2 * 8192; i += 16) {
-			say(peer, node, IntStream.range(i, i + 16).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
+			sendEvents(peer, node,
+					IntStream.range(i, i + 16).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
 		}
-		int heard = node.environment().published().size();
-		int budget = AT_ONCE + PER_SECOND;
-		assertThat(heard).isBetween(budget, budget + JITTER + 2);
-		this.mesh.advance(KEPT.multipliedBy(2).plusSeconds(1));
-		say(peer, node, event(100_000, 0));
-		assertThat(node.environment().published()).hasSize(heard + 1);
+		int received = node.environment().published().size();
+		int budget = BURST + PER_SECOND;
+		assertThat(received).isBetween(budget, budget + JITTER + 2);
+		this.cluster.advance(RETENTION.multipliedBy(2).plusSeconds(1));
+		sendEvents(peer, node, event(100_000, 0));
+		assertThat(node.environment().published()).hasSize(received + 1);
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 1900 })
 	void packetWithTooManyEventsDoesNotBlockOtherPublishers(int origins) {
-		List<VirtualNode> nodes = settled(4);
+		List<VirtualNode> nodes = formedCluster(4);
 		FakePeer peer = capable(9, nodes.get(0));
-		this.mesh.advance(SECOND);
-		say(peer, nodes.get(0), IntStream.range(0, 1900)
+		this.cluster.advance(SECOND);
+		sendEvents(peer, nodes.get(0), IntStream.range(0, 1900)
 			.mapToObj(
-					(n) -> new Publication(uri(9 + n % origins), BOOT, n + 1, 0, DatagramCodec.publication("e", null)))
+					(n) -> new Publication(uri(9 + n % origins), BOOT_ID, n + 1, 0, PacketCodec.encodeEvent("e", null)))
 			.toArray(Publication[]::new));
-		this.mesh.advance(SOON);
-		assertHeard(nodes, AT_ONCE, null);
+		this.cluster.advance(SOON);
+		assertReceived(nodes, BURST, null);
 		nodes.forEach((node) -> publishMany(node, 5));
-		this.mesh.advance(SOON);
-		assertHeard(nodes, AT_ONCE + 15, null);
+		this.cluster.advance(SOON);
+		assertReceived(nodes, BURST + 15, null);
 	}
 
 	@Test
 	void continuousFloodDoesNotStarveOtherPublishers() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
 		for (int i = 0; i < 2000; i += 20) {
-			this.mesh.advance(Duration.ofMillis(100));
-			say(peer, node, IntStream.range(i, i + 20).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
+			this.cluster.advance(Duration.ofMillis(100));
+			sendEvents(peer, node,
+					IntStream.range(i, i + 20).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
 			publish(node, "event", i);
 		}
 		assertThat(peer.received(Message.Published.class)).flatExtracting(Message.Published::published)
@@ -480,76 +483,75 @@ class PublishedEventsTests {
 
 	@Test
 	void simultaneousBurstsOfAllMembersAreDelivered() {
-		List<VirtualNode> nodes = settled(6);
-		nodes.forEach((node) -> publishMany(node, AT_ONCE));
-		this.mesh.advance(SECOND);
-		assertHeard(nodes, 5 * AT_ONCE, null);
+		List<VirtualNode> nodes = formedCluster(6);
+		nodes.forEach((node) -> publishMany(node, BURST));
+		this.cluster.advance(SECOND);
+		assertReceived(nodes, 5 * BURST, null);
 	}
 
 	@ParameterizedTest
 	@ValueSource(doubles = { 0.05, 0.2, 0.3 })
 	void lossesInABurstBetweenTwoMembersAreRepairedPromptly(double loss) {
-		List<VirtualNode> nodes = settled(2);
-		this.mesh.setLossEverywhere(loss);
-		IntStream.range(0, AT_ONCE).forEach((i) -> publish(nodes.get(0), "event", "x".repeat(1200)));
-		this.mesh.advance(Duration.ofSeconds(2));
-		assertHeard(nodes, AT_ONCE, nodes.get(0));
+		List<VirtualNode> nodes = formedCluster(2);
+		this.cluster.setLossEverywhere(loss);
+		IntStream.range(0, BURST).forEach((i) -> publish(nodes.get(0), "event", "x".repeat(1200)));
+		this.cluster.advance(Duration.ofSeconds(2));
+		assertReceived(nodes, BURST, nodes.get(0));
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void newMemberReceivesAnEventThatOnlyOtherMembersRelay(boolean originAnswers) {
-		List<VirtualNode> nodes = settled(5);
+		List<VirtualNode> nodes = formedCluster(5);
 		publish(nodes.get(2), "before", null);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		VirtualNode newcomer = join(6);
-		this.mesh.advance(Duration.ofMillis(100));
-		this.mesh.cut(uri(3), uri(6));
+		this.cluster.advance(Duration.ofMillis(100));
+		this.cluster.cut(uri(3), uri(6));
 		publish(nodes.get(2), "after", null);
-		this.mesh.advance(Duration.ofMillis(20));
+		this.cluster.advance(Duration.ofMillis(20));
 		if (originAnswers) {
-			this.mesh.heal(uri(3), uri(6));
+			this.cluster.heal(uri(3), uri(6));
 		}
-		this.mesh.advance(originAnswers ? SOON : SECOND);
+		this.cluster.advance(originAnswers ? SOON : SECOND);
 		assertThat(newcomer.environment().published()).extracting(PublishedEvent::name).containsExactly("after");
 	}
 
 	@Test
 	void newMemberDropsAnEventThatAPeerReportsAsOlderThanItsStart() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer paused = capable(3, node);
 		capable(2, node);
-		FakePeer witness = this.mesh.peer(4);
-		this.mesh.advance(Duration.ofMillis(200));
-		say(paused, node, event(1, 100));
-		witness.send(node.uri(),
-				new Message.RecentlyPublished(witness.uri(), List.of(event(1, 0).id(), 900L), List.of()));
-		this.mesh.advance(SECOND);
-		say(paused, node, event(1, 1100));
+		FakePeer witness = this.cluster.peer(4);
+		this.cluster.advance(Duration.ofMillis(200));
+		sendEvents(paused, node, event(1, 100));
+		witness.send(node.uri(), new Message.EventOffer(witness.uri(), List.of(event(1, 0).id(), 900L), List.of()));
+		this.cluster.advance(SECOND);
+		sendEvents(paused, node, event(1, 1100));
 		assertThat(node.environment().published()).isEmpty();
 	}
 
 	@Test
 	void oldDuplicateIsIgnoredRegardlessOfItsClaimedAge() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(SECOND);
-		say(peer, node, event(1, 0));
-		this.mesh.advance(Duration.ofMinutes(5));
-		say(peer, node, event(1, 0), event(2, 0));
+		this.cluster.advance(SECOND);
+		sendEvents(peer, node, event(1, 0));
+		this.cluster.advance(Duration.ofMinutes(5));
+		sendEvents(peer, node, event(1, 0), event(2, 0));
 		assertThat(node.environment().published()).extracting(PublishedEvent::value).containsExactly(1L, 2L);
 	}
 
 	@Test
 	void offersFromAnUnresponsiveAddressCauseLimitedTraffic() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
-		this.mesh.advance(Duration.ofSeconds(20));
-		FakePeer silent = this.mesh.peer(2);
-		silent.tell(node.uri(), silent.alive(1));
-		Message offer = new Message.RecentlyPublished(silent.uri(), List.of(1L, 15_000L), List.of());
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
+		this.cluster.advance(Duration.ofSeconds(20));
+		FakePeer silent = this.cluster.peer(2);
+		silent.gossip(node.uri(), silent.alive(1));
+		Message offer = new Message.EventOffer(silent.uri(), List.of(1L, 15_000L), List.of());
 		for (int i = 0; i < 20; i++) {
 			silent.send(node.uri(), offer);
-			this.mesh.advance(Duration.ofMillis(200));
+			this.cluster.advance(Duration.ofMillis(200));
 		}
 		assertThat(silent.received(Message.Ping.class)).filteredOn((ping) -> ping.data().extra().containsKey("b"))
 			.hasSizeBetween(1, 20);
@@ -557,13 +559,14 @@ class PublishedEventsTests {
 
 	@Test
 	void forgedEventCannotExhaustTheSequenceNumbersOfAnOrigin() {
-		List<VirtualNode> nodes = settled(3);
-		say(capable(9, nodes.get(1)), nodes.get(1), new Publication(uri(1), nodes.get(0).parts().abilities().bootId(),
-				Long.MAX_VALUE, 0, DatagramCodec.publication("forged", null)));
-		this.mesh.advance(Duration.ofMinutes(2));
+		List<VirtualNode> nodes = formedCluster(3);
+		sendEvents(capable(9, nodes.get(1)), nodes.get(1),
+				new Publication(uri(1), nodes.get(0).parts().capabilities().bootId(), Long.MAX_VALUE, 0,
+						PacketCodec.encodeEvent("forged", null)));
+		this.cluster.advance(Duration.ofMinutes(2));
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(SOON);
-		assertHeard(nodes, 2, nodes.get(0));
+		this.cluster.advance(SOON);
+		assertReceived(nodes, 2, nodes.get(0));
 	}
 
 	/**
@@ -572,96 +575,97 @@ class PublishedEventsTests {
 	 */
 	@Test
 	void clockJumpStartsANewSequence() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
 		publishMany(node, 2);
-		this.mesh.advance(SOON);
+		this.cluster.advance(SOON);
 		node.environment().setClockAhead(Duration.ofMinutes(1));
 		publish(node, "event", 3);
-		this.mesh.advance(SOON);
-		List<Publication> told = peer.received(Message.Published.class)
+		this.cluster.advance(SOON);
+		List<Publication> sent = peer.received(Message.Published.class)
 			.stream()
 			.flatMap((message) -> message.published().stream())
 			.toList();
-		assertThat(told).extracting(Publication::number).containsExactly(1L, 2L, 1L);
-		assertThat(told).extracting(Publication::id).doesNotHaveDuplicates();
+		assertThat(sent).extracting(Publication::number).containsExactly(1L, 2L, 1L);
+		assertThat(sent).extracting(Publication::id).doesNotHaveDuplicates();
 	}
 
 	@Test
 	void eventTooLargeToForwardIsDeliveredButNotRetained() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		FakePeer peer = capable(2, node);
-		this.mesh.advance(SECOND);
-		say(peer, node, new Publication(uri(2), BOOT, 1, 0, DatagramCodec.publication("event", new byte[65_000])));
-		this.mesh.advance(SECOND);
+		this.cluster.advance(SECOND);
+		sendEvents(peer, node,
+				new Publication(uri(2), BOOT_ID, 1, 0, PacketCodec.encodeEvent("event", new byte[65_000])));
+		this.cluster.advance(SECOND);
 		assertThat(node.environment().published()).hasSize(1);
-		assertThat(peer.received(Message.RecentlyPublished.class)).isEmpty();
+		assertThat(peer.received(Message.EventOffer.class)).isEmpty();
 	}
 
 	@Test
 	void acceptedEventThatCannotBeSentIsCounted() {
-		VirtualNode node = this.mesh.node(1, ON).begin();
+		VirtualNode node = this.cluster.node(1, OPTIONS).begin();
 		capable(2, node);
 		publish(node, "first", 1);
 		publish(node, "waiting", new byte[1200]);
-		node.protocol().setOptions(ON.toBuilder().maxPacketSize(1000).build());
-		this.mesh.advance(Duration.ofSeconds(1));
+		node.protocol().setOptions(OPTIONS.toBuilder().maxPacketSize(1000).build());
+		this.cluster.advance(Duration.ofSeconds(1));
 		assertThat(node.environment().counts().refusedEvents()).isOne();
 	}
 
 	private static Publication event(long number, long age) {
-		return new Publication(uri(2), BOOT, number, age, DatagramCodec.publication("event", number));
+		return new Publication(uri(2), BOOT_ID, number, age, PacketCodec.encodeEvent("event", number));
 	}
 
-	private void say(FakePeer peer, VirtualNode to, Publication... events) {
+	private void sendEvents(FakePeer peer, VirtualNode to, Publication... events) {
 		peer.send(to.uri(), new Message.Published(peer.uri(), List.of(events), List.of()));
-		this.mesh.advance(Duration.ofMillis(1));
+		this.cluster.advance(Duration.ofMillis(1));
 	}
 
 	/** Returns a member that supports events. */
 	private FakePeer capable(int number, VirtualNode node) {
-		int abilities = Ability.PUBLICATIONS.bit() | Ability.GOSSIP.bit();
-		FakePeer peer = this.mesh.peer(number).answering().announcing(abilities);
-		peer.tell(node.uri(), peer.alive(1).with(Supplement.ofSelf(abilities, BOOT)));
-		this.mesh.advance(Duration.ofMillis(1));
+		int abilities = Capability.PUBLICATIONS.bit() | Capability.GOSSIP.bit();
+		FakePeer peer = this.cluster.peer(number).answering().announcing(abilities);
+		peer.gossip(node.uri(), peer.alive(1).with(RumorSupplement.ofSelf(abilities, BOOT_ID)));
+		this.cluster.advance(Duration.ofMillis(1));
 		return peer;
 	}
 
-	private List<VirtualNode> settled(int size) {
-		return settled(size, ON);
+	private List<VirtualNode> formedCluster(int size) {
+		return formedCluster(size, OPTIONS);
 	}
 
-	private List<VirtualNode> settled(int size, MembershipOptions options) {
-		List<VirtualNode> nodes = new ArrayList<>(this.mesh.star(size, options));
-		this.mesh.until("all know all", Duration.ofMinutes(1),
+	private List<VirtualNode> formedCluster(int size, MembershipOptions options) {
+		List<VirtualNode> nodes = new ArrayList<>(this.cluster.star(size, options));
+		this.cluster.until("all know all", Duration.ofMinutes(1),
 				() -> nodes.stream().allMatch((node) -> node.seesAlive(size)));
-		this.mesh.advance(Duration.ofSeconds(3));
+		this.cluster.advance(Duration.ofSeconds(3));
 		return nodes;
 	}
 
 	private VirtualNode join(int number) {
-		VirtualNode newcomer = this.mesh.node(number, ON).begin();
+		VirtualNode newcomer = this.cluster.node(number, OPTIONS).begin();
 		newcomer.protocol().join(List.of(uri(1)), 0);
 		return newcomer;
 	}
 
 	private void isolate(List<VirtualNode> nodes, int number) {
-		nodes.forEach((node) -> this.mesh.cut(node.uri(), uri(number)));
+		nodes.forEach((node) -> this.cluster.cut(node.uri(), uri(number)));
 	}
 
 	private void heal(List<VirtualNode> nodes, int number) {
-		nodes.forEach((node) -> this.mesh.heal(node.uri(), uri(number)));
-		this.mesh.until("it is back", Duration.ofMinutes(1),
+		nodes.forEach((node) -> this.cluster.heal(node.uri(), uri(number)));
+		this.cluster.until("it is back", Duration.ofMinutes(1),
 				() -> nodes.stream().allMatch((node) -> node.sees(nodes.get(number - 1), MemberStatus.ALIVE)));
 	}
 
 	private static void publish(VirtualNode node, String name, Object value) {
-		Publications.of(node.protocol()).publish(DatagramCodec.publication(name, value));
+		EventBroadcaster.of(node.protocol()).publish(PacketCodec.encodeEvent(name, value));
 	}
 
-	private void assertHeard(List<VirtualNode> nodes, int events, VirtualNode origin) {
+	private void assertReceived(List<VirtualNode> nodes, int events, VirtualNode origin) {
 		for (VirtualNode node : nodes) {
-			assertThat(node.environment().published()).as("%s in %s", node, this.mesh)
+			assertThat(node.environment().published()).as("%s in %s", node, this.cluster)
 				.hasSize((node == origin) ? 0 : events);
 		}
 	}

@@ -6,9 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
@@ -16,12 +13,15 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.state.Suspicion;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -40,43 +40,43 @@ class RefusalWitnessTests {
 		.extensions(Set.of(MembershipExtension.NEGATIVE_ACKS, MembershipExtension.DYNAMIC_SUSPICION))
 		.build();
 
-	private static final Duration A_MOMENT = Duration.ofMillis(2);
+	private static final Duration MOMENT = Duration.ofMillis(2);
 
 	private static final Duration PERIOD = Duration.ofSeconds(1);
 
-	private final VirtualMesh mesh = new VirtualMesh(71);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(71);
 
-	private final VirtualNode node = this.mesh.node(1, OPTIONS);
+	private final VirtualNode node = this.cluster.node(1, OPTIONS);
 
-	private final FakePeer target = this.mesh.peer(2);
+	private final FakePeer target = this.cluster.peer(2);
 
 	@Nested
-	class AHelper {
+	class IndirectProber {
 
-		private final FakePeer prober = mesh().peer(3).announcing(Ability.NEGATIVE_ACKS.bit());
+		private final FakePeer prober = cluster().peer(3).announcing(Capability.NEGATIVE_ACKS.bit());
 
 		@Test
 		void reportsARefusalInItsNack() {
 			begin(OPTIONS);
-			mesh().refuse(target());
-			ProbeData probe = ask();
-			mesh().advance(Duration.ofMillis(20));
+			cluster().refuse(target());
+			ProbeData probe = requestProbe();
+			cluster().advance(Duration.ofMillis(20));
 			assertThat(nacks()).isEmpty();
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(nacks()).singleElement().satisfies((nack) -> {
 				assertThat(nack.refused()).isTrue();
 				assertThat(nack.data()).isEqualTo(probe);
 				assertThat(nack.sender()).isEqualTo(node().uri());
 			});
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(nacks()).hasSize(1);
 		}
 
 		@Test
 		void sendsAPlainNackForASilentTarget() {
 			begin(OPTIONS);
-			ask();
-			mesh().advance(PERIOD);
+			requestProbe();
+			cluster().advance(PERIOD);
 			assertThat(nacks()).extracting(Message.Nack::refused).containsExactly(false);
 			assertThat(pings()).hasSize(2);
 		}
@@ -84,10 +84,10 @@ class RefusalWitnessTests {
 		@Test
 		void doesNotRepeatAnAnsweredPing() {
 			begin(OPTIONS);
-			ProbeData probe = ask();
-			mesh().advance(A_MOMENT);
+			ProbeData probe = requestProbe();
+			cluster().advance(MOMENT);
 			target().ack(node().uri(), probe);
-			mesh().advance(Duration.ofMillis(200));
+			cluster().advance(Duration.ofMillis(200));
 			assertThat(pings()).hasSize(1);
 			assertThat(nacks()).isEmpty();
 		}
@@ -95,10 +95,10 @@ class RefusalWitnessTests {
 		@Test
 		void sendsNoNackAfterALateAck() {
 			begin(OPTIONS);
-			ask();
-			mesh().until("the second ping", PERIOD, () -> pings().size() == 2);
+			requestProbe();
+			cluster().until("the second ping", PERIOD, () -> pings().size() == 2);
 			target().ack(node().uri(), pings().get(1).data());
-			mesh().advance(PERIOD);
+			cluster().advance(PERIOD);
 			assertThat(this.prober.received(Message.Ack.class)).isNotEmpty();
 			assertThat(nacks()).isEmpty();
 		}
@@ -106,9 +106,9 @@ class RefusalWitnessTests {
 		@Test
 		void reportsNoRefusalWithoutTheExtension() {
 			begin(WITHOUT_REFUSAL);
-			mesh().refuse(target());
-			ask();
-			mesh().advance(PERIOD);
+			cluster().refuse(target());
+			requestProbe();
+			cluster().advance(PERIOD);
 			assertThat(nacks()).extracting(Message.Nack::refused).containsExactly(false);
 		}
 
@@ -116,8 +116,8 @@ class RefusalWitnessTests {
 		void sendsNoSecondPingForAProberWithoutNackSupport() {
 			this.prober.announcing(0);
 			begin(OPTIONS);
-			ask();
-			mesh().advance(PERIOD);
+			requestProbe();
+			cluster().advance(PERIOD);
 			assertThat(pings()).hasSize(1);
 		}
 
@@ -133,15 +133,15 @@ class RefusalWitnessTests {
 				.build();
 			RefusalWitnessTests.this.begin(List.of(this.prober));
 			node().protocol().setOptions(lazy);
-			mesh().advance(Duration.ofSeconds(10));
-			target().forget();
-			this.prober.forget();
+			cluster().advance(Duration.ofSeconds(10));
+			target().clearReceived();
+			this.prober.clearReceived();
 		}
 
-		private ProbeData ask() {
-			ProbeData probe = ProbeData.of(this.prober.uri(), target().uri(), mesh().time().micros());
+		private ProbeData requestProbe() {
+			ProbeData probe = ProbeData.of(this.prober.uri(), target().uri(), cluster().time().micros());
 			this.prober.send(node().uri(), new Message.Ping(this.prober.uri(), probe, List.of()));
-			mesh().advance(Duration.ofNanos(200_000));
+			cluster().advance(Duration.ofNanos(200_000));
 			return probe;
 		}
 
@@ -160,17 +160,17 @@ class RefusalWitnessTests {
 	}
 
 	@Nested
-	class AProber {
+	class Prober {
 
-		private final List<FakePeer> helpers = Stream.of(11, 12, 13)
-			.map((n) -> mesh().peer(n).answering().announcing(Ability.NEGATIVE_ACKS.bit()))
+		private final List<FakePeer> indirectProbers = Stream.of(11, 12, 13)
+			.map((n) -> cluster().peer(n).answering().announcing(Capability.NEGATIVE_ACKS.bit()))
 			.toList();
 
 		@Test
 		void suspectsImmediatelyWhenAnIndirectProberIsAlsoRefused() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 			nack(0, true);
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.SUSPECT);
 			assertThat(suspicion().refused()).containsExactlyInAnyOrder(node().uri(), uri(11));
 			assertThat(evidence()).isEqualTo(Cause.REFUSED);
@@ -178,38 +178,38 @@ class RefusalWitnessTests {
 
 		@Test
 		void usesTheShortTimeoutWithTwoWitnesses() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 			nack(0, true);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
 			assertThat(untilDead()).isEqualTo(OPTIONS.refusedTimeout());
 		}
 
 		@Test
 		void gossipsBothWitnesses() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 			node().protocol().setOptions(OPTIONS.toBuilder().refusedTimeout(Duration.ofSeconds(3)).build());
 			nack(0, true);
-			mesh().advance(PERIOD.multipliedBy(3));
-			assertThat(this.helpers).flatMap((helper) -> rumorsOfTarget(helper))
+			cluster().advance(PERIOD.multipliedBy(3));
+			assertThat(this.indirectProbers).flatMap((indirectProber) -> rumorsOfTarget(indirectProber))
 				.extracting(Rumor::status, Rumor::supplement)
 				.contains(tuple(MemberStatus.SUSPECT,
-						Supplement.ofAccusers(List.of(node().uri(), uri(11)), List.of(node().uri(), uri(11)))));
+						RumorSupplement.ofSuspicion(List.of(node().uri(), uri(11)), List.of(node().uri(), uri(11)))));
 		}
 
 		@Test
 		void keepsItsLocalHealth() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 			nack(0, true);
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(node().environment().counts().multiplier()).isEqualTo(1);
 		}
 
 		@Test
 		void needsNoSecondRefusalIfAllIndirectProbesFail() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 
-			List.of(0, 1, 2).forEach((helper) -> nack(helper, false));
-			mesh().until("suspect", A_MOMENT, () -> node().sees(target(), MemberStatus.SUSPECT));
+			List.of(0, 1, 2).forEach((indirectProber) -> nack(indirectProber, false));
+			cluster().until("suspect", MOMENT, () -> node().sees(target(), MemberStatus.SUSPECT));
 
 			assertThat(untilDead()).isEqualTo(OPTIONS.refusedTimeout());
 		}
@@ -217,121 +217,122 @@ class RefusalWitnessTests {
 		/** A firewall rejects this node's packets, and then the target pauses. */
 		@Test
 		void ignoresARefusalOnAPathThatWasRefusedWhileTheTargetWasAlive() {
-			askedAboutARefusedTarget();
-			this.helpers.get(0).ack(node().uri(), requests(this.helpers.get(0)).get(0).data());
-			this.helpers.forEach(FakePeer::forget);
-			untilAsked();
+			probeRefusingTarget();
+			this.indirectProbers.get(0).ack(node().uri(), requests(this.indirectProbers.get(0)).get(0).data());
+			this.indirectProbers.forEach(FakePeer::clearReceived);
+			awaitIndirectProbes();
 
-			List.of(0, 1, 2).forEach((helper) -> nack(helper, false));
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			List.of(0, 1, 2).forEach((indirectProber) -> nack(indirectProber, false));
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
 
 			assertThat(untilDead()).isEqualTo(OPTIONS.suspectTimeout());
 		}
 
 		@Test
 		void waitsForThePeriodIfItIsTheOnlyWitness() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 
-			mesh().advance(Duration.ofMillis(700));
+			cluster().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
 			assertThat(suspicion().isRefused()).isFalse();
 			assertThat(untilDead()).isEqualTo(OPTIONS.suspectTimeout());
 		}
 
 		@Test
 		void acceptsRefusalsFromTwoIndirectProbers() {
-			askedAboutASilentTarget();
+			probeSilentTarget();
 			nack(0, true);
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 			nack(2, true);
-			mesh().advance(A_MOMENT);
+			cluster().advance(MOMENT);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.SUSPECT);
 			assertThat(suspicion().refused()).containsExactly(uri(11), uri(13));
 		}
 
 		@Test
 		void acceptsTheRefutationOfARestartedProcess() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 			nack(0, true);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
-			target().tell(node().uri(), target().alive(9));
-			mesh().advance(PERIOD);
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			target().gossip(node().uri(), target().alive(9));
+			cluster().advance(PERIOD);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void restoresTheNormalTimeoutAfterALateAck() {
-			askedAboutARefusedTarget();
+			probeRefusingTarget();
 			nack(0, true);
-			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
-			target().ack(node().uri(), requests(this.helpers.get(0)).get(0).data());
-			mesh().advance(PERIOD);
+			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+			target().ack(node().uri(), requests(this.indirectProbers.get(0)).get(0).data());
+			cluster().advance(PERIOD);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.SUSPECT);
 			assertThat(suspicion().isRefused()).isFalse();
 		}
 
 		@Test
 		void addsItsOwnRefusalToThatOfAnother() {
-			begin(this.helpers);
+			begin(this.indirectProbers);
 			node().protocol().setOptions(OPTIONS.toBuilder().suspectTimeout(PERIOD.multipliedBy(10)).build());
-			mesh().refuse(target());
-			tellOfARefusal(uri(11));
+			cluster().refuse(target());
+			gossipRefusal(uri(11));
 			assertThat(suspicion().isRefused()).isFalse();
-			untilAsked();
+			awaitIndirectProbes();
 			assertThat(suspicion().refused()).containsExactly(uri(11), node().uri());
-			assertThat(untilDead()).isCloseTo(OPTIONS.refusedTimeout(), A_MOMENT);
+			assertThat(untilDead()).isCloseTo(OPTIONS.refusedTimeout(), MOMENT);
 		}
 
 		@Test
 		void countsARepeatedWitnessOnce() {
-			begin(this.helpers);
-			tellOfARefusal(uri(11));
-			tellOfARefusal(uri(11));
+			begin(this.indirectProbers);
+			gossipRefusal(uri(11));
+			gossipRefusal(uri(11));
 			assertThat(suspicion().isRefused()).isFalse();
 		}
 
 		@Test
 		void usesTheFullTimeoutWithoutTheExtension() {
-			begin(this.helpers);
+			begin(this.indirectProbers);
 			node().protocol().setOptions(WITHOUT_REFUSAL.toBuilder().suspicionEnabled(false).build());
-			tellOfARefusal(uri(11), uri(12));
+			gossipRefusal(uri(11), uri(12));
 			assertThat(untilDead()).isGreaterThan(Duration.ofSeconds(5));
 		}
 
-		private void askedAboutARefusedTarget() {
-			begin(this.helpers);
-			mesh().refuse(target());
-			untilAsked();
+		private void probeRefusingTarget() {
+			begin(this.indirectProbers);
+			cluster().refuse(target());
+			awaitIndirectProbes();
 		}
 
 		/** The node's second PING gets neither an ACK nor a refusal. */
-		private void askedAboutASilentTarget() {
-			begin(this.helpers);
-			untilAsked();
+		private void probeSilentTarget() {
+			begin(this.indirectProbers);
+			awaitIndirectProbes();
 		}
 
-		private void untilAsked() {
-			mesh().until("indirect probes are requested", PERIOD.multipliedBy(10),
-					() -> this.helpers.stream().noneMatch((helper) -> requests(helper).isEmpty()));
+		private void awaitIndirectProbes() {
+			cluster().until("indirect probes are requested", PERIOD.multipliedBy(10),
+					() -> this.indirectProbers.stream()
+						.noneMatch((indirectProber) -> requests(indirectProber).isEmpty()));
 		}
 
-		private void nack(int helper, boolean refused) {
-			FakePeer peer = this.helpers.get(helper);
+		private void nack(int indirectProber, boolean refused) {
+			FakePeer peer = this.indirectProbers.get(indirectProber);
 			peer.send(node().uri(), new Message.Nack(peer.uri(), requests(peer).get(0).data(), refused, List.of()));
 		}
 
-		private void tellOfARefusal(MemberUri... accusers) {
-			Supplement accusation = Supplement.ofAccusers(List.of(accusers), List.of(accusers));
-			this.helpers.get(0).tell(node().uri(), target().rumor(MemberStatus.SUSPECT, 1).with(accusation));
-			mesh().advance(A_MOMENT);
+		private void gossipRefusal(MemberUri... accusers) {
+			RumorSupplement accusation = RumorSupplement.ofSuspicion(List.of(accusers), List.of(accusers));
+			this.indirectProbers.get(0).gossip(node().uri(), target().rumor(MemberStatus.SUSPECT, 1).with(accusation));
+			cluster().advance(MOMENT);
 		}
 
 	}
 
 	@Nested
-	class AMesh {
+	class WholeCluster {
 
 		@Test
 		void detectsACrashSooner() {
@@ -348,24 +349,24 @@ class RefusalWitnessTests {
 		 * Returns the time until all nodes detect a crash. Every call uses the same seed.
 		 */
 		private static Duration untilAllSeeACrash(MembershipOptions even, MembershipOptions odd) {
-			VirtualMesh mesh = new VirtualMesh(72);
+			VirtualSwimCluster cluster = new VirtualSwimCluster(72);
 			List<VirtualNode> nodes = new ArrayList<>();
 			for (int i = 0; i < 8; i++) {
-				nodes.add(mesh.node(21 + i, (i % 2 == 0) ? even : odd));
+				nodes.add(cluster.node(21 + i, (i % 2 == 0) ? even : odd));
 			}
 			nodes.forEach((each) -> each.begin(nodes.toArray(VirtualNode[]::new)));
-			mesh.advance(Duration.ofSeconds(20));
+			cluster.advance(Duration.ofSeconds(20));
 			VirtualNode victim = nodes.remove(3);
 			victim.protocol().stop();
-			mesh.refuse(victim);
-			return mesh.until("all see it dead", Duration.ofSeconds(30),
+			cluster.refuse(victim);
+			return cluster.until("all see it dead", Duration.ofSeconds(30),
 					() -> nodes.stream().allMatch((each) -> each.sees(victim, MemberStatus.DEAD)));
 		}
 
 	}
 
-	private VirtualMesh mesh() {
-		return this.mesh;
+	private VirtualSwimCluster cluster() {
+		return this.cluster;
 	}
 
 	private VirtualNode node() {
@@ -378,8 +379,8 @@ class RefusalWitnessTests {
 
 	private void begin(List<FakePeer> others) {
 		this.node.begin(Stream.concat(Stream.of(this.target), others.stream()).toArray(FakePeer[]::new));
-		others.forEach((other) -> other.tell(this.node.uri(), other.alive(2)));
-		this.mesh.advance(A_MOMENT);
+		others.forEach((other) -> other.gossip(this.node.uri(), other.alive(2)));
+		this.cluster.advance(MOMENT);
 	}
 
 	private Suspicion suspicion() {
@@ -387,11 +388,11 @@ class RefusalWitnessTests {
 	}
 
 	private Duration untilDead() {
-		return this.mesh.until("dead", Duration.ofSeconds(60), () -> this.node.sees(this.target, MemberStatus.DEAD));
+		return this.cluster.until("dead", Duration.ofSeconds(60), () -> this.node.sees(this.target, MemberStatus.DEAD));
 	}
 
-	private List<Message.Ping> requests(FakePeer helper) {
-		return helper.received(Message.Ping.class)
+	private List<Message.Ping> requests(FakePeer indirectProber) {
+		return indirectProber.received(Message.Ping.class)
 			.stream()
 			.filter((ping) -> this.target.uri().equals(ping.data().target()))
 			.toList();

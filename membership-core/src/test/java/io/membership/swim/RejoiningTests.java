@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.swim.join.ClusterJoiner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.MembershipOptions;
-import io.membership.message.Message;
-
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,54 +25,54 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RejoiningTests {
 
-	private static final Duration A_MOMENT = Duration.ofMillis(2);
+	private static final Duration MOMENT = Duration.ofMillis(2);
 
 	/** The duration of a round with two contacts. */
-	private static final Duration A_ROUND = Duration.ofMillis(102);
+	private static final Duration ROUND = Duration.ofMillis(102);
 
-	private final VirtualMesh mesh = new VirtualMesh(3);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(3);
 
-	private final VirtualNode node = this.mesh.node(1).begin();
+	private final VirtualNode node = this.cluster.node(1).begin();
 
-	private final FakePeer one = this.mesh.peer(2);
+	private final FakePeer one = this.cluster.peer(2);
 
-	private final FakePeer other = this.mesh.peer(3);
+	private final FakePeer other = this.cluster.peer(3);
 
 	@Test
 	void contactsArePingedSequentially() {
 		rejoin(this.one.uri(), this.other.uri());
-		this.mesh.advance(A_MOMENT);
-		assertThat(greetings(this.one) + greetings(this.other)).isEqualTo(1);
-		this.mesh.advance(Duration.ofMillis(50));
-		assertThat(List.of(greetings(this.one), greetings(this.other))).containsExactly(1, 1);
+		this.cluster.advance(MOMENT);
+		assertThat(joinPings(this.one) + joinPings(this.other)).isEqualTo(1);
+		this.cluster.advance(Duration.ofMillis(50));
+		assertThat(List.of(joinPings(this.one), joinPings(this.other))).containsExactly(1, 1);
 	}
 
 	@Test
 	void contactIsNotAMemberUntilItAnswers() {
 		rejoin(this.one.uri());
-		this.mesh.advance(Duration.ofMinutes(1));
+		this.cluster.advance(Duration.ofMinutes(1));
 		assertThat(this.node.statusOf(this.one)).isNull();
 	}
 
 	@Test
 	void contactThatIsAlreadyAMemberIsSkipped() {
 		rejoin(this.one.uri(), this.other.uri());
-		this.mesh.advance(A_MOMENT);
-		FakePeer greeted = (greetings(this.one) == 1) ? this.one : this.other;
-		FakePeer waiting = (greeted == this.one) ? this.other : this.one;
-		greeted.tell(this.node.uri(), greeted.alive(1), waiting.alive(1));
-		this.mesh.advance(Duration.ofMillis(900));
-		assertThat(greetings(waiting)).isZero();
+		this.cluster.advance(MOMENT);
+		FakePeer contacted = (joinPings(this.one) == 1) ? this.one : this.other;
+		FakePeer waiting = (contacted == this.one) ? this.other : this.one;
+		contacted.gossip(this.node.uri(), contacted.alive(1), waiting.alive(1));
+		this.cluster.advance(Duration.ofMillis(900));
+		assertThat(joinPings(waiting)).isZero();
 	}
 
 	@Test
 	@Tag("slow")
 	void isolatedNodeRetriesIndefinitely() {
 		rejoin(this.one.uri(), this.other.uri());
-		this.mesh.advance(Duration.ofHours(10));
-		this.one.forget();
-		this.mesh.advance(Duration.ofSeconds(32));
-		assertThat(greetings(this.one)).isPositive();
+		this.cluster.advance(Duration.ofHours(10));
+		this.one.clearReceived();
+		this.cluster.advance(Duration.ofSeconds(32));
+		assertThat(joinPings(this.one)).isPositive();
 	}
 
 	@Test
@@ -81,8 +81,8 @@ class RejoiningTests {
 		List<Double> pauses = new ArrayList<>();
 		for (int round = 1; round <= 8; round++) {
 			int expected = round;
-			pauses.add(this.mesh
-				.until("join ping " + expected, Duration.ofSeconds(40), () -> greetings(this.one) == expected)
+			pauses.add(this.cluster
+				.until("join ping " + expected, Duration.ofSeconds(40), () -> joinPings(this.one) == expected)
 				.toNanos() / 1e9);
 		}
 		double[] longest = { 0, 1, 2, 4, 8, 16, 30, 30 };
@@ -94,57 +94,57 @@ class RejoiningTests {
 	void joinedNodeRetriesMissingContactsForFiveRounds() {
 		this.other.answering();
 		rejoin(this.one.uri());
-		this.other.tell(this.node.uri(), this.other.alive(1));
-		this.mesh.advance(Duration.ofHours(1));
+		this.other.gossip(this.node.uri(), this.other.alive(1));
+		this.cluster.advance(Duration.ofHours(1));
 		assertThat(this.node.statusOf(this.other)).isEqualTo(MemberStatus.ALIVE);
-		assertThat(greetings(this.one)).isEqualTo(5);
+		assertThat(joinPings(this.one)).isEqualTo(5);
 	}
 
 	@Test
 	void nodeThatBecomesIsolatedAgainKeepsRetrying() {
 		rejoin(this.one.uri());
-		this.other.tell(this.node.uri(), this.other.alive(1));
-		this.mesh.advance(A_ROUND);
-		this.other.tell(this.node.uri(), this.other.rumor(MemberStatus.DEAD, 1));
-		this.mesh.advance(Duration.ofMinutes(10));
-		assertThat(greetings(this.one)).isGreaterThan(10);
+		this.other.gossip(this.node.uri(), this.other.alive(1));
+		this.cluster.advance(ROUND);
+		this.other.gossip(this.node.uri(), this.other.rumor(MemberStatus.DEAD, 1));
+		this.cluster.advance(Duration.ofMinutes(10));
+		assertThat(joinPings(this.one)).isGreaterThan(10);
 	}
 
 	@Test
 	void numberOfContactsIsLimited() {
-		VirtualNode greeting = this.mesh.node(1);
-		greeting.begin();
-		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.mesh::peer).toList();
-		greeting.protocol().rejoin(peers.stream().map(FakePeer::uri).toList());
-		this.mesh.advance(Duration.ofMinutes(10));
-		assertThat(peers.stream().filter((peer) -> greetings(peer) > 0)).hasSize(Joining.MOST_CONTACTS);
+		VirtualNode rejoining = this.cluster.node(1);
+		rejoining.begin();
+		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.cluster::peer).toList();
+		rejoining.protocol().rejoin(peers.stream().map(FakePeer::uri).toList());
+		this.cluster.advance(Duration.ofMinutes(10));
+		assertThat(peers.stream().filter((peer) -> joinPings(peer) > 0)).hasSize(ClusterJoiner.MAX_CONTACTS);
 	}
 
 	@Test
 	void nodesChooseDifferentContacts() {
 		Set<MemberUri> contacts = new HashSet<>();
-		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.mesh::peer).toList();
+		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.cluster::peer).toList();
 		peers.forEach((peer) -> contacts.add(peer.uri()));
 		for (int number = 4; number <= 20; number++) {
-			this.mesh.node(number).begin().protocol().rejoin(contacts);
+			this.cluster.node(number).begin().protocol().rejoin(contacts);
 		}
-		this.mesh.advance(Duration.ofSeconds(5));
-		assertThat(peers.stream().filter((peer) -> greetings(peer) > 0)).hasSizeGreaterThan(190);
+		this.cluster.advance(Duration.ofSeconds(5));
+		assertThat(peers.stream().filter((peer) -> joinPings(peer) > 0)).hasSizeGreaterThan(190);
 	}
 
 	@Test
 	void stoppedNodeStopsRetrying() {
 		rejoin(this.one.uri());
-		this.mesh.advance(A_ROUND);
+		this.cluster.advance(ROUND);
 		this.node.protocol().stop();
-		this.mesh.advance(Duration.ofMinutes(10));
-		assertThat(greetings(this.one)).isEqualTo(1);
+		this.cluster.advance(Duration.ofMinutes(10));
+		assertThat(joinPings(this.one)).isEqualTo(1);
 	}
 
 	@Test
 	void nodeWithoutContactsSendsNoJoinPings() {
 		rejoin();
-		this.mesh.advance(Duration.ofMinutes(10));
+		this.cluster.advance(Duration.ofMinutes(10));
 		assertThat(probes()).isEqualTo(600);
 	}
 
@@ -152,10 +152,10 @@ class RejoiningTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
 	void clusterFormsAgainAfterAFullRestart(long seed) {
-		VirtualMesh restarting = new VirtualMesh(seed);
+		VirtualSwimCluster restarting = new VirtualSwimCluster(seed);
 		restarting.setLossEverywhere(0.5);
 		int size = 30;
-		List<MemberUri> all = IntStream.rangeClosed(1, size).mapToObj(Samples::uri).toList();
+		List<MemberUri> all = IntStream.rangeClosed(1, size).mapToObj(SwimTestData::uri).toList();
 		List<VirtualNode> nodes = new ArrayList<>();
 		for (int number = 1; number <= size; number++) {
 			VirtualNode restarted = restarting.node(number, MembershipOptions.DEFAULTS);
@@ -180,7 +180,7 @@ class RejoiningTests {
 		return this.node.environment().counts().probed().size();
 	}
 
-	private static int greetings(FakePeer peer) {
+	private static int joinPings(FakePeer peer) {
 		return peer.received(Message.Ping.class).size();
 	}
 

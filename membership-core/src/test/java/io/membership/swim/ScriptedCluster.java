@@ -8,7 +8,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
+import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 
 /**
@@ -16,64 +16,64 @@ import io.membership.message.ProbeData;
  * TCP connections for crash detection). It runs no protocol periods, so it sends only the
  * probes that a test causes.
  */
-final class ScriptedCluster {
+public final class ScriptedCluster {
 
-	static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
+	public static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
 
 	/** Enough for a few round trips, and less than any timeout. */
-	static final Duration MOMENT = Duration.ofMillis(2);
+	public static final Duration MOMENT = Duration.ofMillis(2);
 
-	private static final int ABILITIES = Ability.NEGATIVE_ACKS.bit() | Ability.GOSSIP.bit();
+	private static final int ABILITIES = Capability.NEGATIVE_ACKS.bit() | Capability.GOSSIP.bit();
 
-	final VirtualMesh network = new VirtualMesh(40);
+	public final VirtualSwimCluster network = new VirtualSwimCluster(40);
 
-	final VirtualNode node = this.network.node(1, OPTIONS);
+	public final VirtualNode node = this.network.node(1, OPTIONS);
 
-	final Parts parts = this.node.parts();
+	final Wiring parts = this.node.parts();
 
 	private final Map<MemberUri, LifelineListener> lifelines = this.node.environment().withLifelines();
 
-	ScriptedCluster() {
-		this.node.protocol().appear(1, Samples.EMPTY);
+	public ScriptedCluster() {
+		this.node.protocol().appear(1, SwimTestData.EMPTY);
 		tick();
 	}
 
 	/** Keeps the node from treating its idle time as a pause. */
 	private void tick() {
-		this.parts.clock().after(OPTIONS.protocolPeriod(), this::tick);
+		this.parts.clock().runAfter(OPTIONS.protocolPeriod(), this::tick);
 	}
 
 	/** Adds a member that answers pings until the test silences it. */
-	FakePeer add(MemberUri member) {
+	public FakePeer add(MemberUri member) {
 		this.node.protocol().addMember(member);
-		this.parts.table().learn(member, ABILITIES);
+		this.parts.table().recordPeerData(member, ABILITIES);
 		return this.network.peer(member).announcing(ABILITIES).answering();
 	}
 
 	/** Opens a lifeline to the peer. A node has up to four lifelines. */
-	void openLifeline(FakePeer peer) {
-		peer.announcing(ABILITIES | Ability.LIFELINES.bit());
-		this.parts.table().learn(peer.uri(), ABILITIES | Ability.LIFELINES.bit());
-		this.parts.lifelines().begin();
+	public void openLifeline(FakePeer peer) {
+		peer.announcing(ABILITIES | Capability.LIFELINES.bit());
+		this.parts.table().recordPeerData(peer.uri(), ABILITIES | Capability.LIFELINES.bit());
+		this.parts.lifelines().applyOptions();
 		this.lifelines.get(peer.uri()).opened();
 	}
 
-	void breakLifeline(FakePeer peer) {
+	public void breakLifeline(FakePeer peer) {
 		this.lifelines.get(peer.uri()).over(true);
 	}
 
-	void advance(Duration duration) {
+	public void advance(Duration duration) {
 		this.network.advance(duration);
 	}
 
 	/** Returns how long it takes until the node sees a member in a status. */
-	Duration until(FakePeer peer, MemberStatus status) {
+	public Duration until(FakePeer peer, MemberStatus status) {
 		return this.network.until(peer.uri() + " is " + status, Duration.ofMinutes(1),
 				() -> this.node.sees(peer, status));
 	}
 
 	/** Returns the status of a member in each event about it, oldest first. */
-	List<MemberStatus> history(FakePeer peer) {
+	public List<MemberStatus> history(FakePeer peer) {
 		return this.node.events()
 			.stream()
 			.filter((event) -> event.member().uri().equals(peer.uri()))
@@ -82,7 +82,7 @@ final class ScriptedCluster {
 	}
 
 	/** Returns the data of the pings that a peer received for a probe of the target. */
-	static List<ProbeData> pings(FakePeer recipient, FakePeer target) {
+	public static List<ProbeData> pings(FakePeer recipient, FakePeer target) {
 		return recipient.received(Message.Ping.class)
 			.stream()
 			.map(Message.Ping::data)

@@ -27,26 +27,26 @@ class SwimProtocolFuzzTests {
 	 * The minimum size of a rumor in bytes, which bounds the number of members that the
 	 * input can add.
 	 */
-	private static final int SHORTEST_EVENT = 5;
+	private static final int MIN_RUMOR_SIZE = 5;
 
 	@MethodSource("conversations")
 	@FuzzTest(maxDuration = "20m")
 	void nodeSurvivesAnyInput(byte[] conversation) {
-		VirtualMesh mesh = new VirtualMesh(1);
-		VirtualNode node = mesh.node(1, MembershipOptions.DEFAULTS);
-		FakePeer peer = mesh.peer(2).answering();
+		VirtualSwimCluster cluster = new VirtualSwimCluster(1);
+		VirtualNode node = cluster.node(1, MembershipOptions.DEFAULTS);
+		FakePeer peer = cluster.peer(2).answering();
 		node.begin(peer);
-		mesh.advance(Duration.ofSeconds(1));
+		cluster.advance(Duration.ofSeconds(1));
 		for (int at = 0; at + HEADER < conversation.length;) {
 			int length = (Byte.toUnsignedInt(conversation[at]) << Byte.SIZE) | Byte.toUnsignedInt(conversation[at + 1]);
 			int end = Math.min(at + HEADER + length, conversation.length);
 			node.receive(Arrays.copyOfRange(conversation, at + HEADER, end), peer.uri());
-			mesh.advance(Duration.ofMillis(300));
+			cluster.advance(Duration.ofMillis(300));
 			at = end;
 		}
-		mesh.advance(Duration.ofSeconds(5));
+		cluster.advance(Duration.ofSeconds(5));
 		assertThat(node.statusOf(node)).isEqualTo(MemberStatus.ALIVE);
-		assertThat(node.environment().view().size()).isLessThanOrEqualTo(2 + conversation.length / SHORTEST_EVENT);
+		assertThat(node.environment().members().size()).isLessThanOrEqualTo(2 + conversation.length / MIN_RUMOR_SIZE);
 		assertThat(node.environment().counts().probed()).hasSizeGreaterThanOrEqualTo(1);
 	}
 

@@ -19,6 +19,7 @@ import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.swim.state.SendResult;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -26,10 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.membership.swim.Samples.alive;
-import static io.membership.swim.Samples.payload;
-import static io.membership.swim.Samples.rumor;
-import static io.membership.swim.Samples.uri;
+import static io.membership.swim.SwimTestData.alive;
+import static io.membership.swim.SwimTestData.payload;
+import static io.membership.swim.SwimTestData.rumor;
+import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
@@ -39,15 +40,15 @@ import static org.assertj.core.api.Assertions.tuple;
  */
 class SwimProtocolTests {
 
-	private static final Duration A_MOMENT = Duration.ofMillis(2);
+	private static final Duration MOMENT = Duration.ofMillis(2);
 
-	private static final Duration WAY = Duration.ofNanos(200_000);
+	private static final Duration ONE_WAY_LATENCY = Duration.ofNanos(200_000);
 
-	private final VirtualMesh mesh = new VirtualMesh(6);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(6);
 
-	private final VirtualNode node = this.mesh.node(1);
+	private final VirtualNode node = this.cluster.node(1);
 
-	private final FakePeer peer = this.mesh.peer(2);
+	private final FakePeer peer = this.cluster.peer(2);
 
 	@BeforeEach
 	void begin() {
@@ -57,20 +58,20 @@ class SwimProtocolTests {
 
 	@Test
 	void initializedNodeAnswersPingsButProbesOnlyAfterItStarts() {
-		VirtualNode appearing = mesh().node(3);
+		VirtualNode appearing = cluster().node(3);
 		appearing.protocol().appear(1, appearing.environment().format().emptyPayload());
 		appearing.protocol().addMember(peer().uri());
 		peer().ping(appearing.uri());
-		mesh().advance(Duration.ofSeconds(5));
+		cluster().advance(Duration.ofSeconds(5));
 		assertThat(peer().received(Message.Ack.class)).hasSize(1);
 		assertThat(appearing.environment().counts().probed()).isEmpty();
 		appearing.protocol().begin();
-		mesh().advance(A_MOMENT);
+		cluster().advance(MOMENT);
 		assertThat(appearing.environment().counts().probed()).isNotEmpty();
 	}
 
 	@Nested
-	class APing {
+	class IncomingPing {
 
 		@Test
 		void isAnswered() {
@@ -81,16 +82,16 @@ class SwimProtocolTests {
 
 		@Test
 		void isAnsweredToTheSenderFieldAndNotToTheSource() {
-			FakePeer spokenFor = mesh().peer(9);
-			peer().send(node().uri(), new Message.Ping(spokenFor.uri(), probe(Map.of()), List.of()));
+			FakePeer claimedSender = cluster().peer(9);
+			peer().send(node().uri(), new Message.Ping(claimedSender.uri(), probe(Map.of()), List.of()));
 			settle();
-			assertThat(spokenFor.received(Message.Ack.class)).hasSize(1);
+			assertThat(claimedSender.received(Message.Ack.class)).hasSize(1);
 		}
 
 		@Test
 		void isAnsweredToTheSenderFieldAndNotToTheSourceOfTheProbe() {
-			FakePeer helper = mesh().peer(9);
-			helper.send(node().uri(), new Message.Ping(helper.uri(), probe(Map.of()), List.of()));
+			FakePeer indirectProber = cluster().peer(9);
+			indirectProber.send(node().uri(), new Message.Ping(indirectProber.uri(), probe(Map.of()), List.of()));
 			settle();
 			assertThat(peer().received()).isEmpty();
 		}
@@ -99,8 +100,8 @@ class SwimProtocolTests {
 		void isAnsweredWithItsDataAndTheTime() {
 			ProbeData data = probe(Map.of());
 			send(new Message.Ping(peer().uri(), data, List.of()));
-			long arrived = data.sentAt() + WAY.toNanos() / 1000;
-			assertThat(peer().last(Message.Ack.class).data()).isEqualTo(data.answered(arrived));
+			long arrived = data.sentAt() + ONE_WAY_LATENCY.toNanos() / 1000;
+			assertThat(peer().last(Message.Ack.class).data()).isEqualTo(data.withAnsweredAt(arrived));
 		}
 
 		@Test
@@ -108,13 +109,13 @@ class SwimProtocolTests {
 			Map<String, Object> extra = Map.of("n", 7L, "f", 1.5, "b", true, "l", List.of("x", List.of()), "m",
 					Map.of("k", "v"));
 			send(new Message.Ping(peer().uri(), probe(extra), List.of()));
-			assertThat(Samples.encoded(peer().last(Message.Ack.class).data().extra()))
-				.isEqualTo(Samples.encoded(extra));
+			assertThat(SwimTestData.encoded(peer().last(Message.Ack.class).data().extra()))
+				.isEqualTo(SwimTestData.encoded(extra));
 		}
 
 		@Test
 		void isAnsweredWithTheLocalTimeEvenIfItCarriesAnAnswerTime() {
-			ProbeData data = probe(Map.of()).answered(7);
+			ProbeData data = probe(Map.of()).withAnsweredAt(7);
 			send(new Message.Ping(peer().uri(), data, List.of()));
 			assertThat(peer().last(Message.Ack.class).data().answeredAt()).isGreaterThan(7);
 		}
@@ -143,9 +144,9 @@ class SwimProtocolTests {
 
 		@Test
 		void withoutSenderIsCountedAndNotAnswered() {
-			int before = mesh().datagrams();
+			int before = cluster().packetCount();
 			node().protocol().inbox().receive(new Message.Ping(null, probe(Map.of()), List.of()));
-			assertThat(List.of(mesh().datagrams() - before, dropped())).containsExactly(0,
+			assertThat(List.of(cluster().packetCount() - before, dropped())).containsExactly(0,
 					List.of(DropReason.INCOMPLETE));
 		}
 
@@ -183,22 +184,22 @@ class SwimProtocolTests {
 	}
 
 	@Nested
-	class Memories {
+	class RestoredMembers {
 
 		@Test
 		void areListedAtStartupAndNotGossiped() {
-			VirtualNode waking = mesh().node(7);
-			waking.protocol().remember(List.of(alive(8), rumor(uri(9), MemberStatus.DEAD, 3)));
-			int pending = waking.protocol().state().pendingRumors();
-			waking.begin();
-			assertThat(List.of(waking.environment().view().keySet(), pending))
+			VirtualNode restored = cluster().node(7);
+			restored.protocol().remember(List.of(alive(8), rumor(uri(9), MemberStatus.DEAD, 3)));
+			int pending = restored.protocol().state().pendingRumors();
+			restored.begin();
+			assertThat(List.of(restored.environment().members().keySet(), pending))
 				.containsExactly(Set.of(uri(7), uri(8), uri(9)), 0);
 		}
 
 	}
 
 	@Nested
-	class Rumors {
+	class ReceivedRumors {
 
 		@Test
 		void ofAMessageOfUnknownTypeAreApplied() {
@@ -208,29 +209,29 @@ class SwimProtocolTests {
 
 		@Test
 		void ofAMessageOfUnknownTypeAreNotAnswered() {
-			int before = mesh().datagrams();
+			int before = cluster().packetCount();
 			node().protocol().inbox().receive(new Message.Unknown(peer().uri(), List.of(alive(7))));
-			assertThat(List.of(mesh().datagrams() - before, dropped())).containsExactly(0,
+			assertThat(List.of(cluster().packetCount() - before, dropped())).containsExactly(0,
 					List.of(DropReason.UNKNOWN_TYPE));
 		}
 
 		@Test
 		void ofALeaveAreAppliedForAnyMember() {
-			peer().tell(node().uri(), alive(7), rumor(uri(8), MemberStatus.DEAD, 3));
+			peer().gossip(node().uri(), alive(7), rumor(uri(8), MemberStatus.DEAD, 3));
 			settle();
-			assertThat(node().environment().view()).containsOnlyKeys(node().uri(), uri(7), uri(8));
+			assertThat(node().environment().members()).containsOnlyKeys(node().uri(), uri(7), uri(8));
 		}
 
 		@Test
 		void ofALeaveAreNotAnswered() {
-			peer().tell(node().uri(), alive(7));
+			peer().gossip(node().uri(), alive(7));
 			settle();
 			assertThat(peer().received()).isEmpty();
 		}
 
 		@Test
 		void ofALeaveAboutItsSenderHaveLeaveEvidence() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.LEFT, 3));
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.LEFT, 3));
 			settle();
 			assertThat(node().events()).last()
 				.extracting("evidence")
@@ -239,7 +240,7 @@ class SwimProtocolTests {
 
 		@Test
 		void ofALeaveAboutOthersHaveRumorEvidence() {
-			peer().tell(node().uri(), rumor(uri(8), MemberStatus.LEFT, 3));
+			peer().gossip(node().uri(), rumor(uri(8), MemberStatus.LEFT, 3));
 			settle();
 			assertThat(node().events()).last()
 				.extracting("evidence")
@@ -263,7 +264,7 @@ class SwimProtocolTests {
 
 		@Test
 		void ofOneMessageAreAppliedInOrder() {
-			peer().tell(node().uri(), alive(7), rumor(uri(7), MemberStatus.SUSPECT, 1),
+			peer().gossip(node().uri(), alive(7), rumor(uri(7), MemberStatus.SUSPECT, 1),
 					rumor(uri(7), MemberStatus.LEFT, 1));
 			settle();
 			assertThat(node().environment().counts().transitions()).endsWith(
@@ -287,24 +288,24 @@ class SwimProtocolTests {
 		@ParameterizedTest
 		@EnumSource(names = "ALIVE", mode = EnumSource.Mode.EXCLUDE)
 		void aboutThisNodeAreRefuted(MemberStatus status) {
-			peer().tell(node().uri(), rumor(node().uri(), status, 1));
+			peer().gossip(node().uri(), rumor(node().uri(), status, 1));
 			settle();
 			assertThat(node().myself()).extracting("status", "incarnation").containsExactly(MemberStatus.ALIVE, 2L);
 		}
 
 		private Rumor self() {
-			return rumor(node().uri(), MemberStatus.ALIVE, 1, Samples.EMPTY);
+			return rumor(node().uri(), MemberStatus.ALIVE, 1, SwimTestData.EMPTY);
 		}
 
 	}
 
 	@Nested
-	class AnUnreadableDatagram {
+	class UnreadablePacket {
 
 		@Test
 		void fromADeadMemberMakesItNonDecryptable() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
-			garbage();
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
+			sendGarbage();
 			assertThat(node().member(peer().uri())).extracting("status", "incarnation")
 				.containsExactly(MemberStatus.NON_DECRYPTABLE, 4L);
 		}
@@ -312,21 +313,21 @@ class SwimProtocolTests {
 		@ParameterizedTest
 		@EnumSource(names = "DEAD", mode = EnumSource.Mode.EXCLUDE)
 		void fromAnyOtherMemberIsIgnored(MemberStatus status) {
-			peer().tell(node().uri(), peer().rumor(status, 4));
-			garbage();
+			peer().gossip(node().uri(), peer().rumor(status, 4));
+			sendGarbage();
 			assertThat(node().statusOf(peer())).isEqualTo(status);
 		}
 
 		@Test
 		void fromANonMemberIsIgnored() {
-			garbage();
+			sendGarbage();
 			assertThat(node().statusOf(peer())).isNull();
 		}
 
 		@Test
 		void isReportedAsEvidence() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
-			garbage();
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
+			sendGarbage();
 			assertThat(node().events()).last()
 				.extracting("evidence")
 				.isEqualTo(Evidence.own(Cause.UNREADABLE_DATAGRAM));
@@ -334,9 +335,9 @@ class SwimProtocolTests {
 
 		@Test
 		void causesARumor() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
-			garbage();
-			FakePeer other = mesh().peer(3);
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
+			sendGarbage();
+			FakePeer other = cluster().peer(3);
 			other.ping(node().uri());
 			settle();
 			assertThat(other.last(Message.Ack.class).rumors())
@@ -345,33 +346,33 @@ class SwimProtocolTests {
 
 		@Test
 		void doesNotEndProbing() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
-			garbage();
-			peer().forget();
-			mesh().advance(Duration.ofSeconds(6));
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
+			sendGarbage();
+			peer().clearReceived();
+			cluster().advance(Duration.ofSeconds(6));
 			assertThat(peer().last(Message.Ping.class).rumors().get(0)).extracting(Rumor::status)
 				.isEqualTo(MemberStatus.NON_DECRYPTABLE);
 		}
 
 		@Test
 		void statusIsClearedWhenTheMemberRefutes() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
-			garbage();
-			peer().tell(node().uri(), peer().alive(5));
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
+			sendGarbage();
+			peer().gossip(node().uri(), peer().alive(5));
 			settle();
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void statusIsNotClearedByAPlainAck() {
-			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
-			garbage();
+			peer().gossip(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
+			sendGarbage();
 			peer().answering();
-			mesh().advance(Duration.ofSeconds(10));
+			cluster().advance(Duration.ofSeconds(10));
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.NON_DECRYPTABLE);
 		}
 
-		private void garbage() {
+		private void sendGarbage() {
 			settle();
 			peer().sendGarbage(node().uri());
 			settle();
@@ -392,7 +393,7 @@ class SwimProtocolTests {
 		@ParameterizedTest
 		@EnumSource(names = "LEFT", mode = EnumSource.Mode.EXCLUDE)
 		void thatIsKnownChangesNothing(MemberStatus status) {
-			peer().tell(node().uri(), peer().rumor(status, 4));
+			peer().gossip(node().uri(), peer().rumor(status, 4));
 			settle();
 			node().protocol().addMember(peer().uri());
 			assertThat(node().member(peer().uri())).extracting("status", "incarnation").containsExactly(status, 4L);
@@ -421,21 +422,21 @@ class SwimProtocolTests {
 		void removesItFromTheMemberList() {
 			node().protocol().addMember(uri(7));
 			node().protocol().removeMember(uri(7));
-			assertThat(node().environment().view()).containsOnlyKeys(node().uri());
+			assertThat(node().environment().members()).containsOnlyKeys(node().uri());
 		}
 
 		@Test
 		void discardsItsPendingRumor() {
-			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1).withTimeToLive(9));
+			peer().gossip(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1).withTimeToLive(9));
 			settle();
 			node().protocol().removeMember(uri(7));
-			mesh().advance(Duration.ofSeconds(10));
-			assertThat(node().environment().view()).containsOnlyKeys(node().uri());
+			cluster().advance(Duration.ofSeconds(10));
+			assertThat(node().environment().members()).containsOnlyKeys(node().uri());
 		}
 
 		@Test
 		void keepsPendingRumorsAboutOtherMembers() {
-			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
+			peer().gossip(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
 			settle();
 			node().protocol().removeMember(uri(7));
 			assertThat(node().protocol().state().pendingRumors()).isOne();
@@ -445,7 +446,7 @@ class SwimProtocolTests {
 		void endsItsProbes() {
 			node().protocol().addMember(peer().uri());
 			node().protocol().removeMember(peer().uri());
-			mesh().advance(Duration.ofSeconds(10));
+			cluster().advance(Duration.ofSeconds(10));
 			assertThat(peer().received(Message.Ping.class)).isEmpty();
 		}
 
@@ -453,7 +454,7 @@ class SwimProtocolTests {
 		void doesNotPreventItFromComingBack() {
 			node().protocol().addMember(peer().uri());
 			node().protocol().removeMember(peer().uri());
-			mesh().peer(3).tell(node().uri(), peer().alive(1));
+			cluster().peer(3).gossip(node().uri(), peer().alive(1));
 			settle();
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.ALIVE);
 		}
@@ -471,8 +472,8 @@ class SwimProtocolTests {
 
 		@Test
 		void areTheOnlyMembersWhoseRumorsStayPending() {
-			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
-			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
+			node().protocol().setOptions(VirtualSwimCluster.MINIMAL_EXTENSIONS);
+			peer().gossip(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
 			settle();
 			node().protocol().setAllowedMembers(List.of(uri(8)));
 			assertThat(node().protocol().state().pendingRumors()).isOne();
@@ -480,21 +481,21 @@ class SwimProtocolTests {
 
 		@Test
 		void areTheOnlyMembersThatStayListedWhenDead() {
-			FakePeer listed = mesh().peer(3);
+			FakePeer listed = cluster().peer(3);
 			node().protocol().addMember(peer().uri());
 			node().protocol().addMember(listed.uri());
 			node().protocol().setAllowedMembers(List.of(listed.uri()));
-			peer().tell(node().uri(), peer().alive(1));
-			mesh().advance(Duration.ofSeconds(15));
-			assertThat(node().environment().view()).containsOnlyKeys(node().uri(), listed.uri());
+			peer().gossip(node().uri(), peer().alive(1));
+			cluster().advance(Duration.ofSeconds(15));
+			assertThat(node().environment().members()).containsOnlyKeys(node().uri(), listed.uri());
 		}
 
 		@Test
 		void doNotHideAnAliveUnlistedMember() {
 			node().protocol().setAllowedMembers(List.of(uri(3)));
-			VirtualNode stranger = mesh().node(5).begin(node());
-			mesh().advance(Duration.ofSeconds(5));
-			assertThat(node().statusOf(stranger)).isEqualTo(MemberStatus.ALIVE);
+			VirtualNode unlisted = cluster().node(5).begin(node());
+			cluster().advance(Duration.ofSeconds(5));
+			assertThat(node().statusOf(unlisted)).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
@@ -510,34 +511,34 @@ class SwimProtocolTests {
 	@Nested
 	class Moving {
 
-		private final MemberUri there = uri(20);
+		private final MemberUri newUri = uri(20);
 
 		@Test
 		void addsThisNodeUnderTheNewUri() {
-			node().moveTo(this.there);
+			node().moveTo(this.newUri);
 			assertThat(node().myself()).extracting("uri", "status", "incarnation")
-				.containsExactly(this.there, MemberStatus.ALIVE, 1L);
+				.containsExactly(this.newUri, MemberStatus.ALIVE, 1L);
 		}
 
 		@Test
 		void keepsThePayload() {
 			node().protocol().setPayload(Map.of("k", "v"));
-			node().moveTo(this.there);
+			node().moveTo(this.newUri);
 			assertThat(node().myself().payload()).isEqualTo(Map.of("k", "v"));
 		}
 
 		@Test
 		void leavesTheOldUriAMemberUntilItFails() {
 			MemberUri before = node().uri();
-			node().moveTo(this.there);
+			node().moveTo(this.newUri);
 			assertThat(node().member(before).status()).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void letsTheOldUriDie() {
 			MemberUri before = node().uri();
-			node().moveTo(this.there);
-			mesh().advance(Duration.ofSeconds(8));
+			node().moveTo(this.newUri);
+			cluster().advance(Duration.ofSeconds(8));
 			assertThat(node().member(before).status()).isEqualTo(MemberStatus.DEAD);
 		}
 
@@ -548,30 +549,30 @@ class SwimProtocolTests {
 		@Test
 		void probesTheOldUriFirst() {
 			FakePeer[] others = IntStream.range(30, 70)
-				.mapToObj((number) -> mesh().peer(number).answering())
+				.mapToObj((number) -> cluster().peer(number).answering())
 				.toArray(FakePeer[]::new);
 			MembershipOptions all = MembershipOptions.REFERENCE.toBuilder()
 				.extensions(MembershipOptions.ALL_EXTENSIONS)
 				.build();
-			VirtualNode moving = mesh().node(21, all).begin(others);
+			VirtualNode moving = cluster().node(21, all).begin(others);
 			MemberUri before = moving.uri();
-			moving.moveTo(this.there);
-			mesh().advance(Duration.ofSeconds(2));
+			moving.moveTo(this.newUri);
+			cluster().advance(Duration.ofSeconds(2));
 			assertThat(moving.member(before).status()).isEqualTo(MemberStatus.SUSPECT);
 		}
 
 		@Test
 		void introducesTheNewUriWithTheNextPing() {
 			node().protocol().addMember(peer().uri());
-			node().moveTo(this.there);
-			mesh().advance(Duration.ofSeconds(3));
-			assertThat(peer().last(Message.Ping.class).sender()).isEqualTo(this.there);
+			node().moveTo(this.newUri);
+			cluster().advance(Duration.ofSeconds(3));
+			assertThat(peer().last(Message.Ping.class).sender()).isEqualTo(this.newUri);
 		}
 
 		@Test
 		void backTakesTheNextIncarnation() {
 			MemberUri home = node().uri();
-			node().moveTo(this.there);
+			node().moveTo(this.newUri);
 			node().moveTo(home);
 			assertThat(node().myself()).extracting("uri", "incarnation").containsExactly(home, 2L);
 		}
@@ -585,8 +586,8 @@ class SwimProtocolTests {
 
 		@Test
 		void answersProbesOfTheNewUri() {
-			node().moveTo(this.there);
-			peer().ping(this.there);
+			node().moveTo(this.newUri);
+			peer().ping(this.newUri);
 			settle();
 			assertThat(peer().received(Message.Ack.class)).hasSize(1);
 		}
@@ -594,10 +595,10 @@ class SwimProtocolTests {
 		@Test
 		void doesNotSuspectTheTargetOfAnInflightProbe() {
 			node().protocol().addMember(peer().answering().uri());
-			mesh().until("the peer is probed", Duration.ofSeconds(5),
+			cluster().until("the peer is probed", Duration.ofSeconds(5),
 					() -> !peer().received(Message.Ping.class).isEmpty());
-			node().moveTo(this.there);
-			mesh().advance(Duration.ofSeconds(10));
+			node().moveTo(this.newUri);
+			cluster().advance(Duration.ofSeconds(10));
 			assertThat(node().events()).noneMatch((event) -> event.member().uri().equals(peer().uri())
 					&& event.member().status() == MemberStatus.SUSPECT);
 		}
@@ -605,11 +606,11 @@ class SwimProtocolTests {
 		@Test
 		void keepsTheProtocolPeriod() {
 			node().protocol().addMember(peer().answering().uri());
-			mesh().advance(Duration.ofSeconds(3));
-			node().moveTo(this.there);
+			cluster().advance(Duration.ofSeconds(3));
+			node().moveTo(this.newUri);
 			Set<Long> periods = new HashSet<>();
 			for (int i = 0; i < 105; i++) {
-				mesh().advance(Duration.ofMillis(100));
+				cluster().advance(Duration.ofMillis(100));
 				periods.add(node().protocol().state().periodBegunNanos());
 			}
 			assertThat(periods).hasSizeBetween(10, 12);
@@ -618,7 +619,7 @@ class SwimProtocolTests {
 	}
 
 	@Nested
-	class AProbeOnRequest {
+	class RequestedProbe {
 
 		private final List<ProbeResult> results = new ArrayList<>();
 
@@ -626,35 +627,37 @@ class SwimProtocolTests {
 		void thatIsAnsweredReportsTheRoundTripTime() {
 			probe(peer().answering().uri());
 			settle();
-			assertThat(this.results).containsExactly(new ProbeResult.Alive(WAY.multipliedBy(2)));
+			assertThat(this.results).containsExactly(new ProbeResult.Alive(ONE_WAY_LATENCY.multipliedBy(2)));
 		}
 
 		@Test
 		void ofThisNodeItselfIsAnswered() {
 			probe(node().uri());
 			settle();
-			assertThat(this.results).containsExactly(new ProbeResult.Alive(WAY.multipliedBy(2)));
+			assertThat(this.results).containsExactly(new ProbeResult.Alive(ONE_WAY_LATENCY.multipliedBy(2)));
 		}
 
 		@Test
 		void thatIsNotAnsweredEndsWithTheAckTimeout() {
 			probe(uri(9));
-			Duration elapsed = mesh().until("there is a result", Duration.ofSeconds(1), () -> !this.results.isEmpty());
+			Duration elapsed = cluster().until("there is a result", Duration.ofSeconds(1),
+					() -> !this.results.isEmpty());
 			assertThat(elapsed).isEqualTo(Duration.ofMillis(200));
 		}
 
 		@Test
 		void thatIsNotAnsweredReportsNoResponse() {
 			probe(uri(9));
-			mesh().advance(Duration.ofSeconds(1));
+			cluster().advance(Duration.ofSeconds(1));
 			assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
-			assertThat(node().environment().doubted()).as("members whose address is rechecked").contains(uri(9));
+			assertThat(node().environment().recheckedAddresses()).as("members whose address is rechecked")
+				.contains(uri(9));
 		}
 
 		@Test
 		void thatIsAnsweredTooLateReportsNoResponse() {
 			probe(peer().uri());
-			mesh().advance(Duration.ofMillis(201));
+			cluster().advance(Duration.ofMillis(201));
 			peer().ack(node().uri(), peer().last(Message.Ping.class).data());
 			settle();
 			assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
@@ -662,7 +665,7 @@ class SwimProtocolTests {
 
 		@Test
 		void thatCannotBeSentReportsTheReason() {
-			mesh().setUnresolvable(uri(9));
+			cluster().setUnresolvable(uri(9));
 			probe(uri(9));
 			assertThat(this.results).containsExactly(new ProbeResult.NotSent("the host name does not resolve"));
 		}
@@ -676,37 +679,37 @@ class SwimProtocolTests {
 
 		@Test
 		void ofAnAliasOfARunningNodeIsNotAnswered() {
-			VirtualNode other = mesh().node(5).begin();
-			mesh().alias(uri(9), other);
+			VirtualNode other = cluster().node(5).begin();
+			cluster().alias(uri(9), other);
 			probe(uri(9));
-			mesh().advance(Duration.ofSeconds(1));
+			cluster().advance(Duration.ofSeconds(1));
 			assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
 		}
 
 		@Test
 		void usesNoIndirectProbes() {
-			FakePeer helper = mesh().peer(3).answering();
-			node().protocol().addMember(helper.uri());
+			FakePeer indirectProber = cluster().peer(3).answering();
+			node().protocol().addMember(indirectProber.uri());
 			probe(uri(9));
-			mesh().advance(Duration.ofSeconds(2));
-			assertThat(helper.received(Message.Ping.class))
-				.allMatch((ping) -> helper.uri().equals(ping.data().target()));
+			cluster().advance(Duration.ofSeconds(2));
+			assertThat(indirectProber.received(Message.Ping.class))
+				.allMatch((ping) -> indirectProber.uri().equals(ping.data().target()));
 		}
 
 		@Test
 		void causesNoSuspicion() {
-			FakePeer helper = mesh().peer(3).answering();
+			FakePeer indirectProber = cluster().peer(3).answering();
 			node().protocol().addMember(peer().uri());
-			node().protocol().addMember(helper.uri());
+			node().protocol().addMember(indirectProber.uri());
 			node().protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().suspicionEnabled(false).build());
 			probe(peer().uri());
-			mesh().advance(Duration.ofMillis(900));
+			cluster().advance(Duration.ofMillis(900));
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void addsATargetThatIntroducesItself() {
-			VirtualNode other = mesh().node(5).begin();
+			VirtualNode other = cluster().node(5).begin();
 			probe(other.uri());
 			settle();
 			assertThat(node().statusOf(other)).isEqualTo(MemberStatus.ALIVE);
@@ -726,24 +729,24 @@ class SwimProtocolTests {
 	}
 
 	@Nested
-	class WhatIsUndeliverable {
+	class UndeliverablePacket {
 
 		@Test
 		void triggersIndirectProbesImmediately() {
-			FakePeer helper = mesh().peer(3).answering();
+			FakePeer indirectProber = cluster().peer(3).answering();
 			node().protocol().addMember(peer().uri());
-			node().protocol().addMember(helper.uri());
-			mesh().until("the peer is probed", Duration.ofSeconds(5),
+			node().protocol().addMember(indirectProber.uri());
+			cluster().until("the peer is probed", Duration.ofSeconds(5),
 					() -> !peer().received(Message.Ping.class).isEmpty());
 			node().protocol().undeliverable(peer().uri(), SendResult.UNRESOLVABLE);
-			mesh().advance(A_MOMENT);
-			assertThat(helper.last(Message.Ping.class).data().target()).isEqualTo(peer().uri());
+			cluster().advance(MOMENT);
+			assertThat(indirectProber.last(Message.Ping.class).data().target()).isEqualTo(peer().uri());
 		}
 
 		@Test
 		void causesImmediateSuspicionWithoutIndirectProbers() {
 			node().protocol().addMember(peer().uri());
-			mesh().until("the peer is probed", Duration.ofSeconds(5),
+			cluster().until("the peer is probed", Duration.ofSeconds(5),
 					() -> !peer().received(Message.Ping.class).isEmpty());
 			node().protocol().undeliverable(peer().uri(), SendResult.UNRESOLVABLE);
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.SUSPECT);
@@ -759,7 +762,7 @@ class SwimProtocolTests {
 	}
 
 	@Nested
-	class ABroadcast {
+	class Broadcast {
 
 		@Test
 		void goesToEveryNetwork() {
@@ -771,7 +774,7 @@ class SwimProtocolTests {
 		@Test
 		void countsOnlySuccessfulSends() {
 			node().environment().addNetwork(uri(9));
-			mesh().setUnresolvable(uri(9));
+			cluster().setUnresolvable(uri(9));
 			assertThat(node().protocol().broadcast(3301)).isZero();
 		}
 
@@ -786,9 +789,9 @@ class SwimProtocolTests {
 
 		@Test
 		void makesBothSidesKnowEachOther() {
-			VirtualNode other = mesh().node(5).begin();
+			VirtualNode other = cluster().node(5).begin();
 			MemberUri network = uri(255);
-			mesh().alias(network, other);
+			cluster().alias(network, other);
 			node().environment().addNetwork(network);
 			node().protocol().broadcast(3301);
 			settle();
@@ -803,9 +806,9 @@ class SwimProtocolTests {
 		@Test
 		void shorterPeriodAppliesFromTheNextPeriod() {
 			set(MembershipOptions.REFERENCE.toBuilder().protocolPeriod(Duration.ofMillis(500)));
-			mesh().advance(Duration.ofMillis(1100));
+			cluster().advance(Duration.ofMillis(1100));
 			int before = node().environment().counts().probed().size();
-			mesh().advance(Duration.ofSeconds(5));
+			cluster().advance(Duration.ofSeconds(5));
 			assertThat(node().environment().counts().probed().size() - before).isEqualTo(10);
 		}
 
@@ -814,14 +817,14 @@ class SwimProtocolTests {
 			List<ProbeResult> results = new ArrayList<>();
 			set(MembershipOptions.REFERENCE.toBuilder().ackTimeout(Duration.ofMillis(700)));
 			node().protocol().probe(uri(9), results::add);
-			Duration elapsed = mesh().until("there is a result", Duration.ofSeconds(1), () -> !results.isEmpty());
+			Duration elapsed = cluster().until("there is a result", Duration.ofSeconds(1), () -> !results.isEmpty());
 			assertThat(elapsed).isEqualTo(Duration.ofMillis(700));
 		}
 
 		@Test
 		void smallerPacketSizeAppliesToTheNextMessage() {
 			for (int i = 10; i < 60; i++) {
-				peer().tell(node().uri(), alive(i));
+				peer().gossip(node().uri(), alive(i));
 			}
 			settle();
 			set(MembershipOptions.REFERENCE.toBuilder().maxPacketSize(300));
@@ -854,11 +857,11 @@ class SwimProtocolTests {
 	}
 
 	@Nested
-	class ANodeThatHasNotBegun {
+	class UnstartedNode {
 
 		@Test
 		void answersNothing() {
-			mesh().node(5);
+			cluster().node(5);
 			peer().ping(uri(5));
 			settle();
 			assertThat(peer().received()).isEmpty();
@@ -866,8 +869,8 @@ class SwimProtocolTests {
 
 		@Test
 		void ignoresRumors() {
-			VirtualNode other = mesh().node(5);
-			peer().tell(other.uri(), alive(7));
+			VirtualNode other = cluster().node(5);
+			peer().gossip(other.uri(), alive(7));
 			settle();
 			assertThat(other.member(uri(7))).isNull();
 		}
@@ -875,19 +878,19 @@ class SwimProtocolTests {
 	}
 
 	@Nested
-	class AStoppedNode {
+	class StoppedNode {
 
 		@BeforeEach
 		void stop() {
 			node().protocol().addMember(peer().uri());
 			node().protocol().stop();
 			settle();
-			peer().forget();
+			peer().clearReceived();
 		}
 
 		@Test
 		void sendsNothing() {
-			mesh().advance(Duration.ofMinutes(1));
+			cluster().advance(Duration.ofMinutes(1));
 			assertThat(peer().received()).isEmpty();
 		}
 
@@ -900,7 +903,7 @@ class SwimProtocolTests {
 
 		@Test
 		void ignoresRumors() {
-			peer().tell(node().uri(), alive(7));
+			peer().gossip(node().uri(), alive(7));
 			settle();
 			assertThat(node().member(uri(7))).isNull();
 		}
@@ -911,23 +914,23 @@ class SwimProtocolTests {
 	void aPayloadThatChangesIsInTheNextPing() {
 		this.node.protocol().addMember(this.peer.uri());
 		this.node.protocol().setPayload(Map.of("k", "v"));
-		this.mesh.advance(Duration.ofSeconds(2));
+		this.cluster.advance(Duration.ofSeconds(2));
 		assertThat(this.peer.last(Message.Ping.class).rumors().get(1).payload()).isEqualTo(payload("k", "v"));
 	}
 
 	@Test
 	void aNodeThatCannotBeReachedByItselfDeclaresItselfDead() {
-		this.mesh.cut(this.node.uri(), this.node.uri());
-		this.mesh.advance(Duration.ofSeconds(6));
+		this.cluster.cut(this.node.uri(), this.node.uri());
+		this.cluster.advance(Duration.ofSeconds(6));
 		assertThat(this.node.myself().status()).isEqualTo(MemberStatus.DEAD);
 	}
 
 	@Test
 	void clocksAreComparedInBothDirections() {
-		VirtualNode ahead = this.mesh.node(5);
+		VirtualNode ahead = this.cluster.node(5);
 		ahead.environment().setClockAhead(Duration.ofSeconds(3));
 		ahead.begin(this.node);
-		this.mesh.advance(Duration.ofSeconds(6));
+		this.cluster.advance(Duration.ofSeconds(6));
 		assertThat(List.of(this.node.member(ahead.uri()).clockDelta(), ahead.member(this.node.uri()).clockDelta()))
 			.containsExactly(Duration.ofSeconds(3), Duration.ofSeconds(-3));
 	}
@@ -935,10 +938,10 @@ class SwimProtocolTests {
 	@ParameterizedTest
 	@ValueSource(ints = { -3600, 3600 })
 	void clockDeltaIsCorrectedByTheNextProbeAfterAClockJump(int seconds) {
-		VirtualNode other = this.mesh.node(5).begin(this.node);
-		this.mesh.advance(Duration.ofSeconds(6));
+		VirtualNode other = this.cluster.node(5).begin(this.node);
+		this.cluster.advance(Duration.ofSeconds(6));
 		this.node.environment().setClockAhead(Duration.ofSeconds(seconds));
-		this.mesh.advance(Duration.ofSeconds(6));
+		this.cluster.advance(Duration.ofSeconds(6));
 		assertThat(List.of(this.node.member(other.uri()).clockDelta(), other.member(this.node.uri()).clockDelta()))
 			.containsExactly(Duration.ofSeconds(-seconds), Duration.ofSeconds(seconds));
 	}
@@ -957,11 +960,11 @@ class SwimProtocolTests {
 	}
 
 	private void settle() {
-		this.mesh.advance(A_MOMENT);
+		this.cluster.advance(MOMENT);
 	}
 
-	private VirtualMesh mesh() {
-		return this.mesh;
+	private VirtualSwimCluster cluster() {
+		return this.cluster;
 	}
 
 	private VirtualNode node() {

@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.membership.MemberUri;
+import io.membership.support.UriIndex;
+import io.membership.swim.state.MemberStore;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.BeforeTry;
-
-import io.membership.MemberUri;
-import io.membership.support.UriIndex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,12 +61,12 @@ class UriIndexPropertyTests {
 	}
 
 	private void toggle(MemberUri uri) {
-		Integer place = this.expected.remove(uri);
-		if (place == null) {
+		Integer position = this.expected.remove(uri);
+		if (position == null) {
 			add(uri);
 		}
 		else {
-			remove(uri, place);
+			remove(uri, position);
 		}
 	}
 
@@ -77,14 +77,14 @@ class UriIndexPropertyTests {
 	}
 
 	/** Removes a URI as the member store does, by moving the last URI into the gap. */
-	private void remove(MemberUri uri, int place) {
+	private void remove(MemberUri uri, int position) {
 		this.index.remove(uri);
 		int end = this.array.size() - 1;
-		if (place != end) {
+		if (position != end) {
 			MemberUri last = this.array.get(end);
-			this.index.move(last, place);
-			this.array.set(place, last);
-			this.expected.put(last, place);
+			this.index.move(last, position);
+			this.array.set(position, last);
+			this.expected.put(last, position);
 		}
 		this.array.remove(end);
 	}

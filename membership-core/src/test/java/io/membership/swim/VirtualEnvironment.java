@@ -23,9 +23,12 @@ import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
 import io.membership.message.WireFormat;
-import io.membership.test.ManualTime;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Sealing;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.SendResult;
+import io.membership.test.ManualClock;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,31 +36,31 @@ import org.jspecify.annotations.Nullable;
  * seeded randomness and real message encoding. It records all output of the protocol for
  * assertions.
  */
-final class VirtualEnvironment implements Environment {
+public final class VirtualEnvironment implements Environment {
 
-	private final ManualTime time;
+	private final ManualClock time;
 
 	private final RandomGenerator random;
 
-	private final Post post;
+	private final PacketSender sender;
 
-	private final Map<MemberUri, Member> view = new LinkedHashMap<>();
+	private final Map<MemberUri, Member> members = new LinkedHashMap<>();
 
 	private final List<MembershipEvent> events = new ArrayList<>();
 
 	private final List<PublishedEvent> published = new ArrayList<>();
 
-	private final Counts counts = new Counts();
+	private final RecordingObserver counts = new RecordingObserver();
 
 	private final List<MemberUri> broadcastAddresses = new ArrayList<>();
 
-	private DatagramCodec codec = new DatagramCodec(Sealing.none());
+	private PacketCodec codec = new PacketCodec(PacketCipher.none());
 
 	private final List<@Nullable MemberUri> foreign = new ArrayList<>();
 
-	private final List<MemberUri> doubted = new ArrayList<>();
+	private final List<MemberUri> recheckedAddresses = new ArrayList<>();
 
-	private final List<MemberUri> confirmed = new ArrayList<>();
+	private final List<MemberUri> confirmedAddresses = new ArrayList<>();
 
 	private final List<MemberUri> lossyPaths = new ArrayList<>();
 
@@ -67,7 +70,7 @@ final class VirtualEnvironment implements Environment {
 
 	private boolean searchFailing;
 
-	private final Map<MemberUri, List<MemberUri>> sharing = new HashMap<>();
+	private final Map<MemberUri, List<MemberUri>> membersByAddress = new HashMap<>();
 
 	/**
 	 * The listener of each lifeline (idle TCP connection for crash detection), or {@code
@@ -77,7 +80,7 @@ final class VirtualEnvironment implements Environment {
 
 	private long cluster;
 
-	private boolean speaksIpv6;
+	private boolean usesIpv6;
 
 	private Duration clockAhead = Duration.ZERO;
 
@@ -85,43 +88,43 @@ final class VirtualEnvironment implements Environment {
 
 	private final Set<MemberUri> reachedOnlyByTcp = new HashSet<>();
 
-	VirtualEnvironment(ManualTime time, RandomGenerator random, Post post) {
+	public VirtualEnvironment(ManualClock time, RandomGenerator random, PacketSender sender) {
 		this.time = time;
 		this.random = random;
-		this.post = post;
+		this.sender = sender;
 	}
 
 	/** Returns an environment that reports every message as sent and delivers none. */
-	static VirtualEnvironment lonely() {
-		return new VirtualEnvironment(new ManualTime(), new SplittableRandom(1),
-				(to, message, datagram) -> SendResult.SENT);
+	public static VirtualEnvironment isolated() {
+		return new VirtualEnvironment(new ManualClock(), new SplittableRandom(1),
+				(to, message, packet) -> SendResult.SENT);
 	}
 
-	ManualTime time() {
+	public ManualClock time() {
 		return this.time;
 	}
 
 	/** Returns the published member list. */
-	Map<MemberUri, Member> view() {
-		return this.view;
+	public Map<MemberUri, Member> members() {
+		return this.members;
 	}
 
 	/** Returns all membership events, oldest first. */
-	List<MembershipEvent> events() {
+	public List<MembershipEvent> events() {
 		return this.events;
 	}
 
-	Counts counts() {
+	public RecordingObserver counts() {
 		return this.counts;
 	}
 
-	DatagramCodec codec() {
+	public PacketCodec codec() {
 		return this.codec;
 	}
 
 	/** Changes the packet encryption, as a key change does. */
-	void seal(Sealing sealing) {
-		this.codec = new DatagramCodec(sealing);
+	public void setEncryption(PacketCipher sealing) {
+		this.codec = new PacketCodec(sealing);
 	}
 
 	/** Sets the ID of the cluster that this node belongs to. */
@@ -134,13 +137,13 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	/** Accounts for the IPv6 header, which is 20 bytes longer, in all packets. */
-	void speakIpv6() {
-		this.speaksIpv6 = true;
+	public void useIpv6() {
+		this.usesIpv6 = true;
 	}
 
 	@Override
-	public int inOnePiece(MemberUri to, int maxPacketSize) {
-		return this.speaksIpv6 ? maxPacketSize - 20 : maxPacketSize;
+	public int maxUnfragmentedSize(MemberUri to, int maxPacketSize) {
+		return this.usesIpv6 ? maxPacketSize - 20 : maxPacketSize;
 	}
 
 	/** Returns the members whose path was reported to drop large packets. */
@@ -159,7 +162,7 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	@Override
-	public void foreign(@Nullable MemberUri peer, long cluster) {
+	public void onForeignCluster(@Nullable MemberUri peer, long cluster) {
 		this.foreign.add(peer);
 	}
 
@@ -167,7 +170,7 @@ final class VirtualEnvironment implements Environment {
 	 * Enables lifelines and returns their listeners by member, so that a test can open or
 	 * break each lifeline.
 	 */
-	Map<MemberUri, LifelineListener> withLifelines() {
+	public Map<MemberUri, LifelineListener> withLifelines() {
 		this.lifelines = new HashMap<>();
 		return this.lifelines;
 	}
@@ -187,33 +190,33 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	/** Returns the member of each address recheck, in order. */
-	List<MemberUri> doubted() {
-		return this.doubted;
+	public List<MemberUri> recheckedAddresses() {
+		return this.recheckedAddresses;
 	}
 
 	@Override
 	public void recheckAddress(MemberUri member) {
-		this.doubted.add(member);
+		this.recheckedAddresses.add(member);
 	}
 
 	/** Returns the member of each address confirmation, in order. */
-	List<MemberUri> confirmed() {
-		return this.confirmed;
+	public List<MemberUri> confirmedAddresses() {
+		return this.confirmedAddresses;
 	}
 
 	@Override
 	public void confirmAddress(MemberUri member) {
-		this.confirmed.add(member);
+		this.confirmedAddresses.add(member);
 	}
 
 	/** Sets the result of subsequent seed lookups. */
-	void setSeeds(Collection<MemberUri> found) {
+	public void setSeeds(Collection<MemberUri> found) {
 		this.seeds.clear();
 		this.seeds.addAll(found);
 	}
 
 	/** Returns the number of seed lookups. */
-	int searches() {
+	public int searches() {
 		return this.searches;
 	}
 
@@ -224,32 +227,32 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	@Override
-	public boolean isSearchFailing() {
+	public boolean isSeedDiscoveryFailing() {
 		return this.searchFailing;
 	}
 
 	/** Sets whether seed lookups are reported as failing. */
-	void setSearchFailing(boolean failing) {
+	public void setSearchFailing(boolean failing) {
 		this.searchFailing = failing;
 	}
 
 	/** Makes the URI resolve to the address of the given member. */
-	void setAt(MemberUri uri, MemberUri member) {
-		this.sharing.put(uri, List.of(member));
+	public void setMemberAt(MemberUri uri, MemberUri member) {
+		this.membersByAddress.put(uri, List.of(member));
 	}
 
 	@Override
-	public Collection<MemberUri> at(MemberUri uri) {
-		return this.sharing.getOrDefault(uri, List.of());
+	public Collection<MemberUri> membersAt(MemberUri uri) {
+		return this.membersByAddress.getOrDefault(uri, List.of());
 	}
 
 	/** Sets the offset of the wall clock. A negative offset sets the clock back. */
-	void setClockAhead(Duration clockAhead) {
+	public void setClockAhead(Duration clockAhead) {
 		this.clockAhead = clockAhead;
 	}
 
 	/** Makes members appear to be reached by TCP connections that take time to open. */
-	void setConnectionDelay(Duration delay) {
+	public void setConnectionDelay(Duration delay) {
 		this.connectionDelay = delay;
 	}
 
@@ -258,7 +261,7 @@ final class VirtualEnvironment implements Environment {
 		return this.connectionDelay;
 	}
 
-	void reachOnlyByTcp(MemberUri member) {
+	public void reachOnlyByTcp(MemberUri member) {
 		this.reachedOnlyByTcp.add(member);
 	}
 
@@ -268,7 +271,7 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	/** Attaches this host to one more network. */
-	void addNetwork(MemberUri broadcastAddress) {
+	public void addNetwork(MemberUri broadcastAddress) {
 		this.broadcastAddresses.add(broadcastAddress);
 	}
 
@@ -289,12 +292,12 @@ final class VirtualEnvironment implements Environment {
 
 	@Override
 	public SendResult send(MemberUri to, Message message) {
-		return this.post.send(to, message, this.codec.encode(message));
+		return this.sender.send(to, message, this.codec.encode(message));
 	}
 
 	@Override
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
-		this.post.probeRefusal(to, message, this.codec.encode(message), onRefused);
+		this.sender.probeRefusal(to, message, this.codec.encode(message), onRefused);
 	}
 
 	@Override
@@ -313,17 +316,17 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	@Override
-	public void show(Sighting member) {
-		this.view.put(member.known().uri(), member.toMember());
+	public void publishMember(MemberSnapshot member) {
+		this.members.put(member.state().uri(), member.toMember());
 	}
 
 	@Override
-	public void hide(MemberUri uri) {
-		this.view.remove(uri);
+	public void unpublishMember(MemberUri uri) {
+		this.members.remove(uri);
 	}
 
 	@Override
-	public void changed(Supplier<MembershipEvent> event) {
+	public void notifyChange(Supplier<MembershipEvent> event) {
 		this.events.add(event.get());
 	}
 
@@ -344,19 +347,19 @@ final class VirtualEnvironment implements Environment {
 
 	/** Sends the packets of a node. */
 	@FunctionalInterface
-	interface Post {
+	public interface PacketSender {
 
-		SendResult send(MemberUri to, Message message, byte[] datagram);
+		SendResult send(MemberUri to, Message message, byte[] packet);
 
 		/** Sends a refusal probe as an ordinary packet that is never refused. */
-		default void probeRefusal(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
-			send(to, message, datagram);
+		default void probeRefusal(MemberUri to, Message message, byte[] packet, Runnable onRefused) {
+			send(to, message, packet);
 		}
 
 	}
 
 	/** Records the calls to the observer. */
-	static final class Counts implements MembershipObserver {
+	public static final class RecordingObserver implements MembershipObserver {
 
 		private final List<Duration> pauses = new ArrayList<>();
 
@@ -376,7 +379,7 @@ final class VirtualEnvironment implements Environment {
 			return this.pauses;
 		}
 
-		int multiplier() {
+		public int multiplier() {
 			return this.multiplier;
 		}
 
@@ -397,11 +400,11 @@ final class VirtualEnvironment implements Environment {
 			return this.refusedEvents;
 		}
 
-		List<DropReason> dropped() {
+		public List<DropReason> dropped() {
 			return this.dropped;
 		}
 
-		List<ProbeOutcome> probed() {
+		public List<ProbeOutcome> probed() {
 			return this.probed;
 		}
 

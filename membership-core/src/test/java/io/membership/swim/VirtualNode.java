@@ -3,8 +3,6 @@ package io.membership.swim;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Member;
@@ -13,15 +11,17 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.publication.Publications;
-import io.membership.wire.Decoded;
+import io.membership.publication.EventBroadcaster;
+import io.membership.swim.state.SendResult;
+import io.membership.wire.DecodeResult;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A real {@link SwimProtocol} instance in a {@link VirtualMesh}.
+ * A real {@link SwimProtocol} instance in a {@link VirtualSwimCluster}.
  */
-final class VirtualNode implements VirtualMesh.Endpoint {
+public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 
-	private final VirtualMesh mesh;
+	private final VirtualSwimCluster cluster;
 
 	private final VirtualEnvironment environment;
 
@@ -29,33 +29,33 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 
 	private MemberUri uri;
 
-	VirtualNode(VirtualMesh mesh, MemberUri uri, MembershipOptions options, RandomGenerator random) {
-		this.mesh = mesh;
+	VirtualNode(VirtualSwimCluster cluster, MemberUri uri, MembershipOptions options, RandomGenerator random) {
+		this.cluster = cluster;
 		this.uri = uri;
-		this.environment = new VirtualEnvironment(mesh.time(), random, new Mail());
-		this.protocol = new SwimProtocol(this.environment, options, uri, Publications::new);
+		this.environment = new VirtualEnvironment(cluster.time(), random, new NetworkSender());
+		this.protocol = new SwimProtocol(this.environment, options, uri, EventBroadcaster::new);
 	}
 
 	/** Starts the node without any other members. */
-	VirtualNode begin() {
+	public VirtualNode begin() {
 		this.protocol.appear(1, this.environment.format().emptyPayload());
 		this.protocol.begin();
 		return this;
 	}
 
 	/** Starts the node and adds the given endpoints as members. */
-	VirtualNode begin(VirtualMesh.Endpoint... others) {
+	public VirtualNode begin(VirtualSwimCluster.Endpoint... others) {
 		begin();
-		for (VirtualMesh.Endpoint other : others) {
+		for (VirtualSwimCluster.Endpoint other : others) {
 			this.protocol.addMember(other.uri());
 		}
 		return this;
 	}
 
 	/** Stops the node and disconnects it from the network. */
-	void crash() {
+	public void crash() {
 		this.protocol.stop();
-		this.mesh.remove(this);
+		this.cluster.remove(this);
 	}
 
 	/**
@@ -63,22 +63,23 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 	 */
 	VirtualNode restart(int number) {
 		crash();
-		return this.mesh.node(number, this.protocol.options());
+		return this.cluster.node(number, this.protocol.options());
 	}
 
-	void moveTo(MemberUri other) {
+	public void moveTo(MemberUri other) {
 		MemberUri before = this.uri;
 		this.uri = other;
-		this.mesh.rename(before, this);
+		this.cluster.rename(before, this);
 		this.protocol.moveTo(other);
 	}
 
 	@Override
-	public void receive(byte[] datagram, MemberUri from) {
-		Decoded decoded = this.protocol.inbox().isOversized(datagram.length) ? new Decoded.Dropped(DropReason.OVERSIZED)
-				: this.environment.codec().decode(datagram, datagram.length);
-		if (decoded instanceof Decoded.Understood understood) {
-			this.protocol.inbox().credit(understood.message().sender(), datagram.length);
+	public void receive(byte[] packet, MemberUri from) {
+		DecodeResult decoded = this.protocol.inbox().isOversized(packet.length)
+				? new DecodeResult.Dropped(DropReason.OVERSIZED)
+				: this.environment.codec().decode(packet, packet.length);
+		if (decoded instanceof DecodeResult.Success understood) {
+			this.protocol.inbox().credit(understood.message().sender(), packet.length);
 			this.protocol.inbox().receive(understood.message());
 		}
 		else {
@@ -91,49 +92,49 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return this.uri;
 	}
 
-	SwimProtocol protocol() {
+	public SwimProtocol protocol() {
 		return this.protocol;
 	}
 
-	Parts parts() {
-		return this.protocol.parts();
+	Wiring parts() {
+		return this.protocol.wiring();
 	}
 
-	VirtualEnvironment environment() {
+	public VirtualEnvironment environment() {
 		return this.environment;
 	}
 
 	/** Returns the membership events of this node, oldest first. */
-	List<MembershipEvent> events() {
+	public List<MembershipEvent> events() {
 		return this.environment.events();
 	}
 
-	@Nullable Member member(MemberUri uri) {
-		return this.environment.view().get(uri);
+	@Nullable public Member member(MemberUri uri) {
+		return this.environment.members().get(uri);
 	}
 
-	Member myself() {
-		return this.environment.view().get(this.uri);
+	public Member myself() {
+		return this.environment.members().get(this.uri);
 	}
 
 	/**
 	 * Returns the status of an endpoint in this node's member list, or {@code null} if it
 	 * is not listed.
 	 */
-	@Nullable MemberStatus statusOf(VirtualMesh.Endpoint other) {
+	@Nullable public MemberStatus statusOf(VirtualSwimCluster.Endpoint other) {
 		Member member = member(other.uri());
 		return (member != null) ? member.status() : null;
 	}
 
-	boolean sees(VirtualMesh.Endpoint other, MemberStatus status) {
+	public boolean sees(VirtualSwimCluster.Endpoint other, MemberStatus status) {
 		return statusOf(other) == status;
 	}
 
 	/**
 	 * Returns whether this node's member list has exactly {@code count} alive members.
 	 */
-	boolean seesAlive(int count) {
-		return this.environment.view()
+	public boolean seesAlive(int count) {
+		return this.environment.members()
 			.values()
 			.stream()
 			.filter((member) -> member.status() == MemberStatus.ALIVE)
@@ -146,20 +147,20 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 	}
 
 	/** Sends this node's packets over the simulated network. */
-	private final class Mail implements VirtualEnvironment.Post {
+	private final class NetworkSender implements VirtualEnvironment.PacketSender {
 
 		@Override
-		public SendResult send(MemberUri to, Message message, byte[] datagram) {
-			if (datagram.length > VirtualNode.this.protocol.options().maxPacketSize()) {
+		public SendResult send(MemberUri to, Message message, byte[] packet) {
+			if (packet.length > VirtualNode.this.protocol.options().maxPacketSize()) {
 				VirtualNode.this.environment.counts().dropped(DropReason.TOO_LARGE);
 				return SendResult.TOO_LARGE;
 			}
-			return VirtualNode.this.mesh.send(VirtualNode.this, to, datagram);
+			return VirtualNode.this.cluster.send(VirtualNode.this, to, packet);
 		}
 
 		@Override
-		public void probeRefusal(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
-			VirtualNode.this.mesh.probeRefusal(VirtualNode.this.uri, to, datagram, onRefused);
+		public void probeRefusal(MemberUri to, Message message, byte[] packet, Runnable onRefused) {
+			VirtualNode.this.cluster.probeRefusal(VirtualNode.this.uri, to, packet, onRefused);
 		}
 
 	}
@@ -168,9 +169,10 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 	 * Gives this node a status in its own member list, as failed self-probes do with
 	 * extensions off. The node stops receiving its own packets, so it does not refute.
 	 */
-	void declareSelf(MemberStatus status) {
-		this.mesh.cut(uri(), uri());
-		parts().rumors().start(uri(), status, myself().incarnation(), null, Evidence.own(Evidence.Cause.PROBE_FAILED));
+	public void declareSelf(MemberStatus status) {
+		this.cluster.cut(uri(), uri());
+		parts().gossip()
+			.originate(uri(), status, myself().incarnation(), null, Evidence.own(Evidence.Cause.PROBE_FAILED));
 	}
 
 }

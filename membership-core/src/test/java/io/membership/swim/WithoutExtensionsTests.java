@@ -30,32 +30,32 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.LEFT;
 import static io.membership.MemberStatus.NON_DECRYPTABLE;
 import static io.membership.MemberStatus.SUSPECT;
-import static io.membership.swim.Samples.EMPTY;
-import static io.membership.swim.Samples.alive;
-import static io.membership.swim.Samples.payload;
-import static io.membership.swim.Samples.payloadOfSize;
-import static io.membership.swim.Samples.rumor;
-import static io.membership.swim.Samples.uri;
-import static io.membership.swim.Samples.urisOf;
+import static io.membership.swim.SwimTestData.EMPTY;
+import static io.membership.swim.SwimTestData.alive;
+import static io.membership.swim.SwimTestData.payload;
+import static io.membership.swim.SwimTestData.payloadOfSize;
+import static io.membership.swim.SwimTestData.rumor;
+import static io.membership.swim.SwimTestData.uri;
+import static io.membership.swim.SwimTestData.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests that a node with extensions off behaves like Tarantool in its packets and its
- * member list. A new rule that fails here must check {@link MemberTable#isReference()}.
+ * member list. A new rule that fails here must check {@code MemberTable.isTarantoolMode}.
  */
 class WithoutExtensionsTests {
 
-	private static final MemberUri ME = uri(1);
+	private static final MemberUri SELF = uri(1);
 
-	private static final Duration A_MOMENT = Duration.ofMillis(1);
+	private static final Duration MOMENT = Duration.ofMillis(1);
 
-	private final VirtualMesh mesh = new VirtualMesh(28);
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(28);
 
-	private final VirtualNode node = this.mesh.node(1, MembershipOptions.REFERENCE);
+	private final VirtualNode node = this.cluster.node(1, MembershipOptions.REFERENCE);
 
-	private final FakePeer peer = this.mesh.peer(2);
+	private final FakePeer peer = this.cluster.peer(2);
 
-	private final FakePeer other = this.mesh.peer(3);
+	private final FakePeer other = this.cluster.peer(3);
 
 	@BeforeEach
 	void begin() {
@@ -67,8 +67,8 @@ class WithoutExtensionsTests {
 
 	@Test
 	void itsFirstRumorHasATimeToLiveOfMinusInfinity() {
-		VirtualNode fresh = this.mesh.node(9, MembershipOptions.REFERENCE);
-		this.mesh.route(fresh, fresh.uri(), this.other);
+		VirtualNode fresh = this.cluster.node(9, MembershipOptions.REFERENCE);
+		this.cluster.route(fresh, fresh.uri(), this.other);
 		fresh.begin();
 		run(1);
 		assertThat(this.other.received(Message.Ping.class).get(0).rumors()).extracting(Rumor::timeToLive)
@@ -80,23 +80,24 @@ class WithoutExtensionsTests {
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
 	void randomMessagesGetExactlyTarantoolsResponses(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
-		Model model = new Model();
+		TarantoolModel model = new TarantoolModel();
 		for (int step = 0; step < 400; step++) {
 			Rumor rumor = new Rumor(uri(random.nextInt(1, 6)),
 					List.of(MemberStatus.values()).get(random.nextInt(7) % 5), 1L + step / 20 + random.nextInt(2),
 					random.nextBoolean() ? null : random.nextBoolean() ? EMPTY : payload("k", step),
 					random.nextInt(-2, 12) / 2.0);
-			int before = this.mesh.datagrams();
-			if (random.nextInt(4) == 0 && !rumor.uri().equals(ME)) {
+			int before = this.cluster.packetCount();
+			if (random.nextInt(4) == 0 && !rumor.uri().equals(SELF)) {
 				assertThat(sync(rumor)).as("step %d", step).containsExactlyInAnyOrderElementsOf(model.sync(rumor));
 			}
 			else {
-				model.hear(rumor);
-				List<Rumor> told = ping(rumor);
-				assertThat(told).as("step %d", step).containsExactlyInAnyOrderElementsOf(model.tell(this.peer.uri()));
-				assertThat(urisOf(told).indexOf(ME)).isEqualTo(model.known.containsKey(this.peer.uri()) ? 1 : 0);
+				model.receive(rumor);
+				List<Rumor> gossiped = ping(rumor);
+				assertThat(gossiped).as("step %d", step)
+					.containsExactlyInAnyOrderElementsOf(model.rumorsFor(this.peer.uri()));
+				assertThat(urisOf(gossiped).indexOf(SELF)).isEqualTo(model.known.containsKey(this.peer.uri()) ? 1 : 0);
 			}
-			assertThat(this.mesh.datagrams() - before).isEqualTo(2);
+			assertThat(this.cluster.packetCount() - before).isEqualTo(2);
 		}
 	}
 
@@ -104,12 +105,12 @@ class WithoutExtensionsTests {
 	@EnumSource
 	void higherIncarnationWinsAndThenHigherStatus(MemberStatus known) {
 		int number = 10;
-		for (MemberStatus told : MemberStatus.values()) {
+		for (MemberStatus gossiped : MemberStatus.values()) {
 			for (int incarnation = 4; incarnation <= 6; incarnation++) {
 				MemberUri subject = uri(number++);
-				ping(rumor(subject, known, 5), rumor(subject, told, incarnation));
-				boolean wins = incarnation > 5 || (incarnation == 5 && told.code() > known.code());
-				assertThat(this.node.member(subject).status()).isEqualTo(wins ? told : known);
+				ping(rumor(subject, known, 5), rumor(subject, gossiped, incarnation));
+				boolean wins = incarnation > 5 || (incarnation == 5 && gossiped.code() > known.code());
+				assertThat(this.node.member(subject).status()).isEqualTo(wins ? gossiped : known);
 			}
 		}
 	}
@@ -123,12 +124,12 @@ class WithoutExtensionsTests {
 
 	@Test
 	void anotherPayloadInItsOwnIncarnationIsIgnored() {
-		assertThat(ping(rumor(ME, ALIVE, 1, payload("k", 1)))).containsExactly(rumor(ME, ALIVE, 1, EMPTY));
+		assertThat(ping(rumor(SELF, ALIVE, 1, payload("k", 1)))).containsExactly(rumor(SELF, ALIVE, 1, EMPTY));
 	}
 
 	@Test
 	void initialPayloadReachesTheNodeThatAddedTheMember() {
-		VirtualNode added = this.mesh.node(4);
+		VirtualNode added = this.cluster.node(4);
 		added.protocol().appear(1, payload("k", "v"));
 		this.node.protocol().addMember(added.uri());
 		run(3000);
@@ -144,7 +145,7 @@ class WithoutExtensionsTests {
 
 	@Test
 	void nonMemberGetsFullPacketsImmediately() {
-		IntStream.range(10, 200).forEach((number) -> this.other.tell(ME, alive(number)));
+		IntStream.range(10, 200).forEach((number) -> this.other.gossip(SELF, alive(number)));
 		ping();
 		sync();
 		assertThat(this.peer.sizes()).hasSize(2).allMatch((size) -> size > 1450 && size <= 1472);
@@ -155,7 +156,8 @@ class WithoutExtensionsTests {
 
 	@Test
 	void theAnswerGoesToTheSenderFieldWithAllKeys() {
-		this.peer.send(ME, new Message.Ping(uri(3), this.peer.data(uri(4), ME, Map.of("x", List.of(7L))), List.of()));
+		this.peer.send(SELF,
+				new Message.Ping(uri(3), this.peer.data(uri(4), SELF, Map.of("x", List.of(7L))), List.of()));
 		run(1);
 		assertThat(this.other.last(Message.Ack.class).data().extra()).isEqualTo(Map.of("x", List.of(7L)));
 		assertThat(this.peer.received()).isEmpty();
@@ -164,17 +166,17 @@ class WithoutExtensionsTests {
 	@Test
 	void pingsAndAcksAreForwardedOnceAndUnchanged() {
 		ProbeData data = this.peer.data(uri(2), uri(3), Map.of("k", "v"));
-		this.peer.send(ME, new Message.Ping(uri(2), data, List.of(alive(2), alive(3))));
+		this.peer.send(SELF, new Message.Ping(uri(2), data, List.of(alive(2), alive(3))));
 		run(500);
 		assertThat(this.other.received(Message.Ping.class)).extracting(Message.Ping::data).containsExactly(data);
-		this.other.send(ME, new Message.Ack(uri(3), data.answered(5), List.of()));
+		this.other.send(SELF, new Message.Ack(uri(3), data.withAnsweredAt(5), List.of()));
 		run(1);
-		assertThat(this.peer.received()).singleElement().extracting("data").isEqualTo(data.answered(5));
+		assertThat(this.peer.received()).singleElement().extracting("data").isEqualTo(data.withAnsweredAt(5));
 	}
 
 	@Test
 	void oversizedPacketIsDropped() {
-		this.peer.ping(ME, rumor(uri(3), ALIVE, 1, payloadOfSize(1450)));
+		this.peer.ping(SELF, rumor(uri(3), ALIVE, 1, payloadOfSize(1450)));
 		run(1);
 		assertThat(this.peer.received()).isEmpty();
 		assertThat(this.node.statusOf(this.other)).isNull();
@@ -184,7 +186,7 @@ class WithoutExtensionsTests {
 	@EnumSource
 	void onlyDeadMembersBecomeNonDecryptable(MemberStatus status) {
 		ping(this.other.rumor(status, 1));
-		this.other.sendGarbage(ME);
+		this.other.sendGarbage(SELF);
 		run(1);
 		assertThat(this.node.statusOf(this.other)).isEqualTo((status == DEAD) ? NON_DECRYPTABLE : status);
 	}
@@ -195,7 +197,7 @@ class WithoutExtensionsTests {
 	void eachRoundProbesAllMembersOnceExceptThoseThatLeftBeforeIt() {
 		List<FakePeer> members = members(5);
 		ping(rumor(uri(10), DEAD, 1), rumor(uri(11), NON_DECRYPTABLE, 1), rumor(uri(12), LEFT, 1));
-		members.get(0).silent();
+		members.get(0).stopAnswering();
 		run(1000);
 		ping(rumor(uri(13), LEFT, 1), rumor(uri(14), LEFT, 1));
 		run(4000 + 100 * 3000);
@@ -205,13 +207,13 @@ class WithoutExtensionsTests {
 
 	@Test
 	void unresponsiveMemberGetsThreeIndirectProbesThenIsSuspectThenDead() {
-		List<FakePeer> helpers = members(5);
+		List<FakePeer> indirectProbers = members(5);
 		ping(alive(3));
 		ProbeData probe = nextProbeOfOther();
 		run(199);
-		assertThat(asked(helpers, probe)).isEmpty();
+		assertThat(asked(indirectProbers, probe)).isEmpty();
 		run(2);
-		assertThat(asked(helpers, probe)).hasSize(3);
+		assertThat(asked(indirectProbers, probe)).hasSize(3);
 		assertThat(untilOtherIs(SUSPECT)).isBetween(798L, 800L);
 		assertThat(untilOtherIs(DEAD)).isEqualTo(3000);
 	}
@@ -220,7 +222,7 @@ class WithoutExtensionsTests {
 	void withoutIndirectProbersAFailedProbeSuspectsDespiteANewIncarnation() {
 		ping(alive(3));
 		nextProbeOfOther();
-		this.other.tell(ME, this.other.alive(2));
+		this.other.gossip(SELF, this.other.alive(2));
 		assertThat(untilOtherIs(SUSPECT)).isBetween(199L, 200L);
 	}
 
@@ -228,22 +230,22 @@ class WithoutExtensionsTests {
 	void suspectTimeoutCountsFromTheLastAck() {
 		ping(this.other.answering().rumor(SUSPECT, 1));
 		nextProbeOfOther();
-		this.other.silent();
+		this.other.stopAnswering();
 		assertThat(untilOtherIs(DEAD)).isBetween(3000L, 4000L);
 	}
 
 	@Test
 	void indirectProbersAreChosenRandomlyForEachProbe() {
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().indirectProbes(1).build());
-		List<FakePeer> helpers = members(3);
+		List<FakePeer> indirectProbers = members(3);
 		ping(alive(3));
 		Set<FakePeer> drawn = new HashSet<>();
 		for (int i = 0; i < 30; i++) {
 			ProbeData probe = nextProbeOfOther();
 			run(201);
-			FakePeer helper = asked(helpers, probe).get(0);
-			helper.ack(ME, probe);
-			drawn.add(helper);
+			FakePeer indirectProber = asked(indirectProbers, probe).get(0);
+			indirectProber.ack(SELF, probe);
+			drawn.add(indirectProber);
 		}
 		assertThat(drawn).hasSize(3);
 	}
@@ -253,18 +255,18 @@ class WithoutExtensionsTests {
 	@Test
 	void singleNodeSyncsWithItselfAtStartupAndEveryTenSeconds() {
 		run(29_500);
-		assertThat(this.mesh.datagrams()).isEqualTo(2 * (30 + 3));
+		assertThat(this.cluster.packetCount()).isEqualTo(2 * (30 + 3));
 	}
 
 	@Test
 	void syncIsRepeatedAfterTwoSecondsIfUnansweredAndOtherwiseAfterTen() {
-		this.mesh.cut(ME, ME);
+		this.cluster.cut(SELF, SELF);
 		ping(this.peer.answering().alive(1));
 		run(30_000);
 		untilSync();
 		assertThat(untilSync()).isEqualTo(2000);
-		this.other.send(ME, new Message.SyncAck(uri(3), List.of(rumor(uri(4), LEFT, 1)), List.of()));
-		this.other.send(ME, new Message.SyncRequest(uri(3), List.of(rumor(uri(5), LEFT, 1)), List.of()));
+		this.other.send(SELF, new Message.SyncAck(uri(3), List.of(rumor(uri(4), LEFT, 1)), List.of()));
+		this.other.send(SELF, new Message.SyncRequest(uri(3), List.of(rumor(uri(5), LEFT, 1)), List.of()));
 		assertThat(untilSync()).isEqualTo(10_000);
 	}
 
@@ -278,8 +280,8 @@ class WithoutExtensionsTests {
 		this.node.protocol().markLeft(uri(4));
 		this.node.protocol().leave();
 		run(1);
-		assertThat(this.other.received())
-			.isEqualTo((status == ALIVE) ? List.of(goodbye(uri(4), null), goodbye(ME, Samples.EMPTY)) : List.of());
+		assertThat(this.other.received()).isEqualTo((status == ALIVE)
+				? List.of(leaveMessage(uri(4), null), leaveMessage(SELF, SwimTestData.EMPTY)) : List.of());
 		assertThat(this.peer.received(Message.Leave.class)).isEmpty();
 	}
 
@@ -306,106 +308,106 @@ class WithoutExtensionsTests {
 	@Test
 	void unlistedMembersAreKeptWhileAliveAndAreStillGossiped() {
 		ping(alive(3), alive(4).withTimeToLive(9));
-		this.node.protocol().setAllowedMembers(List.of(ME, uri(4)));
-		assertThat(ping()).containsExactly(rumor(ME, ALIVE, 1, EMPTY), alive(4));
+		this.node.protocol().setAllowedMembers(List.of(SELF, uri(4)));
+		assertThat(ping()).containsExactly(rumor(SELF, ALIVE, 1, EMPTY), alive(4));
 		assertThat(ping(rumor(uri(3), DEAD, 1).withTimeToLive(1))).contains(rumor(uri(3), DEAD, 1));
 		assertThat(this.node.statusOf(this.other)).isNull();
 		ping(alive(3));
 		assertThat(this.node.statusOf(this.other)).isEqualTo(ALIVE);
 	}
 
-	private static Message goodbye(MemberUri leaver, @Nullable Payload payload) {
+	private static Message leaveMessage(MemberUri leaver, @Nullable Payload payload) {
 		return new Message.Leave(leaver, List.of(rumor(leaver, LEFT, 1).withPayload(payload).withTimeToLive(2)));
 	}
 
 	private List<Rumor> ping(Rumor... rumors) {
-		this.peer.ping(ME, rumors);
-		this.mesh.advance(A_MOMENT);
+		this.peer.ping(SELF, rumors);
+		this.cluster.advance(MOMENT);
 		return this.peer.last(Message.Ack.class).rumors();
 	}
 
 	private List<Rumor> sync(Rumor... entries) {
-		this.peer.send(ME, new Message.SyncRequest(this.peer.uri(), List.of(entries), List.of()));
-		this.mesh.advance(A_MOMENT);
+		this.peer.send(SELF, new Message.SyncRequest(this.peer.uri(), List.of(entries), List.of()));
+		this.cluster.advance(MOMENT);
 		return this.peer.last(Message.SyncAck.class).entries();
 	}
 
 	private List<FakePeer> members(int count) {
 		List<FakePeer> members = IntStream.range(10, 10 + count)
-			.mapToObj((number) -> this.mesh.peer(number).answering())
+			.mapToObj((number) -> this.cluster.peer(number).answering())
 			.toList();
 		members.forEach((member) -> ping(member.alive(1)));
 		return members;
 	}
 
-	private static List<FakePeer> asked(List<FakePeer> helpers, ProbeData probe) {
-		return helpers.stream()
-			.filter((helper) -> helper.received(Message.Ping.class)
+	private static List<FakePeer> asked(List<FakePeer> indirectProbers, ProbeData probe) {
+		return indirectProbers.stream()
+			.filter((indirectProber) -> indirectProber.received(Message.Ping.class)
 				.stream()
 				.anyMatch((ping) -> ping.data().equals(probe)))
 			.toList();
 	}
 
 	private ProbeData nextProbeOfOther() {
-		this.other.forget();
-		this.mesh.until("probed", Duration.ofMinutes(1), () -> !this.other.received(Message.Ping.class).isEmpty());
+		this.other.clearReceived();
+		this.cluster.until("probed", Duration.ofMinutes(1), () -> !this.other.received(Message.Ping.class).isEmpty());
 		return this.other.last(Message.Ping.class).data();
 	}
 
 	private long untilOtherIs(MemberStatus status) {
-		return this.mesh.until(status.toString(), Duration.ofMinutes(1), () -> this.node.sees(this.other, status))
+		return this.cluster.until(status.toString(), Duration.ofMinutes(1), () -> this.node.sees(this.other, status))
 			.toMillis();
 	}
 
 	private long untilSync() {
-		this.peer.forget();
-		return this.mesh
+		this.peer.clearReceived();
+		return this.cluster
 			.until("asked", Duration.ofMinutes(1), () -> !this.peer.received(Message.SyncRequest.class).isEmpty())
 			.toMillis();
 	}
 
 	private void run(long millis) {
-		this.mesh.advance(Duration.ofMillis(millis));
+		this.cluster.advance(Duration.ofMillis(millis));
 	}
 
 	/**
 	 * A model of Tarantool's rumor handling, for a cluster whose member list fits in one
 	 * packet.
 	 */
-	private static final class Model {
+	private static final class TarantoolModel {
 
-		private final Map<MemberUri, Rumor> known = new HashMap<>(Map.of(ME, rumor(ME, ALIVE, 1, EMPTY)));
+		private final Map<MemberUri, Rumor> known = new HashMap<>(Map.of(SELF, rumor(SELF, ALIVE, 1, EMPTY)));
 
 		private final Map<MemberUri, Rumor> pending = new HashMap<>();
 
-		void hear(Rumor rumor) {
+		void receive(Rumor rumor) {
 			Rumor before = this.known.get(rumor.uri());
-			if (rumor.isNewsTo(before)) {
-				Rumor news = rumor.uri().equals(ME)
-						? new Rumor(ME, ALIVE, rumor.incarnation() + 1, EMPTY, this.known.size()) : rumor;
-				Payload payload = (news.payload() != null || before == null) ? news.payload() : before.payload();
-				this.pending.put(news.uri(), news);
-				this.known.put(news.uri(), news.withPayload(payload).withTimeToLive(0));
+			if (rumor.supersedes(before)) {
+				Rumor update = rumor.uri().equals(SELF)
+						? new Rumor(SELF, ALIVE, rumor.incarnation() + 1, EMPTY, this.known.size()) : rumor;
+				Payload payload = (update.payload() != null || before == null) ? update.payload() : before.payload();
+				this.pending.put(update.uri(), update);
+				this.known.put(update.uri(), update.withPayload(payload).withTimeToLive(0));
 			}
 		}
 
 		List<Rumor> sync(Rumor entry) {
-			hear(entry.withTimeToLive(Integer.toBinaryString(this.known.size()).length() + 1));
+			receive(entry.withTimeToLive(Integer.toBinaryString(this.known.size()).length() + 1));
 			return this.known.values()
 				.stream()
-				.filter((mine) -> !mine.uri().equals(entry.uri()) || mine.isNewsTo(entry))
+				.filter((mine) -> !mine.uri().equals(entry.uri()) || mine.supersedes(entry))
 				.toList();
 		}
 
-		List<Rumor> tell(MemberUri recipient) {
+		List<Rumor> rumorsFor(MemberUri recipient) {
 			this.pending.replaceAll((uri, rumor) -> rumor.withTimeToLive(rumor.timeToLive() - 1));
-			List<Rumor> told = this.known.values()
+			List<Rumor> gossiped = this.known.values()
 				.stream()
 				.map((mine) -> this.pending.getOrDefault(mine.uri(),
 						mine.uri().equals(recipient) ? mine.withoutPayload() : mine))
 				.toList();
 			this.pending.values().removeIf((rumor) -> rumor.timeToLive() <= 0);
-			return told;
+			return gossiped;
 		}
 
 	}

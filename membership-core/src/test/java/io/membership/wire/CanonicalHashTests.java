@@ -92,11 +92,11 @@ class CanonicalHashTests {
 		Arbitrary<Object> values = new CodecPropertyTests().wireValues();
 		return Arbitraries.maps(Arbitraries.strings().ofMaxLength(5).filter(Utf8::isEncodable), values)
 			.ofMaxSize(5)
-			.map(Datagrams::pack);
+			.map(TestPackets::pack);
 	}
 
 	private static byte[] nested(byte[] payload, int value) {
-		PackedOutput out = new PackedOutput();
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
 		out.arrayHeader(2);
 		out.encoded(payload);
 		out.mapHeader(1);
@@ -119,13 +119,13 @@ class CanonicalHashTests {
 
 	/** Re-encodes a value as a Tarantool node does when it forwards the value. */
 	private static byte[] relayed(byte[] payload) {
-		PackedOutput out = new PackedOutput();
-		relay(new Input(payload), out);
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
+		relay(new MessagePackInput(payload), out);
 		return out.toByteArray();
 	}
 
-	private static void relay(Input in, PackedOutput out) {
-		switch (in.next().getValueType()) {
+	private static void relay(MessagePackInput in, ByteArrayMessagePackOutput out) {
+		switch (in.nextFormat().getValueType()) {
 			case FLOAT -> relayNumber(in.float64(), out);
 			case BINARY -> relayString(in.string(), out);
 			case ARRAY -> {
@@ -139,12 +139,12 @@ class CanonicalHashTests {
 			default -> {
 				int start = in.position();
 				in.skip();
-				out.encoded(in.since(start));
+				out.encoded(in.bytesSince(start));
 			}
 		}
 	}
 
-	private static void relayNumber(double value, PackedOutput out) {
+	private static void relayNumber(double value, ByteArrayMessagePackOutput out) {
 		if (LuaNumbers.isLong(value)) {
 			out.integer((long) value);
 		}
@@ -156,7 +156,7 @@ class CanonicalHashTests {
 		}
 	}
 
-	private static void relayString(byte[] bytes, PackedOutput out) {
+	private static void relayString(byte[] bytes, ByteArrayMessagePackOutput out) {
 		if (bytes.length < 32) {
 			out.encoded(new byte[] { (byte) (0xa0 | bytes.length) });
 		}
@@ -167,13 +167,13 @@ class CanonicalHashTests {
 	}
 
 	/** Tarantool does not preserve the order of a map, which sorting simulates. */
-	private static void relayMap(Input in, PackedOutput out) {
+	private static void relayMap(MessagePackInput in, ByteArrayMessagePackOutput out) {
 		int entries = in.mapHeader();
 		Map<String, byte[]> map = new LinkedHashMap<>();
 		for (int i = 0; i < entries; i++) {
-			PackedOutput key = new PackedOutput();
+			ByteArrayMessagePackOutput key = new ByteArrayMessagePackOutput();
 			relay(in, key);
-			PackedOutput value = new PackedOutput();
+			ByteArrayMessagePackOutput value = new ByteArrayMessagePackOutput();
 			relay(in, value);
 			map.put(HEX.formatHex(key.toByteArray()), value.toByteArray());
 		}

@@ -26,8 +26,8 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 
-import static io.membership.wire.Datagrams.SENDER;
-import static io.membership.wire.Datagrams.array;
+import static io.membership.wire.TestPackets.SENDER;
+import static io.membership.wire.TestPackets.array;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -42,25 +42,25 @@ class CodecPropertyTests {
 	/** One more than a one-byte array header can hold. */
 	private static final int MAX_RUMORS = 16;
 
-	private final DatagramCodec plain = new DatagramCodec(Sealing.none());
+	private final PacketCodec plain = new PacketCodec(PacketCipher.none());
 
-	private final DatagramCodec sealed = new DatagramCodec(Sealing.aes256Cbc(EncryptionKey.of("secret")));
+	private final PacketCodec encrypted = new PacketCodec(PacketCipher.aes256Cbc(EncryptionKey.of("secret")));
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void everyMessageRoundTrips(@ForAll("messages") Message message) {
-		for (DatagramCodec codec : List.of(this.plain, this.sealed)) {
-			byte[] datagram = codec.encode(message);
+		for (PacketCodec codec : List.of(this.plain, this.encrypted)) {
+			byte[] packet = codec.encode(message);
 
-			assertThat(codec.decode(datagram, datagram.length)).isEqualTo(new Decoded.Understood(message, 0));
+			assertThat(codec.decode(packet, packet.length)).isEqualTo(new DecodeResult.Success(message, 0));
 		}
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void probeDataIsReencodedUnchanged(@ForAll("probes") Message probe) {
-		byte[] datagram = this.plain.encode(probe);
-		Decoded.Understood understood = (Decoded.Understood) this.plain.decode(datagram, datagram.length);
+		byte[] packet = this.plain.encode(probe);
+		DecodeResult.Success success = (DecodeResult.Success) this.plain.decode(packet, packet.length);
 
-		assertThat(this.plain.encode(understood.message())).isEqualTo(datagram);
+		assertThat(this.plain.encode(success.message())).isEqualTo(packet);
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
@@ -81,10 +81,10 @@ class CodecPropertyTests {
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void messageWithinTheCapacityFitsThePacket(@ForAll("messages") Message message) {
-		int size = this.sealed.encode(message).length;
+		int size = this.encrypted.encode(message).length;
 
-		assertThat(this.sealed.sizeOf(message)).isLessThanOrEqualTo(this.sealed.capacity(size))
-			.isGreaterThan(this.sealed.capacity(size - 1));
+		assertThat(this.encrypted.sizeOf(message)).isLessThanOrEqualTo(this.encrypted.capacity(size))
+			.isGreaterThan(this.encrypted.capacity(size - 1));
 	}
 
 	@Property(edgeCases = EdgeCasesMode.NONE)
@@ -98,44 +98,44 @@ class CodecPropertyTests {
 
 	@Property
 	void arbitraryBytesNeverThrow(@ForAll @Size(max = 2000) byte[] bytes) {
-		HostileDatagramTests.assertUsable(Datagrams.decode(bytes));
-		this.sealed.decode(bytes, bytes.length);
+		MalformedPacketTests.assertUsable(TestPackets.decode(bytes));
+		this.encrypted.decode(bytes, bytes.length);
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void arbitraryDataNeverThrows(@ForAll("types") String type, @ForAll("wireValues") Object data,
 			@ForAll("wireValues") Object event) {
-		Decoded decoded = Datagrams
+		DecodeResult decoded = TestPackets
 			.decode(array(SENDER, type, data, array(event, array("a:1", event, data, data, event), data)));
 
-		assertThat(decoded).isInstanceOf(Decoded.Understood.class);
-		HostileDatagramTests.assertUsable(decoded);
+		assertThat(decoded).isInstanceOf(DecodeResult.Success.class);
+		MalformedPacketTests.assertUsable(decoded);
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void mutatedPacketNeverThrows(@ForAll("messages") Message message,
 			@ForAll @Size(min = 1, max = 8) List<Integer> places, @ForAll byte mask) {
-		byte[] datagram = this.plain.encode(message);
+		byte[] packet = this.plain.encode(message);
 		for (int place : places) {
-			datagram[Math.floorMod(place, datagram.length)] ^= mask;
+			packet[Math.floorMod(place, packet.length)] ^= mask;
 		}
 
-		HostileDatagramTests.assertUsable(Datagrams.decode(datagram));
+		MalformedPacketTests.assertUsable(TestPackets.decode(packet));
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void truncatedPacketIsMalformed(@ForAll("messages") Message message, @ForAll int place) {
-		byte[] datagram = this.plain.encode(message);
-		int length = Math.floorMod(place, datagram.length);
+		byte[] packet = this.plain.encode(message);
+		int length = Math.floorMod(place, packet.length);
 
-		assertThat(Datagrams.decode(Arrays.copyOf(datagram, length)))
-			.isEqualTo(new Decoded.Dropped(DropReason.MALFORMED));
+		assertThat(TestPackets.decode(Arrays.copyOf(packet, length)))
+			.isEqualTo(new DecodeResult.Dropped(DropReason.MALFORMED));
 	}
 
 	@Provide
 	Arbitrary<Message> messages() {
 		Arbitrary<List<Rumor>> rumors = rumors().list().ofMaxSize(MAX_RUMORS);
-		return Arbitraries.oneOf(probes(faithfulScalars().filter((value) -> !isExtension(value)).injectNull(0.1)),
+		return Arbitraries.oneOf(probes(losslessScalars().filter((value) -> !isExtension(value)).injectNull(0.1)),
 				Combinators.combine(uris(), entries(), rumors)
 					.as((from, entries, events) -> new Message.SyncRequest(from, entries, events)),
 				Combinators.combine(uris(), entries(), rumors)
@@ -181,7 +181,7 @@ class CodecPropertyTests {
 	 */
 	@Provide
 	Arbitrary<Object> wireValues() {
-		return values(faithfulScalars(), 2).injectNull(0.1);
+		return values(losslessScalars(), 2).injectNull(0.1);
 	}
 
 	@Provide
@@ -202,8 +202,8 @@ class CodecPropertyTests {
 
 	private Arbitrary<Payload> payloads() {
 		Arbitrary<Object> tables = Arbitraries.oneOf(wireValues().list().ofMaxSize(2).map(Object.class::cast),
-				Arbitraries.maps(faithfulScalars().filter(CodecPropertyTests::isKey), wireValues()).ofMaxSize(2));
-		return tables.map((table) -> new EncodedPayload(Datagrams.pack(table)));
+				Arbitraries.maps(losslessScalars().filter(CodecPropertyTests::isKey), wireValues()).ofMaxSize(2));
+		return tables.map((table) -> new EncodedPayload(TestPackets.pack(table)));
 	}
 
 	private Arbitrary<ProbeData> probeData(Arbitrary<Object> values) {
@@ -212,7 +212,7 @@ class CodecPropertyTests {
 			.injectNull(0.2)
 			.map((time) -> (time != null) ? time : ProbeData.UNKNOWN);
 		Arbitrary<Map<Object, Object>> extra = Arbitraries
-			.maps(faithfulScalars()
+			.maps(losslessScalars()
 				.filter((key) -> isKey(key) && !isExtension(key) && !List.of("src", "dst", "ts", "ats").contains(key)),
 					values)
 			.ofMaxSize(4);
@@ -234,9 +234,9 @@ class CodecPropertyTests {
 				depth);
 	}
 
-	private Arbitrary<Object> faithfulScalars() {
+	private Arbitrary<Object> losslessScalars() {
 		return Arbitraries.oneOf(scalars(), Arbitraries.floats().map(Object.class::cast),
-				Arbitraries.of(Datagrams.hex("a2c328"), Datagrams.hex("a1ff"), Datagrams.hex("d501000d")));
+				Arbitraries.of(TestPackets.hex("a2c328"), TestPackets.hex("a1ff"), TestPackets.hex("d501000d")));
 	}
 
 	private Arbitrary<Object> scalars() {
@@ -254,7 +254,7 @@ class CodecPropertyTests {
 					strings(), Arbitraries.bytes().array(byte[].class).ofMaxSize(40).map(Binary::of),
 					Combinators.combine(Arbitraries.longs(), Arbitraries.longs())
 						.as(UUID::new)
-						.filter(MessagePackTypes::isEncodable),
+						.filter(MessagePackExtensionTypes::isEncodable),
 					decimals)
 			.map(Object.class::cast);
 	}

@@ -14,7 +14,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.message.Payload;
 import org.junit.jupiter.api.Test;
 
-import static io.membership.wire.Datagrams.hex;
+import static io.membership.wire.TestPackets.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -28,7 +28,7 @@ class EncodedPayloadTests {
 
 	@Test
 	void thePayloadThatWasNeverSetIsAnEmptyArray() {
-		Payload empty = new DatagramCodec(Sealing.none()).emptyPayload();
+		Payload empty = new PacketCodec(PacketCipher.none()).emptyPayload();
 
 		assertThat(encoded(empty)).isEqualTo("90");
 		assertThat(empty.toMap()).isEmpty();
@@ -222,11 +222,11 @@ class EncodedPayloadTests {
 	}
 
 	private static EncodedPayload payload(String hex) {
-		return new EncodedPayload(Datagrams.pack(hex(hex)));
+		return new EncodedPayload(TestPackets.pack(hex(hex)));
 	}
 
 	private static String encoded(Payload payload) {
-		PackedOutput out = new PackedOutput();
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
 		((EncodedPayload) payload).writeTo(out);
 		return HexFormat.of().formatHex(out.toByteArray());
 	}

@@ -11,16 +11,16 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
+import io.membership.message.RumorSupplement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static io.membership.wire.Datagrams.SENDER;
-import static io.membership.wire.Datagrams.array;
-import static io.membership.wire.Datagrams.event;
-import static io.membership.wire.Datagrams.understood;
+import static io.membership.wire.TestPackets.SENDER;
+import static io.membership.wire.TestPackets.array;
+import static io.membership.wire.TestPackets.decodeValid;
+import static io.membership.wire.TestPackets.rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -34,29 +34,29 @@ class ExtensionMessageTests {
 	private static final MemberUri B = MemberUri.of("b", 3302);
 
 	private static final Rumor RUMOR = new Rumor(B, MemberStatus.SUSPECT, 7, null, 0,
-			Supplement.ofAccusers(List.of(A, B), List.of(A)));
+			RumorSupplement.ofSuspicion(List.of(A, B), List.of(A)));
 
 	private static final ProbeData DATA = new ProbeData(A, B, 1_700_000_000_000_000L, ProbeData.UNKNOWN, Map.of());
 
-	private final DatagramCodec codec = new DatagramCodec(Sealing.none());
+	private final PacketCodec codec = new PacketCodec(PacketCipher.none());
 
 	static Stream<Message> messages() {
-		List<Rumor> events = List.of(RUMOR);
-		return Stream.of(new Message.ShortPing(A, 0, -1, events), new Message.ShortPing(A, 0xffff_ffffL, 5, List.of()),
-				new Message.ShortAck(A, 65535, Long.MIN_VALUE, 1_700_000_000_000_000L, events),
-				new Message.Nack(A, DATA, true, events), new Message.Nack(A, DATA, false, List.of()),
-				new Message.Gossip(A, events), new Message.SyncDigests(A, List.of(1L, -1L, 0L, Long.MAX_VALUE), events),
-				new Message.SyncRange(A, 0, -1, true, events, List.of()),
-				new Message.SyncRange(A, 1L << 62, 1L << 63, false, List.of(), events),
-				new Message.Published(A, List.of(), events),
+		List<Rumor> rumors = List.of(RUMOR);
+		return Stream.of(new Message.ShortPing(A, 0, -1, rumors), new Message.ShortPing(A, 0xffff_ffffL, 5, List.of()),
+				new Message.ShortAck(A, 65535, Long.MIN_VALUE, 1_700_000_000_000_000L, rumors),
+				new Message.Nack(A, DATA, true, rumors), new Message.Nack(A, DATA, false, List.of()),
+				new Message.Gossip(A, rumors), new Message.SyncDigests(A, List.of(1L, -1L, 0L, Long.MAX_VALUE), rumors),
+				new Message.SyncRange(A, 0, -1, true, rumors, List.of()),
+				new Message.SyncRange(A, 1L << 62, 1L << 63, false, List.of(), rumors),
+				new Message.Published(A, List.of(), rumors),
 				new Message.Published(A,
-						List.of(new Publication(A, 1, 1, 0, DatagramCodec.publication("a", null)),
-								new Publication(B, Supplement.MAX_BOOT_ID, Long.MAX_VALUE, 30_000,
-										DatagramCodec.publication("", Map.of("b", List.of(1, 2.5))))),
+						List.of(new Publication(A, 1, 1, 0, PacketCodec.encodeEvent("a", null)),
+								new Publication(B, RumorSupplement.MAX_BOOT_ID, Long.MAX_VALUE, 30_000,
+										PacketCodec.encodeEvent("", Map.of("b", List.of(1, 2.5))))),
 						List.of()),
-				new Message.RecentlyPublished(A, List.of(-1L, 0L, 1L << 40, 30_000L), events),
-				new Message.RecentlyPublished(A, List.of(), List.of()),
-				new Message.MissedPublished(A, List.of(Long.MIN_VALUE, 5L), events));
+				new Message.EventOffer(A, List.of(-1L, 0L, 1L << 40, 30_000L), rumors),
+				new Message.EventOffer(A, List.of(), List.of()),
+				new Message.EventRequest(A, List.of(Long.MIN_VALUE, 5L), rumors));
 	}
 
 	@ParameterizedTest
@@ -80,23 +80,24 @@ class ExtensionMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("supplements")
-	void aSupplementIsTheSixthElement(Supplement supplement) {
+	void aSupplementIsTheSixthElement(RumorSupplement supplement) {
 		Message message = new Message.Leave(A, List.of(new Rumor(B, MemberStatus.ALIVE, 1, null, 2, supplement)));
 		assertThat(roundTrip(message)).isEqualTo(message);
 	}
 
-	static Stream<Supplement> supplements() {
-		return Stream.of(Supplement.NONE, Supplement.ofSelf(0, Supplement.UNKNOWN), Supplement.ofSelf(7, 1),
-				Supplement.ofSelf(Integer.MAX_VALUE, Supplement.MAX_BOOT_ID),
-				Supplement.ofAccusers(List.of(A), List.of()), Supplement.ofAccusers(List.of(A, B), List.of(B)),
-				Supplement.ofSelf(3, 4).withKeys(List.of(-1, 0, 7)), Supplement.NONE.withKeys(List.of(1)),
-				Supplement.ofSelf(3, 4).at(-1), Supplement.NONE.withKeys(List.of(1)).at(1));
+	static Stream<RumorSupplement> supplements() {
+		return Stream.of(RumorSupplement.NONE, RumorSupplement.ofSelf(0, RumorSupplement.UNKNOWN),
+				RumorSupplement.ofSelf(7, 1), RumorSupplement.ofSelf(Integer.MAX_VALUE, RumorSupplement.MAX_BOOT_ID),
+				RumorSupplement.ofSuspicion(List.of(A), List.of()),
+				RumorSupplement.ofSuspicion(List.of(A, B), List.of(B)),
+				RumorSupplement.ofSelf(3, 4).withKeys(List.of(-1, 0, 7)), RumorSupplement.NONE.withKeys(List.of(1)),
+				RumorSupplement.ofSelf(3, 4).withAddress(-1), RumorSupplement.NONE.withKeys(List.of(1)).withAddress(1));
 	}
 
 	@ParameterizedTest
 	@MethodSource("invalidSupplements")
-	void invalidSupplementIsIgnored(Object odd) {
-		Rumor rumor = event(array("b:3302", 2, 7, null, 0, odd, "seventh"));
+	void invalidSupplementIsIgnored(Object invalid) {
+		Rumor rumor = rumor(array("b:3302", 2, 7, null, 0, invalid, "seventh"));
 		assertThat(rumor).isEqualTo(new Rumor(B, MemberStatus.SUSPECT, 7, null, 0));
 	}
 
@@ -110,27 +111,27 @@ class ExtensionMessageTests {
 
 	@Test
 	void knownSupplementKeysAreReadAlongsideUnknownKeys() {
-		assertThat(event(array("b:3302", 1, 1, null, 0, Map.of(1, 3, 77, List.of(1), 3, List.of("a:3301", 5)))))
+		assertThat(rumor(array("b:3302", 1, 1, null, 0, Map.of(1, 3, 77, List.of(1), 3, List.of("a:3301", 5)))))
 			.extracting(Rumor::supplement)
-			.isEqualTo(new Supplement(3, Supplement.UNKNOWN, List.of(A), List.of(), List.of()));
+			.isEqualTo(new RumorSupplement(3, RumorSupplement.UNKNOWN, List.of(A), List.of(), List.of()));
 	}
 
 	@Test
 	void listOfSuspectingMembersIsTruncated() {
-		Rumor rumor = event(array("b:3302", 2, 1, null, 0, Map.of(3, Collections.nCopies(50, "a:3301"))));
-		assertThat(rumor.supplement().accusers()).hasSize(8);
+		Rumor rumor = rumor(array("b:3302", 2, 1, null, 0, Map.of(3, Collections.nCopies(50, "a:3301"))));
+		assertThat(rumor.supplement().suspectedBy()).hasSize(8);
 	}
 
 	@Test
 	void listOfKeysIsTruncated() {
-		Rumor rumor = event(array("b:3302", 1, 1, null, 0, Map.of(5, Collections.nCopies(50, 7))));
+		Rumor rumor = rumor(array("b:3302", 1, 1, null, 0, Map.of(5, Collections.nCopies(50, 7))));
 		assertThat(rumor.supplement().keys()).hasSize(8);
 	}
 
 	@ParameterizedTest
 	@MethodSource("invalidMessages")
 	void messageWithInvalidDataKeepsOnlyItsRumors(String type, Object data) {
-		Message message = understood(array(SENDER, type, data, array(array("b:3302", 1, 1)))).message();
+		Message message = decodeValid(array(SENDER, type, data, array(array("b:3302", 1, 1)))).message();
 		assertThat(message).isInstanceOf(Message.Unknown.class);
 		assertThat(message.rumors()).hasSize(1);
 	}
@@ -154,9 +155,9 @@ class ExtensionMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("invalidPublications")
-	void invalidPublishedEventIsSkipped(Object odd) {
-		Object sound = array("a:3301", 1, 1, 0, Map.of("name", 5));
-		Decoded.Understood understood = understood(array(SENDER, "EVENTS", array(odd, sound), array()));
+	void invalidPublishedEventIsSkipped(Object invalid) {
+		Object valid = array("a:3301", 1, 1, 0, Map.of("name", 5));
+		DecodeResult.Success understood = decodeValid(array(SENDER, "EVENTS", array(invalid, valid), array()));
 		assertThat(((Message.Published) understood.message()).published()).singleElement()
 			.satisfies((event) -> assertThat(event.content().toMap()).isEqualTo(Map.of("name", 5L)));
 		assertThat(understood.skipped()).isEqualTo(1);
@@ -177,8 +178,8 @@ class ExtensionMessageTests {
 		return decode(this.codec.encode(message));
 	}
 
-	private Message decode(byte[] datagram) {
-		return ((Decoded.Understood) this.codec.decode(datagram, datagram.length)).message();
+	private Message decode(byte[] packet) {
+		return ((DecodeResult.Success) this.codec.decode(packet, packet.length)).message();
 	}
 
 }

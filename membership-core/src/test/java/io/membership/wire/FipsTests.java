@@ -5,7 +5,7 @@ import java.time.Duration;
 
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 import org.bouncycastle.jcajce.provider.BouncyCastleFipsProvider;
@@ -23,9 +23,9 @@ class FipsTests {
 
 	@Test
 	void fipsNodeJoinsAnEncryptedCluster() throws Exception {
-		try (Membership node = Strict.builder().payload("approved", false).start();
-				Child strict = JavaCommand.of(Strict.class, node.myself().uri())
-					.with("-Dorg.bouncycastle.fips.approved_only=true")
+		try (Membership node = FipsNode.builder().payload("approved", false).start();
+				ChildProcess fipsProcess = JavaCommand.of(FipsNode.class, node.myself().uri())
+					.withOptions("-Dorg.bouncycastle.fips.approved_only=true")
 					.start((line) -> System.out.println(line))) {
 			await().atMost(Duration.ofMinutes(1))
 				.untilAsserted(() -> assertThat(node.members().values())
@@ -33,9 +33,9 @@ class FipsTests {
 		}
 	}
 
-	static final class Strict {
+	static final class FipsNode {
 
-		private Strict() {
+		private FipsNode() {
 		}
 
 		static MembershipBuilder builder() {

@@ -13,7 +13,7 @@ public final class FuzzCorpus {
 	}
 
 	/** Returns the unencrypted packets. */
-	static Stream<byte[]> datagrams() {
+	static Stream<byte[]> packets() {
 		return GoldenVectorsTests.vectors().map(GoldenVectorsTests::plain);
 	}
 
@@ -23,17 +23,16 @@ public final class FuzzCorpus {
 	 * @return the sequences
 	 */
 	public static Stream<byte[]> conversations() {
-		List<byte[]> all = datagrams().toList();
-		return Stream.concat(all.stream().map((datagram) -> conversation(List.of(datagram))),
-				Stream.of(conversation(all)));
+		List<byte[]> all = packets().toList();
+		return Stream.concat(all.stream().map((packet) -> conversation(List.of(packet))), Stream.of(conversation(all)));
 	}
 
-	private static byte[] conversation(List<byte[]> datagrams) {
+	private static byte[] conversation(List<byte[]> packets) {
 		ByteArrayOutputStream out = new ByteArrayOutputStream();
-		for (byte[] datagram : datagrams) {
-			out.write(datagram.length >> Byte.SIZE);
-			out.write(datagram.length);
-			out.writeBytes(datagram);
+		for (byte[] packet : packets) {
+			out.write(packet.length >> Byte.SIZE);
+			out.write(packet.length);
+			out.writeBytes(packet);
 		}
 		return out.toByteArray();
 	}

@@ -39,27 +39,27 @@ class GoldenVectorsTests {
 	private static final HexFormat HEX = HexFormat.of();
 
 	@TestFactory
-	Stream<DynamicTest> meansWhatTheReferenceSays() {
+	Stream<DynamicTest> decodesToTheValuesThatTarantoolReports() {
 		return vectors().map((vector) -> test(vector, (json) -> {
-			Decoded.Understood decoded = decode(json);
+			DecodeResult.Success decoded = decode(json);
 
-			assertMeaning(decoded, json.get("decoded"));
+			assertDecodedAs(decoded, json.get("decoded"));
 		}));
 	}
 
 	@TestFactory
 	Stream<DynamicTest> isEncodedToTheSameBytes() {
-		return vectors().filter((vector) -> badEvents(vector.get("decoded")) == 0)
+		return vectors().filter((vector) -> countInvalidRumors(vector.get("decoded")) == 0)
 			.map((vector) -> test(vector, (json) -> {
 				Message message = decode(json).message();
-				DatagramCodec codec = new DatagramCodec(sealing(json));
+				PacketCodec codec = new PacketCodec(cipher(json));
 
-				byte[] datagram = codec.encode(message);
+				byte[] packet = codec.encode(message);
 
-				byte[] plain = Objects.requireNonNull(sealing(json).open(datagram, datagram.length).plain());
+				byte[] plain = Objects.requireNonNull(cipher(json).decrypt(packet, packet.length).plaintext());
 				assertThat(codec.sizeOf(message)).isEqualTo(plain.length);
 				if (isInOurOrder(message, json.get("decoded").get(2))) {
-					assertThat(HEX.formatHex(datagram)).isEqualTo(json.get("hex").asString());
+					assertThat(HEX.formatHex(packet)).isEqualTo(json.get("hex").asString());
 				}
 				else {
 					assertThat(withSortedData(plain)).isEqualTo(withSortedData(plain(json)));
@@ -68,16 +68,16 @@ class GoldenVectorsTests {
 	}
 
 	@TestFactory
-	Stream<DynamicTest> isSealedToTheSameBytes() {
+	Stream<DynamicTest> isEncryptedToTheSameBytes() {
 		return vectors().filter((vector) -> vector.has("key_hex")).map((vector) -> test(vector, (json) -> {
-			byte[] datagram = bytes(json, "hex");
+			byte[] packet = bytes(json, "hex");
 			EncryptionKey key = EncryptionKey.ofBytes(bytes(json, "key_hex"));
-			Sealing sealing = Sealing.aes256Cbc(key);
+			PacketCipher cipher = PacketCipher.aes256Cbc(key);
 
 			assertThat(key.toByteArray()).isEqualTo(bytes(json, "effective_key_hex"));
-			assertThat(sealing.open(datagram, datagram.length).plain()).isEqualTo(bytes(json, "plain_hex"));
-			assertThat(sealing.seal(bytes(json, "plain_hex"), null)).isEqualTo(datagram);
-			assertThat(sealing.capacity(datagram.length)).isGreaterThanOrEqualTo(bytes(json, "plain_hex").length);
+			assertThat(cipher.decrypt(packet, packet.length).plaintext()).isEqualTo(bytes(json, "plain_hex"));
+			assertThat(cipher.encrypt(bytes(json, "plain_hex"), null)).isEqualTo(packet);
+			assertThat(cipher.capacity(packet.length)).isGreaterThanOrEqualTo(bytes(json, "plain_hex").length);
 		}));
 	}
 
@@ -105,19 +105,19 @@ class GoldenVectorsTests {
 		return HEX.parseHex(vector.get(name).asString());
 	}
 
-	private static Sealing sealing(JsonNode vector) {
-		return vector.has("key_hex") ? Sealing.aes256Cbc(EncryptionKey.ofBytes(bytes(vector, "key_hex")))
-				: Sealing.none();
+	private static PacketCipher cipher(JsonNode vector) {
+		return vector.has("key_hex") ? PacketCipher.aes256Cbc(EncryptionKey.ofBytes(bytes(vector, "key_hex")))
+				: PacketCipher.none();
 	}
 
-	private static Decoded.Understood decode(JsonNode vector) {
-		byte[] datagram = bytes(vector, "hex");
-		Decoded decoded = new DatagramCodec(sealing(vector)).decode(datagram, datagram.length);
-		assertThat(decoded).isInstanceOf(Decoded.Understood.class);
-		return (Decoded.Understood) decoded;
+	private static DecodeResult.Success decode(JsonNode vector) {
+		byte[] packet = bytes(vector, "hex");
+		DecodeResult decoded = new PacketCodec(cipher(vector)).decode(packet, packet.length);
+		assertThat(decoded).isInstanceOf(DecodeResult.Success.class);
+		return (DecodeResult.Success) decoded;
 	}
 
-	private static void assertMeaning(Decoded.Understood decoded, JsonNode json) {
+	private static void assertDecodedAs(DecodeResult.Success decoded, JsonNode json) {
 		Message message = decoded.message();
 		assertThat(message.sender()).hasToString(json.get(0).asString());
 		assertThat(message.type()).hasToString(json.get(1).asString());
@@ -136,7 +136,7 @@ class GoldenVectorsTests {
 		else {
 			assertThat(json.get(2).isNull()).isTrue();
 		}
-		assertThat(decoded.skipped()).isEqualTo(badEvents(json));
+		assertThat(decoded.skipped()).isEqualTo(countInvalidRumors(json));
 		assertRumors(message.rumors(), json.get(3), true);
 	}
 
@@ -151,12 +151,12 @@ class GoldenVectorsTests {
 				.filter((key) -> !List.of("src", "dst", "ts", "ats").contains(key))
 				.toList());
 		data.extra()
-			.forEach((key, value) -> assertThat(Datagrams.meaning(value))
-				.isEqualTo(VectorValues.value(json.get(String.valueOf(key)))));
+			.forEach((key, value) -> assertThat(TestPackets.decodeIfRaw(value))
+				.isEqualTo(GoldenVectorValues.value(json.get(String.valueOf(key)))));
 	}
 
 	private static void assertRumors(List<Rumor> rumors, JsonNode json, boolean events) {
-		List<JsonNode> expected = json.valueStream().filter((rumor) -> !isBad(rumor)).toList();
+		List<JsonNode> expected = json.valueStream().filter((rumor) -> !isInvalid(rumor)).toList();
 		assertThat(rumors).hasSameSizeAs(expected);
 		for (int i = 0; i < rumors.size(); i++) {
 			Rumor rumor = rumors.get(i);
@@ -164,16 +164,16 @@ class GoldenVectorsTests {
 			assertThat(rumor.status().code()).isEqualTo(expected.get(i).get(1).asInt());
 			assertThat(rumor.incarnation()).isEqualTo(expected.get(i).get(2).asLong());
 			assertThat((rumor.payload() != null) ? rumor.payload().toMap() : null)
-				.isEqualTo(VectorValues.payload(expected.get(i).get(3)));
-			assertThat(rumor.timeToLive()).isEqualTo(events ? VectorValues.number(expected.get(i).get(4)) : 0);
+				.isEqualTo(GoldenVectorValues.payload(expected.get(i).get(3)));
+			assertThat(rumor.timeToLive()).isEqualTo(events ? GoldenVectorValues.number(expected.get(i).get(4)) : 0);
 		}
 	}
 
-	private static long badEvents(JsonNode json) {
-		return json.get(3).valueStream().filter(GoldenVectorsTests::isBad).count();
+	private static long countInvalidRumors(JsonNode json) {
+		return json.get(3).valueStream().filter(GoldenVectorsTests::isInvalid).count();
 	}
 
-	private static boolean isBad(JsonNode rumor) {
+	private static boolean isInvalid(JsonNode rumor) {
 		double incarnation = rumor.get(2).asDouble();
 		return incarnation < 1 || incarnation > Rumor.MAX_INCARNATION;
 	}
@@ -189,22 +189,22 @@ class GoldenVectorsTests {
 	 * the remaining bytes.
 	 */
 	private static List<String> withSortedData(byte[] plain) {
-		Input in = new Input(plain);
+		MessagePackInput in = new MessagePackInput(plain);
 		in.arrayHeader();
 		in.skip(2);
 		List<String> parts = new ArrayList<>();
-		parts.add(HEX.formatHex(in.since(0)));
+		parts.add(HEX.formatHex(in.bytesSince(0)));
 		TreeMap<String, String> entries = new TreeMap<>();
 		for (int i = in.mapHeader(); i > 0; i--) {
 			int start = in.position();
 			String key = in.text();
 			in.skip();
-			entries.put(key, HEX.formatHex(in.since(start)));
+			entries.put(key, HEX.formatHex(in.bytesSince(start)));
 		}
 		parts.addAll(entries.values());
 		int rest = in.position();
 		in.skip();
-		parts.add(HEX.formatHex(in.since(rest)));
+		parts.add(HEX.formatHex(in.bytesSince(rest)));
 		return parts;
 	}
 

@@ -15,14 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.membership.wire.Datagrams.SENDER;
-import static io.membership.wire.Datagrams.SENDER_URI;
-import static io.membership.wire.Datagrams.array;
-import static io.membership.wire.Datagrams.bin;
-import static io.membership.wire.Datagrams.decode;
-import static io.membership.wire.Datagrams.dropped;
-import static io.membership.wire.Datagrams.hex;
-import static io.membership.wire.Datagrams.understood;
+import static io.membership.wire.TestPackets.SENDER;
+import static io.membership.wire.TestPackets.SENDER_URI;
+import static io.membership.wire.TestPackets.array;
+import static io.membership.wire.TestPackets.bin;
+import static io.membership.wire.TestPackets.decode;
+import static io.membership.wire.TestPackets.decodeValid;
+import static io.membership.wire.TestPackets.dropped;
+import static io.membership.wire.TestPackets.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -32,7 +32,7 @@ class MessageDecodingTests {
 
 	private static final Rumor ALICE = new Rumor(MemberUri.parse("alice:1"), MemberStatus.SUSPECT, 7, null, 2);
 
-	private static final List<Object> ALICE_EVENT = array("alice:1", 2, 7, null, 2);
+	private static final List<Object> ALICE_RUMOR = array("alice:1", 2, 7, null, 2);
 
 	private static final Map<String, Object> PROBE = Map.of("src", "a:1", "dst", "b:2", "ts", 5L);
 
@@ -49,7 +49,7 @@ class MessageDecodingTests {
 	@ValueSource(strings = { "PING", "ACK", "SYNC_REQ", "SYNC_ACK", "LEAVE", "GOSSIP" })
 	void rumorsAreReadRegardlessOfTheType(String type) {
 		for (Object data : array(PROBE, array(), null, 1)) {
-			Decoded.Understood decoded = understood(array(SENDER, type, data, array(ALICE_EVENT)));
+			DecodeResult.Success decoded = decodeValid(array(SENDER, type, data, array(ALICE_RUMOR)));
 
 			assertThat(decoded.message().rumors()).containsExactly(ALICE);
 			assertThat(decoded.message().sender()).isEqualTo(SENDER_URI);
@@ -79,7 +79,7 @@ class MessageDecodingTests {
 
 	@Test
 	void aSyncWithAMapHasNoEntries() {
-		assertThat(message("SYNC_REQ", Map.of("x", ALICE_EVENT)))
+		assertThat(message("SYNC_REQ", Map.of("x", ALICE_RUMOR)))
 			.isEqualTo(new Message.SyncRequest(SENDER_URI, List.of(), List.of(ALICE)));
 		assertThat(message("SYNC_ACK", Map.of())).isEqualTo(new Message.SyncAck(SENDER_URI, List.of(), List.of(ALICE)));
 	}
@@ -102,7 +102,7 @@ class MessageDecodingTests {
 	@Test
 	void invalidSenderIsReadAsNull() {
 		for (Object sender : array("", "localhost", "a:0", "a:01", "a b:1", ":1", null, 1, array(SENDER), Map.of())) {
-			Decoded.Understood decoded = understood(array(sender, "LEAVE", null, array(ALICE_EVENT)));
+			DecodeResult.Success decoded = decodeValid(array(sender, "LEAVE", null, array(ALICE_RUMOR)));
 
 			assertThat(decoded.message()).isEqualTo(new Message.Leave(null, List.of(ALICE)));
 		}
@@ -112,7 +112,7 @@ class MessageDecodingTests {
 	void binIsAcceptedInPlaceOfStr() {
 		Binary sender = bin(SENDER);
 
-		Decoded.Understood decoded = understood(
+		DecodeResult.Success decoded = decodeValid(
 				array(sender, bin("LEAVE"), null, array(array(bin("alice:1"), bin("2"), 7, null, 2))));
 
 		assertThat(decoded.message()).isEqualTo(new Message.Leave(SENDER_URI, List.of(ALICE)));
@@ -129,22 +129,22 @@ class MessageDecodingTests {
 				    dc 0005 d9 07 616c6963653a31 d3 0000000000000002 cf 0000000000000007 c0 ce 00000002
 				""".replaceAll("\\s", ""));
 
-		assertThat(understood(wide).message())
+		assertThat(decodeValid(wide).message())
 			.isEqualTo(new Message.Leave(MemberUri.parse("sender:1"), List.of(ALICE)));
 	}
 
 	@Test
 	void mapOfRumorsIsReadAsEmpty() {
-		for (Object events : array(Map.of(), Map.of(1, ALICE_EVENT), array())) {
-			assertThat(understood(array(SENDER, "LEAVE", null, events)))
-				.isEqualTo(new Decoded.Understood(new Message.Leave(SENDER_URI, List.of()), 0));
+		for (Object rumors : array(Map.of(), Map.of(1, ALICE_RUMOR), array())) {
+			assertThat(decodeValid(array(SENDER, "LEAVE", null, rumors)))
+				.isEqualTo(new DecodeResult.Success(new Message.Leave(SENDER_URI, List.of()), 0));
 		}
 	}
 
 	@Test
 	void rumorsOfAnotherTypeMakeAMessageIncomplete() {
-		for (Object events : array(null, 0, 1.5, "x", true)) {
-			assertThat(decode(array(SENDER, "PING", PROBE, events))).isEqualTo(dropped(DropReason.INCOMPLETE));
+		for (Object rumors : array(null, 0, 1.5, "x", true)) {
+			assertThat(decode(array(SENDER, "PING", PROBE, rumors))).isEqualTo(dropped(DropReason.INCOMPLETE));
 		}
 	}
 
@@ -164,26 +164,26 @@ class MessageDecodingTests {
 
 	@Test
 	void trailingBytesAreIgnored() {
-		byte[] datagram = Datagrams.pack(array(SENDER, "LEAVE", null, array(ALICE_EVENT)));
-		byte[] longer = Arrays.copyOf(datagram, datagram.length + 3);
-		Arrays.fill(longer, datagram.length, longer.length, (byte) 0xc1);
+		byte[] packet = TestPackets.pack(array(SENDER, "LEAVE", null, array(ALICE_RUMOR)));
+		byte[] longer = Arrays.copyOf(packet, packet.length + 3);
+		Arrays.fill(longer, packet.length, longer.length, (byte) 0xc1);
 
-		assertThat(decode(longer)).isEqualTo(decode(datagram)).isInstanceOf(Decoded.Understood.class);
+		assertThat(decode(longer)).isEqualTo(decode(packet)).isInstanceOf(DecodeResult.Success.class);
 	}
 
 	@Test
 	void bytesBeyondTheLengthAreNotRead() {
-		byte[] datagram = Datagrams.pack(array(SENDER, "LEAVE", null, array(ALICE_EVENT)));
+		byte[] packet = TestPackets.pack(array(SENDER, "LEAVE", null, array(ALICE_RUMOR)));
 
-		assertThat(new DatagramCodec(Sealing.none()).decode(datagram, datagram.length - 1))
+		assertThat(new PacketCodec(PacketCipher.none()).decode(packet, packet.length - 1))
 			.isEqualTo(dropped(DropReason.MALFORMED));
 	}
 
 	@ParameterizedTest
 	@MethodSource("invalidRumors")
 	void invalidRumorIsSkippedAndCounted(Object bad) {
-		Decoded.Understood decoded = understood(
-				array(SENDER, "LEAVE", null, array(bad, ALICE_EVENT, bad, ALICE_EVENT)));
+		DecodeResult.Success decoded = decodeValid(
+				array(SENDER, "LEAVE", null, array(bad, ALICE_RUMOR, bad, ALICE_RUMOR)));
 
 		assertThat(decoded.message().rumors()).containsExactly(ALICE, ALICE);
 		assertThat(decoded.skipped()).isEqualTo(2);
@@ -192,8 +192,8 @@ class MessageDecodingTests {
 	@ParameterizedTest
 	@MethodSource("invalidRumors")
 	void invalidEntryIsSkippedAndCountedWithTheRumors(Object bad) {
-		Decoded.Understood decoded = understood(
-				array(SENDER, "SYNC_ACK", array(ALICE_EVENT, bad), array(bad, ALICE_EVENT)));
+		DecodeResult.Success decoded = decodeValid(
+				array(SENDER, "SYNC_ACK", array(ALICE_RUMOR, bad), array(bad, ALICE_RUMOR)));
 
 		assertThat(((Message.SyncAck) decoded.message()).entries()).hasSize(1);
 		assertThat(decoded.message().rumors()).containsExactly(ALICE);
@@ -205,7 +205,7 @@ class MessageDecodingTests {
 	}
 
 	private static Message message(Object type, Object data) {
-		Decoded.Understood decoded = understood(array(SENDER, type, data, array(ALICE_EVENT)));
+		DecodeResult.Success decoded = decodeValid(array(SENDER, type, data, array(ALICE_RUMOR)));
 		assertThat(decoded.skipped()).isZero();
 		return decoded.message();
 	}

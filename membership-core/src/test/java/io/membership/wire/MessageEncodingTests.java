@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import static io.membership.wire.Datagrams.encode;
-import static io.membership.wire.Datagrams.hex;
-import static io.membership.wire.Datagrams.pack;
+import static io.membership.wire.TestPackets.encode;
+import static io.membership.wire.TestPackets.hex;
+import static io.membership.wire.TestPackets.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -42,7 +42,7 @@ class MessageEncodingTests {
 
 	private static final Rumor ALIVE = new Rumor(B, MemberStatus.ALIVE, 3, null, 2);
 
-	private final DatagramCodec codec = new DatagramCodec(Sealing.none());
+	private final PacketCodec codec = new PacketCodec(PacketCipher.none());
 
 	@Test
 	void aPingHasTargetTimeAndSource() {

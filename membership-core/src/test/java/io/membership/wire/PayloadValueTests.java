@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.membership.wire.Datagrams.array;
-import static io.membership.wire.Datagrams.hex;
-import static io.membership.wire.Datagrams.pack;
+import static io.membership.wire.TestPackets.array;
+import static io.membership.wire.TestPackets.hex;
+import static io.membership.wire.TestPackets.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -44,12 +44,12 @@ class PayloadValueTests {
 
 	@ParameterizedTest
 	@MethodSource("values")
-	void valueHasOneEncodingAndRoundTrips(Object value, String encoded, Object shown) {
+	void valueHasOneEncodingAndRoundTrips(Object value, String encoded, Object decoded) {
 		Payload payload = EncodedPayload.EMPTY.with("k", value);
 
 		assertThat(payload).isEqualTo(new EncodedPayload(pack(hex("81a16b" + encoded))));
-		assertThat(payload.toMap().get("k")).isEqualTo(shown);
-		assertThat(payload.with("k", shown)).isSameAs(payload);
+		assertThat(payload.toMap().get("k")).isEqualTo(decoded);
+		assertThat(payload.with("k", decoded)).isSameAs(payload);
 	}
 
 	static Stream<Arguments> values() {
@@ -100,7 +100,7 @@ class PayloadValueTests {
 					+ " -0.1234567890123456789012345678901234567890123456789012345678901234567890123456",
 			"c70301d0b41c, 1E+76" })
 	void aDecimalIsReadInEveryForm(String encoded, BigDecimal decimal) {
-		assertThat(shown(encoded)).isEqualTo(decimal);
+		assertThat(decoded(encoded)).isEqualTo(decimal);
 	}
 
 	/**
@@ -116,22 +116,22 @@ class PayloadValueTests {
 			"c70101cf, 1, cf", "c70101c1, 1, c1", "c70201cd1c, 1, cd1c", "c70301d0b31c, 1, d0b31c",
 			"d5014d1c, 1, 4d1c" })
 	void extensionWithoutAJavaTypeIsReadAsBinary(String encoded, byte type, String bytes) {
-		assertThat(shown(encoded)).isEqualTo(Binary.ofExtension(type, HexFormat.of().parseHex(bytes)));
+		assertThat(decoded(encoded)).isEqualTo(Binary.ofExtension(type, HexFormat.of().parseHex(bytes)));
 	}
 
 	/** New Tarantool versions write extension types that old versions cannot read. */
 	@Test
 	void receivedExtensionValueCannotBeSetInTheOwnPayload() {
-		Binary datetime = (Binary) shown("d70400 2f685900000000");
+		Binary datetime = (Binary) decoded("d70400 2f685900000000");
 
-		assertRefused(datetime, "payload[k] is of extension type 4, which not every member can read");
-		assertRefused(List.of(datetime), "payload[k][0] is of extension type 4, which not every member can read");
+		assertRejected(datetime, "payload[k] is of extension type 4, which not every member can read");
+		assertRejected(List.of(datetime), "payload[k][0] is of extension type 4, which not every member can read");
 		assertThat(EncodedPayload.EMPTY.with("k", datetime.toByteArray()).toMap()).containsEntry("k",
 				binary("002f685900000000"));
 	}
 
-	private static Object shown(String encoded) {
-		Rumor event = Datagrams.event(array("b:1", 1, 1, hex("81a16b" + encoded)));
+	private static Object decoded(String encoded) {
+		Rumor event = TestPackets.rumor(array("b:1", 1, 1, hex("81a16b" + encoded)));
 		assertThat(event.payload()).isEqualTo(new EncodedPayload(pack(hex("81a16b" + encoded))));
 		return event.payload().toMap().get("k");
 	}
@@ -140,13 +140,13 @@ class PayloadValueTests {
 	@ValueSource(
 			strings = { "1E-39", "1E+38", "100000000000000000000000000000000000000", "1E-2147483647", "1E+2147483647" })
 	void decimalOutsideTheTarantoolRangeIsRejected(BigDecimal decimal) {
-		assertRefused(decimal, "payload[k] is not a decimal of at most 38 digits and a scale from -37 to 38");
+		assertRejected(decimal, "payload[k] is not a decimal of at most 38 digits and a scale from -37 to 38");
 	}
 
 	@Test
 	void anIntegerOutOfRangeIsRefused() {
-		assertRefused(UINT64_MAX.add(BigInteger.ONE), "payload[k] is not in the range -2^63 to 2^64-1");
-		assertRefused(BigInteger.TWO.pow(63).negate().subtract(BigInteger.ONE),
+		assertRejected(UINT64_MAX.add(BigInteger.ONE), "payload[k] is not in the range -2^63 to 2^64-1");
+		assertRejected(BigInteger.TWO.pow(63).negate().subtract(BigInteger.ONE),
 				"payload[k] is not in the range -2^63 to 2^64-1");
 	}
 
@@ -155,40 +155,40 @@ class PayloadValueTests {
 		UUID last = UUID.fromString("ffffffff-ffff-ffff-dfff-ffffffffffff");
 		assertThat(EncodedPayload.EMPTY.with("k", last).toMap()).containsEntry("k", last);
 
-		assertRefused(UUID.fromString("00000000-0000-0000-e000-000000000000"),
+		assertRejected(UUID.fromString("00000000-0000-0000-e000-000000000000"),
 				"payload[k] is a UUID of a reserved variant, which Tarantool does not support");
 	}
 
 	@Test
 	void anotherTypeIsRefused() {
-		assertRefused(MemberStatus.ALIVE, "payload[k] is of type io.membership.MemberStatus, which cannot be sent");
-		assertRefused('x', "payload[k] is of type java.lang.Character, which cannot be sent");
-		assertRefused(new int[0], "payload[k] is of type [I, which cannot be sent");
-		assertRefused(List.of(1, new AtomicInteger()),
+		assertRejected(MemberStatus.ALIVE, "payload[k] is of type io.membership.MemberStatus, which cannot be sent");
+		assertRejected('x', "payload[k] is of type java.lang.Character, which cannot be sent");
+		assertRejected(new int[0], "payload[k] is of type [I, which cannot be sent");
+		assertRejected(List.of(1, new AtomicInteger()),
 				"payload[k][1] is of type java.util.concurrent.atomic.AtomicInteger, which cannot be sent");
 	}
 
 	@Test
 	void stringWithAnUnpairedSurrogateIsRejected() {
-		assertRefused(List.of("\udc00x"),
+		assertRejected(List.of("\udc00x"),
 				"payload[k][0] contains an unpaired surrogate, which cannot be encoded as UTF-8");
 	}
 
 	@Test
 	void nanKeyIsRejected() {
-		assertRefused(Map.of(Double.NaN, 1), "payload[k][NaN] has NaN as a key, which Lua does not support");
-		assertRefused(Map.of(Float.NaN, 1), "payload[k][NaN] has NaN as a key, which Lua does not support");
+		assertRejected(Map.of(Double.NaN, 1), "payload[k][NaN] has NaN as a key, which Lua does not support");
+		assertRejected(Map.of(Float.NaN, 1), "payload[k][NaN] has NaN as a key, which Lua does not support");
 	}
 
 	@Test
 	void valueAtTheDepthLimitRoundTripsInEveryMessage() {
 		Payload payload = EncodedPayload.EMPTY.with("k", nested(96));
 
-		List<Rumor> rumors = List.of(new Rumor(Datagrams.SENDER_URI, MemberStatus.ALIVE, 1, payload, 0));
-		for (Message message : List.of(new Message.Leave(Datagrams.SENDER_URI, rumors),
-				new Message.SyncAck(Datagrams.SENDER_URI, rumors, List.of()),
-				new Message.SyncRange(Datagrams.SENDER_URI, 0, 1, true, rumors, List.of()))) {
-			assertThat(Datagrams.decode(Datagrams.encode(message))).isEqualTo(new Decoded.Understood(message, 0));
+		List<Rumor> rumors = List.of(new Rumor(TestPackets.SENDER_URI, MemberStatus.ALIVE, 1, payload, 0));
+		for (Message message : List.of(new Message.Leave(TestPackets.SENDER_URI, rumors),
+				new Message.SyncAck(TestPackets.SENDER_URI, rumors, List.of()),
+				new Message.SyncRange(TestPackets.SENDER_URI, 0, 1, true, rumors, List.of()))) {
+			assertThat(TestPackets.decode(TestPackets.encode(message))).isEqualTo(new DecodeResult.Success(message, 0));
 		}
 	}
 
@@ -213,8 +213,8 @@ class PayloadValueTests {
 		}
 		for (Object value : List.of("x".repeat(65_507), new byte[65_507], Binary.of(new byte[65_507]),
 				Collections.nCopies(Integer.MAX_VALUE, 1), Map.of("x", Collections.nCopies(65_506, 1)), shared,
-				new Endless())) {
-			assertRefused(value, "payload[k] is too large: a packet cannot exceed 65507 bytes");
+				new HugeCharSequence())) {
+			assertRejected(value, "payload[k] is too large: a packet cannot exceed 65507 bytes");
 		}
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("a", "x".repeat(40_000), "b", "x".repeat(40_000))))
@@ -231,13 +231,13 @@ class PayloadValueTests {
 		return value;
 	}
 
-	private static void assertRefused(Object value, String message) {
+	private static void assertRejected(Object value, String message) {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", value))
 			.withMessage(message);
 	}
 
 	/** A character sequence that is too long to copy. */
-	private static final class Endless implements CharSequence {
+	private static final class HugeCharSequence implements CharSequence {
 
 		@Override
 		public int length() {

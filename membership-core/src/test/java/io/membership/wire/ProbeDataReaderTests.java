@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.membership.wire.Datagrams.SENDER;
-import static io.membership.wire.Datagrams.array;
-import static io.membership.wire.Datagrams.bin;
-import static io.membership.wire.Datagrams.hex;
-import static io.membership.wire.Datagrams.pack;
-import static io.membership.wire.Datagrams.understood;
+import static io.membership.wire.TestPackets.SENDER;
+import static io.membership.wire.TestPackets.array;
+import static io.membership.wire.TestPackets.bin;
+import static io.membership.wire.TestPackets.decodeValid;
+import static io.membership.wire.TestPackets.hex;
+import static io.membership.wire.TestPackets.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -62,7 +62,7 @@ class ProbeDataReaderTests {
 			ProbeData data = data(Collections.singletonMap("ts", time));
 
 			assertThat(data.sentAt()).isEqualTo(ProbeData.UNKNOWN);
-			assertThat(Datagrams.meaning(data.extra().get("ts"))).isEqualTo(time);
+			assertThat(TestPackets.decodeIfRaw(data.extra().get("ts"))).isEqualTo(time);
 			assertThat(data.extra().containsKey("ts")).isTrue();
 		}
 	}
@@ -79,7 +79,7 @@ class ProbeDataReaderTests {
 			assertThat(data(Map.of("src", uri, "dst", uri))).isEqualTo(
 					new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of("src", uri, "dst", uri)));
 		}
-		Verbatim list = new Verbatim(pack(array("a:1")));
+		RawMessagePackValue list = new RawMessagePackValue(pack(array("a:1")));
 		assertThat(data(Map.of("src", array("a:1"), "dst", array("a:1")))).isEqualTo(
 				new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of("src", list, "dst", list)));
 		assertThat(data(Map.of("dst", new byte[] { 1 })).extra()).isEqualTo(Map.of("dst", Binary.of(new byte[] { 1 })));
@@ -116,24 +116,26 @@ class ProbeDataReaderTests {
 	void collectionsAndExtensionsStayEncoded() {
 		for (Object value : array(new UUID(1, 2), new BigDecimal("-1.50"), List.of(1L, List.of()), Map.of("k", true))) {
 			Object read = data(Map.of("any", value)).extra().get("any");
-			assertThat(read).isInstanceOf(Verbatim.class);
-			assertThat(Datagrams.meaning(read)).isEqualTo(value);
+			assertThat(read).isInstanceOf(RawMessagePackValue.class);
+			assertThat(TestPackets.decodeIfRaw(read)).isEqualTo(value);
 		}
-		assertThat(data(Map.of("uuid", new UUID(1, 2))).extra().get("uuid")).isInstanceOf(Verbatim.class);
-		assertThat(data(Map.of("decimal", BigDecimal.TEN)).extra().get("decimal")).isInstanceOf(Verbatim.class);
-		assertThat(data(Map.of("list", List.of())).extra().get("list")).isInstanceOf(Verbatim.class);
-		assertThat(data(hex("81 c0 90")).extra().get(null)).isInstanceOf(Verbatim.class);
-		assertThat(data(Map.of("x", Collections.nCopies(32, 1L))).extra().get("x")).isInstanceOf(Verbatim.class);
+		assertThat(data(Map.of("uuid", new UUID(1, 2))).extra().get("uuid")).isInstanceOf(RawMessagePackValue.class);
+		assertThat(data(Map.of("decimal", BigDecimal.TEN)).extra().get("decimal"))
+			.isInstanceOf(RawMessagePackValue.class);
+		assertThat(data(Map.of("list", List.of())).extra().get("list")).isInstanceOf(RawMessagePackValue.class);
+		assertThat(data(hex("81 c0 90")).extra().get(null)).isInstanceOf(RawMessagePackValue.class);
+		assertThat(data(Map.of("x", Collections.nCopies(32, 1L))).extra().get("x"))
+			.isInstanceOf(RawMessagePackValue.class);
 	}
 
 	@Test
 	void dataWithTooManyEntriesIsRejected() {
 		Map<Long, Long> entries = new HashMap<>();
 		for (long i = 0; i < 33; i++) {
-			assertThat(understood(array(SENDER, "PING", entries, array())).message()).isInstanceOf(Message.Ping.class);
+			assertThat(decodeValid(array(SENDER, "PING", entries, array())).message()).isInstanceOf(Message.Ping.class);
 			entries.put(i, i);
 		}
-		assertThat(understood(array(SENDER, "PING", entries, array())).message()).isInstanceOf(Message.Unknown.class);
+		assertThat(decodeValid(array(SENDER, "PING", entries, array())).message()).isInstanceOf(Message.Unknown.class);
 	}
 
 	@ParameterizedTest
@@ -150,14 +152,14 @@ class ProbeDataReaderTests {
 			"81 a178 cfffffffffffffffff", "81 a178 d38000000000000000" })
 	void valueWithoutAnExactJavaTypeIsEchoedUnchanged(String data) {
 		byte[] ping = pack(array(SENDER, "PING", hex(data), array()));
-		Message message = understood(hex(HexFormat.of().formatHex(ping))).message();
+		Message message = decodeValid(hex(HexFormat.of().formatHex(ping))).message();
 
-		assertThat(Datagrams.encode(message)).isEqualTo(ping);
+		assertThat(TestPackets.encode(message)).isEqualTo(ping);
 	}
 
 	private static ProbeData data(Object data) {
-		Message.Ping ping = (Message.Ping) understood(array(SENDER, "PING", data, array())).message();
-		Message.Ack ack = (Message.Ack) understood(array(SENDER, "ACK", data, array())).message();
+		Message.Ping ping = (Message.Ping) decodeValid(array(SENDER, "PING", data, array())).message();
+		Message.Ack ack = (Message.Ack) decodeValid(array(SENDER, "ACK", data, array())).message();
 		assertThat(ping.data()).isEqualTo(ack.data());
 		return ping.data();
 	}

@@ -18,19 +18,18 @@ class PublicationTests {
 
 	@Test
 	void contentMapsTheNameToTheValue() {
-		assertThat(DatagramCodec.publication("prices", Map.of("EUR", 1)).toMap())
+		assertThat(PacketCodec.encodeEvent("prices", Map.of("EUR", 1)).toMap())
 			.isEqualTo(Map.of("prices", Map.of("EUR", 1L)));
-		assertThat(DatagramCodec.publication("reload", null).toMap())
-			.isEqualTo(Collections.singletonMap("reload", null));
+		assertThat(PacketCodec.encodeEvent("reload", null).toMap()).isEqualTo(Collections.singletonMap("reload", null));
 	}
 
 	@Test
 	void exceptionNamesTheInvalidValue() {
 		assertThatExceptionOfType(InvalidPayloadException.class)
-			.isThrownBy(() -> DatagramCodec.publication("prices", Map.of("EUR", new Object())))
+			.isThrownBy(() -> PacketCodec.encodeEvent("prices", Map.of("EUR", new Object())))
 			.withMessage("event[prices][EUR] is of type java.lang.Object, which cannot be sent");
 		assertThatExceptionOfType(InvalidPayloadException.class)
-			.isThrownBy(() -> DatagramCodec.publication("prices", "x".repeat(70_000)))
+			.isThrownBy(() -> PacketCodec.encodeEvent("prices", "x".repeat(70_000)))
 			.withMessage("event[prices] is too large: a packet cannot exceed 65507 bytes");
 	}
 
@@ -43,7 +42,7 @@ class PublicationTests {
 	}
 
 	private static Publication publication(String origin, long bootId, long number) {
-		return new Publication(MemberUri.parse(origin), bootId, number, 0, DatagramCodec.publication("event", null));
+		return new Publication(MemberUri.parse(origin), bootId, number, 0, PacketCodec.encodeEvent("event", null));
 	}
 
 }

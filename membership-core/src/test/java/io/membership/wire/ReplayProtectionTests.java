@@ -28,7 +28,7 @@ class ReplayProtectionTests {
 
 	private static final EncryptionKey KEY = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
 
-	private static final byte[] PLAIN = { 1, 2, 3 };
+	private static final byte[] PLAINTEXT = { 1, 2, 3 };
 
 	private static final MemberUri RECIPIENT = MemberUri.of("recipient", 3301);
 
@@ -52,33 +52,34 @@ class ReplayProtectionTests {
 	@Test
 	void packetIsUnprovenBeforeAnyChallengeResponse() {
 		this.window.accept(10);
-		assertThat(this.window.isSaidSince(0)).isFalse();
+		assertThat(this.window.wasSentSince(0)).isFalse();
 	}
 
 	@Test
 	void responseProvesItselfAndLaterPacketsFreshSinceTheChallenge() {
-		answer(10, 500);
-		assertThat(this.window.isSaidSince(500)).isTrue();
-		assertThat(this.window.isSaidSince(501)).isFalse();
+		respond(10, 500);
+		assertThat(this.window.wasSentSince(500)).isTrue();
+		assertThat(this.window.wasSentSince(501)).isFalse();
 		this.window.accept(11);
-		assertThat(this.window.isSaidSince(500)).isTrue();
+		assertThat(this.window.wasSentSince(500)).isTrue();
 		this.window.accept(9);
-		assertThat(this.window.isSaidSince(500)).isFalse();
+		assertThat(this.window.wasSentSince(500)).isFalse();
 	}
 
 	@Test
 	void overtakenPacketIsProvenByThePreviousResponse() {
-		answer(10, 500);
-		answer(20, 900);
+		respond(10, 500);
+		respond(20, 900);
 		this.window.accept(15);
-		assertThat(this.window.isSaidSince(500)).isTrue();
-		assertThat(this.window.isSaidSince(900)).isFalse();
+		assertThat(this.window.wasSentSince(500)).isTrue();
+		assertThat(this.window.wasSentSince(900)).isFalse();
 	}
 
 	@Test
 	void leastRecentlyUsedSenderIsEvictedWhenTheCacheIsFull() {
-		Senders senders = new Senders();
-		Senders.Sender sender = new Senders.Sender(new SecretKeySpec(new byte[32], "AES"), this.window);
+		SenderReplayCache senders = new SenderReplayCache();
+		SenderReplayCache.SenderState sender = new SenderReplayCache.SenderState(new SecretKeySpec(new byte[32], "AES"),
+				this.window);
 		for (int i = 0; i < 16_384; i++) {
 			senders.add(id(i), sender);
 		}
@@ -90,18 +91,18 @@ class ReplayProtectionTests {
 
 	@Test
 	void senderIdsAreOrderedByAllTheirParts() {
-		assertThat(List.of(new Senders.Id(1, 0, (short) 0), new Senders.Id(0, 1, (short) 0),
-				new Senders.Id(0, 0, (short) 1)))
+		assertThat(List.of(new SenderReplayCache.Id(1, 0, (short) 0), new SenderReplayCache.Id(0, 1, (short) 0),
+				new SenderReplayCache.Id(0, 0, (short) 1)))
 			.allMatch((id) -> id.compareTo(id(0)) > 0);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "100000, true", "100001, false" })
 	void saltChangesWhenTheClocksDivergeByMoreThanTheTolerance(long micros, boolean isKept) {
-		Sealing sealing = sealing();
-		byte[] before = saltOf(sealing.seal(PLAIN, null));
+		PacketCipher packetCipher = packetCipher();
+		byte[] before = saltOf(packetCipher.encrypt(PLAINTEXT, null));
 		this.wallMicros += micros;
-		assertThat(Arrays.equals(saltOf(sealing.seal(PLAIN, null)), before)).isEqualTo(isKept);
+		assertThat(Arrays.equals(saltOf(packetCipher.encrypt(PLAINTEXT, null)), before)).isEqualTo(isKept);
 	}
 
 	@Test
@@ -109,24 +110,24 @@ class ReplayProtectionTests {
 		this.wallMicros = 0;
 		byte[] random = new byte[10];
 		new Random(1).nextBytes(random);
-		assertThat(saltOf(sealing().seal(PLAIN, null))).isEqualTo(random);
+		assertThat(saltOf(packetCipher().encrypt(PLAINTEXT, null))).isEqualTo(random);
 	}
 
 	@Test
 	void packetNumbersUseAllFortyEightBits() throws GeneralSecurityException {
-		Sealing recipient = sealing();
+		PacketCipher recipient = packetCipher();
 		assertThat(recipient.isAuthentic()).isTrue();
-		byte[] early = sealing().seal(PLAIN, null);
+		byte[] early = packetCipher().encrypt(PLAINTEXT, null);
 		byte[] late = renumbered(early, 1L << 32);
-		assertThat(recipient.open(late, late.length).plain()).isEqualTo(PLAIN);
+		assertThat(recipient.decrypt(late, late.length).plaintext()).isEqualTo(PLAINTEXT);
 		byte[] skipped = renumbered(early, 1);
-		assertThat(recipient.open(skipped, skipped.length).reason()).isEqualTo(DropReason.REPLAYED);
+		assertThat(recipient.decrypt(skipped, skipped.length).reason()).isEqualTo(DropReason.REPLAYED);
 	}
 
 	@Test
 	void recipientTagIsTheFoldedHashOfItsUri() {
 		int hash = RECIPIENT.toString().hashCode();
-		assertThat(ByteBuffer.wrap(sealing().seal(PLAIN, RECIPIENT)).getShort(10))
+		assertThat(ByteBuffer.wrap(packetCipher().encrypt(PLAINTEXT, RECIPIENT)).getShort(10))
 			.isEqualTo((short) (hash ^ (hash >>> 16)));
 	}
 
@@ -141,27 +142,27 @@ class ReplayProtectionTests {
 				"membership datagram 1".getBytes(StandardCharsets.US_ASCII));
 		Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
 		cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
-		cipher.updateAAD(packet, 0, AesGcmSealing.HEADER);
-		cipher.doFinal(PLAIN, 0, PLAIN.length, packet, AesGcmSealing.HEADER);
+		cipher.updateAAD(packet, 0, AesGcmPacketCipher.HEADER_BYTES);
+		cipher.doFinal(PLAINTEXT, 0, PLAINTEXT.length, packet, AesGcmPacketCipher.HEADER_BYTES);
 		return packet;
 	}
 
-	private void answer(long number, long askedNanos) {
+	private void respond(long number, long challengedNanos) {
 		this.window.accept(number);
-		this.window.answers(askedNanos);
+		this.window.onChallengeResponse(challengedNanos);
 	}
 
-	private static Senders.Id id(long salt) {
-		return new Senders.Id(0, salt, (short) 0);
+	private static SenderReplayCache.Id id(long salt) {
+		return new SenderReplayCache.Id(0, salt, (short) 0);
 	}
 
 	private static byte[] saltOf(byte[] packet) {
 		return Arrays.copyOfRange(packet, 12, 22);
 	}
 
-	private Sealing sealing() {
-		return Sealing.aes256Gcm(List.of(KEY), new SealingContext("default", List.of(), () -> RECIPIENT, new Random(1),
-				new Senders(), () -> this.wallMicros, () -> 0));
+	private PacketCipher packetCipher() {
+		return PacketCipher.aes256Gcm(List.of(KEY), new PacketCipherContext("default", List.of(), () -> RECIPIENT,
+				new Random(1), new SenderReplayCache(), () -> this.wallMicros, () -> 0));
 	}
 
 }

@@ -44,7 +44,7 @@ class UriCacheTests {
 		IntStream.rangeClosed(1, 1000).forEach((port) -> first.add(of("10.0.0.1:" + port)));
 		UriCache other = new UriCache();
 		assertThat(IntStream.rangeClosed(1, 1000)
-			.filter((port) -> first.contains(other.read(new Input(Datagrams.pack("10.0.0.1:" + port))))))
+			.filter((port) -> first.contains(other.read(new MessagePackInput(TestPackets.pack("10.0.0.1:" + port))))))
 			.hasSizeGreaterThan(850);
 	}
 
@@ -53,7 +53,7 @@ class UriCacheTests {
 		MemberUri[] members = IntStream.rangeClosed(1, 10_000)
 			.mapToObj((port) -> MemberUri.of("kept-elsewhere", port))
 			.toArray(MemberUri[]::new);
-		this.uris.share((uri) -> members[uri.port() - 1]);
+		this.uris.setInterner((uri) -> members[uri.port() - 1]);
 
 		for (MemberUri member : members) {
 			assertThat(of(member.toString())).isSameAs(member).isSameAs(of(member.toString()));
@@ -70,12 +70,12 @@ class UriCacheTests {
 	/** Non-ASCII characters are encoded as negative bytes. */
 	@Test
 	void nonAsciiHostIsRejected() {
-		assertThat(this.uris.read(new Input(Datagrams.pack(new byte[] { (byte) 0xC3, (byte) 0xA4, ':', '1' }))))
-			.isNull();
+		assertThat(this.uris
+			.read(new MessagePackInput(TestPackets.pack(new byte[] { (byte) 0xC3, (byte) 0xA4, ':', '1' })))).isNull();
 	}
 
 	private MemberUri of(String text) {
-		return this.uris.read(new Input(Datagrams.pack(text)));
+		return this.uris.read(new MessagePackInput(TestPackets.pack(text)));
 	}
 
 }

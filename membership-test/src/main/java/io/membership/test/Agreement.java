@@ -38,27 +38,27 @@ public final class Agreement implements BooleanSupplier {
 	 * Selects the nodes whose member list is incomplete by design. Anti-entropy skips
 	 * these nodes.
 	 */
-	private final Predicate<Membership> isSelective;
+	private final Predicate<Membership> hasPartialList;
 
 	/**
 	 * The nodes that may hold stale payloads, and whose own payload may be stale at other
 	 * nodes.
 	 */
-	private final Set<MemberUri> inexact = new HashSet<>();
+	private final Set<MemberUri> stalePayloadAllowed = new HashSet<>();
 
-	private @Nullable Membership lastWrong;
+	private @Nullable Membership lastDisagreeing;
 
 	private String difference = "not checked yet";
 
 	/**
 	 * Creates the condition for the given nodes.
-	 * @param isSelective selects the nodes that may lack members or hold an older
+	 * @param hasPartialList selects the nodes that may lack members or hold an older
 	 * incarnation with the same content, because anti-entropy does not repair their
 	 * member lists
 	 */
-	Agreement(Collection<Membership> nodes, Predicate<Membership> isSelective) {
+	Agreement(Collection<Membership> nodes, Predicate<Membership> hasPartialList) {
 		this.nodes = nodes;
-		this.isSelective = isSelective;
+		this.hasPartialList = hasPartialList;
 	}
 
 	/**
@@ -76,10 +76,10 @@ public final class Agreement implements BooleanSupplier {
 	 * node that first receives an incarnation without its payload keeps the old payload
 	 * and gossips it.
 	 */
-	Agreement asFarAsTheReferenceCan() {
+	Agreement allowStalePayloadsWithoutExtensions() {
 		this.nodes.stream()
 			.filter((node) -> node.options().extensions().isEmpty())
-			.forEach((node) -> this.inexact.add(node.myself().uri()));
+			.forEach((node) -> this.stalePayloadAllowed.add(node.myself().uri()));
 		return this;
 	}
 
@@ -94,55 +94,55 @@ public final class Agreement implements BooleanSupplier {
 		running.forEach((node) -> truth.put(node.myself().uri(), node.myself()));
 		// Check the node that disagreed last time first, because it probably still
 		// disagrees
-		Membership first = this.lastWrong;
-		if (first != null && running.contains(first) && isWrong(first, truth)) {
+		Membership first = this.lastDisagreeing;
+		if (first != null && running.contains(first) && disagrees(first, truth)) {
 			return false;
 		}
 		for (Membership node : running) {
-			if (isWrong(node, truth)) {
-				this.lastWrong = node;
+			if (disagrees(node, truth)) {
+				this.lastDisagreeing = node;
 				return false;
 			}
 		}
-		this.lastWrong = null;
+		this.lastDisagreeing = null;
 		this.difference = "all nodes agree";
 		return true;
 	}
 
-	private boolean isWrong(Membership node, Map<MemberUri, Member> truth) {
-		Map<MemberUri, Member> view = node.members();
-		boolean selective = this.isSelective.test(node);
+	private boolean disagrees(Membership node, Map<MemberUri, Member> truth) {
+		Map<MemberUri, Member> members = node.members();
+		boolean partial = this.hasPartialList.test(node);
 		for (Member member : truth.values()) {
-			Member seen = view.get(member.uri());
-			String wrong = (seen != null) ? difference(node, seen, member, selective)
-					: selective ? null : "does not know";
-			if (wrong != null) {
-				return isWrong(node, wrong, member.uri());
+			Member seen = members.get(member.uri());
+			String mismatch = (seen != null) ? difference(node, seen, member, partial)
+					: partial ? null : "does not know";
+			if (mismatch != null) {
+				return disagrees(node, mismatch, member.uri());
 			}
 		}
-		for (Member seen : view.values()) {
-			boolean isThere = seen.status() == MemberStatus.ALIVE || seen.status() == MemberStatus.SUSPECT;
-			if (isThere && !truth.containsKey(seen.uri())) {
-				return isWrong(node, "still has status " + seen.status() + " for the stopped member", seen.uri());
+		for (Member seen : members.values()) {
+			boolean isLive = seen.status() == MemberStatus.ALIVE || seen.status() == MemberStatus.SUSPECT;
+			if (isLive && !truth.containsKey(seen.uri())) {
+				return disagrees(node, "still has status " + seen.status() + " for the stopped member", seen.uri());
 			}
 		}
 		return false;
 	}
 
-	private boolean isWrong(Membership node, String how, MemberUri whom) {
-		this.difference = node.myself().uri() + " " + how + " " + whom;
+	private boolean disagrees(Membership node, String problem, MemberUri subject) {
+		this.difference = node.myself().uri() + " " + problem + " " + subject;
 		return true;
 	}
 
-	private @Nullable String difference(Membership node, Member seen, Member member, boolean selective) {
+	private @Nullable String difference(Membership node, Member seen, Member member, boolean partial) {
 		if (seen.status() != MemberStatus.ALIVE) {
 			return "has status " + seen.status() + " for";
 		}
-		if (seen.incarnation() != member.incarnation() && !selective) {
+		if (seen.incarnation() != member.incarnation() && !partial) {
 			return "has incarnation " + seen.incarnation() + " instead of " + member.incarnation() + " for";
 		}
-		return (seen.payload().equals(member.payload()) || this.inexact.contains(member.uri())
-				|| this.inexact.contains(node.myself().uri())) ? null : "has a stale payload for";
+		return (seen.payload().equals(member.payload()) || this.stalePayloadAllowed.contains(member.uri())
+				|| this.stalePayloadAllowed.contains(node.myself().uri())) ? null : "has a stale payload for";
 	}
 
 	@Override

@@ -12,10 +12,10 @@ public interface Condition {
 
 	/**
 	 * Evaluates the condition.
-	 * @param mesh the simulated cluster
+	 * @param cluster the simulated cluster
 	 * @return whether the condition holds now
 	 */
-	boolean holds(SimulatedMesh mesh);
+	boolean holds(SimulatedMesh cluster);
 
 	/**
 	 * Returns whether this condition depends only on the member lists and on which

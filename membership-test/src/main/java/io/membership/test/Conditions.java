@@ -26,7 +26,7 @@ public final class Conditions {
 	 */
 	public static Condition everyoneSees(int subject, MemberStatus status) {
 		return everyone("everyone sees " + subject + " " + status,
-				(mesh, member) -> member == subject || mesh.views().status(member, subject) == status);
+				(cluster, member) -> member == subject || cluster.views().status(member, subject) == status);
 	}
 
 	/**
@@ -37,9 +37,9 @@ public final class Conditions {
 	 * @return the condition
 	 */
 	public static Condition someoneSees(int subject, MemberStatus status) {
-		Condition nobody = everyone("no member sees " + subject + " " + status,
-				(mesh, member) -> member == subject || mesh.views().status(member, subject) != status);
-		return named("someone sees " + subject + " " + status, (mesh) -> !nobody.holds(mesh));
+		Condition none = everyone("no member sees " + subject + " " + status,
+				(cluster, member) -> member == subject || cluster.views().status(member, subject) != status);
+		return named("someone sees " + subject + " " + status, (cluster) -> !none.holds(cluster));
 	}
 
 	/**
@@ -51,7 +51,7 @@ public final class Conditions {
 	 */
 	public static Condition everyoneKnows(int subject, long incarnation) {
 		return everyone("everyone knows incarnation " + incarnation + " of " + subject,
-				(mesh, member) -> mesh.views().incarnation(member, subject) >= incarnation);
+				(cluster, member) -> cluster.views().incarnation(member, subject) >= incarnation);
 	}
 
 	/**
@@ -64,7 +64,7 @@ public final class Conditions {
 	 */
 	public static Condition everyoneSeesPayload(int subject, String key, Object value) {
 		return everyone("everyone sees " + key + "=" + value + " at " + subject,
-				(mesh, member) -> value.equals(mesh.views().payload(member, subject).get(key)));
+				(cluster, member) -> value.equals(cluster.views().payload(member, subject).get(key)));
 	}
 
 	/**
@@ -73,7 +73,7 @@ public final class Conditions {
 	 * @return the condition
 	 */
 	public static Condition allSeeAll() {
-		return everyone("all members see each other alive", (mesh, member) -> mesh.views().isRight(member));
+		return everyone("all members see each other alive", (cluster, member) -> cluster.views().isCorrect(member));
 	}
 
 	/**
@@ -83,9 +83,9 @@ public final class Conditions {
 	 */
 	public static Condition viewsAreEqual() {
 		return named("all member lists are equal",
-				(mesh) -> IntStream.rangeClosed(1, mesh.size())
-					.filter(mesh::isRunning)
-					.mapToLong(mesh.views()::digest)
+				(cluster) -> IntStream.rangeClosed(1, cluster.size())
+					.filter(cluster::isRunning)
+					.mapToLong(cluster.views()::digest)
 					.distinct()
 					.limit(2)
 					.count() < 2);
@@ -98,7 +98,7 @@ public final class Conditions {
 	 * @return the combined condition
 	 */
 	public static Condition both(Condition one, Condition other) {
-		Condition both = (mesh) -> one.holds(mesh) && other.holds(mesh);
+		Condition both = (cluster) -> one.holds(cluster) && other.holds(cluster);
 		if (one.dependsOnViewsOnly() && other.dependsOnViewsOnly()) {
 			return named(one + " and " + other, both);
 		}
@@ -109,8 +109,8 @@ public final class Conditions {
 		return new Condition() {
 
 			@Override
-			public boolean holds(SimulatedMesh mesh) {
-				return condition.holds(mesh);
+			public boolean holds(SimulatedMesh cluster) {
+				return condition.holds(cluster);
 			}
 
 			@Override
@@ -130,14 +130,14 @@ public final class Conditions {
 	 * Returns a condition that tests every running member. The member that failed the
 	 * last test is tested first, because it probably still fails.
 	 */
-	private static Condition everyone(String name, BiPredicate<SimulatedMesh, Integer> agrees) {
-		int[] lastAgainst = { 1 };
-		return named(name, (mesh) -> {
-			int size = mesh.size();
+	private static Condition everyone(String name, BiPredicate<SimulatedMesh, Integer> predicate) {
+		int[] lastFailing = { 1 };
+		return named(name, (cluster) -> {
+			int size = cluster.size();
 			for (int i = 0; i < size; i++) {
-				int member = (lastAgainst[0] + i - 1) % size + 1;
-				if (mesh.isRunning(member) && !agrees.test(mesh, member)) {
-					lastAgainst[0] = member;
+				int member = (lastFailing[0] + i - 1) % size + 1;
+				if (cluster.isRunning(member) && !predicate.test(cluster, member)) {
+					lastFailing[0] = member;
 					return false;
 				}
 			}

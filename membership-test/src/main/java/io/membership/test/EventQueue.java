@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventQueue {
 
-	private static final int FIRST_CAPACITY = 1024;
+	private static final int INITIAL_CAPACITY = 1024;
 
-	private long[] due = new long[FIRST_CAPACITY];
+	private long[] due = new long[INITIAL_CAPACITY];
 
-	private long[] order = new long[FIRST_CAPACITY];
+	private long[] order = new long[INITIAL_CAPACITY];
 
-	private @Nullable Runnable[] events = new Runnable[FIRST_CAPACITY];
+	private @Nullable Runnable[] events = new Runnable[INITIAL_CAPACITY];
 
 	private int size;
 
@@ -63,12 +63,12 @@ final class EventQueue {
 		Runnable last = this.events[this.size];
 		this.events[this.size] = null;
 		if (this.size > 0 && last != null) {
-			sink(this.due[this.size], this.order[this.size], last);
+			siftDown(this.due[this.size], this.order[this.size], last);
 		}
 		return first;
 	}
 
-	private void sink(long dueNanos, long number, Runnable event) {
+	private void siftDown(long dueNanos, long number, Runnable event) {
 		int hole = 0;
 		int child = 1;
 		while (child < this.size) {

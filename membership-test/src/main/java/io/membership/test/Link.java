@@ -39,13 +39,13 @@ public record Link(Latency latency, double loss, double duplication, double reor
 	 * @throws IllegalArgumentException if a probability is outside the range from 0 to 1
 	 */
 	public Link {
-		probability("loss", loss);
-		probability("duplication", duplication);
-		probability("reordering", reordering);
-		probability("corruption", corruption);
+		checkProbability("loss", loss);
+		checkProbability("duplication", duplication);
+		checkProbability("reordering", reordering);
+		checkProbability("corruption", corruption);
 	}
 
-	private static void probability(String name, double value) {
+	private static void checkProbability(String name, double value) {
 		if (!(value >= 0 && value <= 1)) {
 			throw new IllegalArgumentException(name + " is " + value + ": use a probability from 0 to 1");
 		}
@@ -109,13 +109,13 @@ public record Link(Latency latency, double loss, double duplication, double reor
 	/**
 	 * Samples the delay of one packet in nanoseconds, including any reordering delay.
 	 */
-	long way(RandomGenerator random) {
-		long way = Math.max(0, this.latency.draw(random));
-		return strikes(this.reordering, random) ? way + this.holdUp.toNanos() : way;
+	long sampleDelay(RandomGenerator random) {
+		long delay = Math.max(0, this.latency.draw(random));
+		return occurs(this.reordering, random) ? delay + this.holdUp.toNanos() : delay;
 	}
 
 	/** Returns {@code true} with the given probability. */
-	static boolean strikes(double probability, RandomGenerator random) {
+	static boolean occurs(double probability, RandomGenerator random) {
 		return probability > 0 && random.nextDouble() < probability;
 	}
 

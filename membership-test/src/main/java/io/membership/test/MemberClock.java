@@ -17,11 +17,11 @@ public final class MemberClock {
 	 * The wall-clock time at which every simulation starts, in microseconds since the
 	 * epoch.
 	 */
-	private static final long FIRST_MICROS = 1_700_000_000_000_000L;
+	private static final long START_MICROS = 1_700_000_000_000_000L;
 
 	private final VirtualTime time;
 
-	private final Runnable touched;
+	private final Runnable onChange;
 
 	private long monotonicAtChange;
 
@@ -33,9 +33,9 @@ public final class MemberClock {
 
 	private Duration offset = Duration.ZERO;
 
-	MemberClock(VirtualTime time, int member, Runnable touched) {
+	MemberClock(VirtualTime time, int member, Runnable onChange) {
 		this.time = time;
-		this.touched = touched;
+		this.onChange = onChange;
 		this.monotonicAtChange = Long.MAX_VALUE - Duration.ofSeconds(5L + member % 10).toNanos();
 	}
 
@@ -50,7 +50,7 @@ public final class MemberClock {
 
 	long micros() {
 		long local = this.changedAt + this.driftNanos + sinceChange();
-		return FIRST_MICROS + (local + this.offset.toNanos()) / 1000;
+		return START_MICROS + (local + this.offset.toNanos()) / 1000;
 	}
 
 	/** Returns the simulation time at which a delay, measured by this clock, expires. */
@@ -77,7 +77,7 @@ public final class MemberClock {
 		this.monotonicAtChange += since;
 		this.changedAt = this.time.nanos();
 		this.rate = 1 + drift;
-		this.touched.run();
+		this.onChange.run();
 	}
 
 	boolean isSteady() {

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Network {
 
 	/** The member number that stands for all members. */
-	static final int EVERYBODY = 0;
+	static final int ALL_MEMBERS = 0;
 
-	private final IntConsumer touched;
+	private final IntConsumer onChange;
 
 	private Link everywhere;
 
@@ -40,21 +40,21 @@ public final class Network {
 
 	private final Map<Integer, Link> outOf = new HashMap<>();
 
-	private final Map<Way, Link> between = new HashMap<>();
+	private final Map<Direction, Link> between = new HashMap<>();
 
-	private final Set<Way> cuts = new HashSet<>();
+	private final Set<Direction> cuts = new HashSet<>();
 
-	private final Map<Integer, Integer> islands = new HashMap<>();
+	private final Map<Integer, Integer> partitions = new HashMap<>();
 
 	private final BitSet unresolvable = new BitSet();
 
 	private int version;
 
-	Network(Link everywhere, IntConsumer touched) {
+	Network(Link everywhere, IntConsumer onChange) {
 		this.everywhere = everywhere;
-		this.touched = (member) -> {
+		this.onChange = (member) -> {
 			this.version++;
-			touched.accept(member);
+			onChange.accept(member);
 		};
 	}
 
@@ -71,7 +71,7 @@ public final class Network {
 		copy.outOf.putAll(this.outOf);
 		copy.between.putAll(this.between);
 		copy.cuts.addAll(this.cuts);
-		copy.islands.putAll(this.islands);
+		copy.partitions.putAll(this.partitions);
 		copy.unresolvable.or(this.unresolvable);
 		copy.version = this.version;
 		return copy;
@@ -104,7 +104,7 @@ public final class Network {
 	 */
 	public Network into(int member, @Nullable Link link) {
 		set(this.into, member, link);
-		this.touched.accept(member);
+		this.onChange.accept(member);
 		return this;
 	}
 
@@ -116,7 +116,7 @@ public final class Network {
 	 */
 	public Network outOf(int member, @Nullable Link link) {
 		set(this.outOf, member, link);
-		this.touched.accept(member);
+		this.onChange.accept(member);
 		return this;
 	}
 
@@ -128,8 +128,8 @@ public final class Network {
 	 * @return this network
 	 */
 	public Network between(int from, int to, @Nullable Link link) {
-		set(this.between, new Way(from, to), link);
-		touch(from, to);
+		set(this.between, new Direction(from, to), link);
+		notifyChange(from, to);
 		return this;
 	}
 
@@ -150,8 +150,8 @@ public final class Network {
 	 * @return this network
 	 */
 	public Network cut(int from, int to) {
-		this.cuts.add(new Way(from, to));
-		touch(from, to);
+		this.cuts.add(new Direction(from, to));
+		notifyChange(from, to);
 		return this;
 	}
 
@@ -162,8 +162,8 @@ public final class Network {
 	 * @return this network
 	 */
 	public Network mend(int from, int to) {
-		this.cuts.remove(new Way(from, to));
-		touch(from, to);
+		this.cuts.remove(new Direction(from, to));
+		notifyChange(from, to);
 		return this;
 	}
 
@@ -174,9 +174,9 @@ public final class Network {
 	 * @return this network
 	 */
 	public Network isolate(Collection<Integer> members) {
-		int island = this.islands.values().stream().mapToInt(Integer::intValue).max().orElse(0) + 1;
-		members.forEach((member) -> this.islands.put(member, island));
-		this.touched.accept(EVERYBODY);
+		int partition = this.partitions.values().stream().mapToInt(Integer::intValue).max().orElse(0) + 1;
+		members.forEach((member) -> this.partitions.put(member, partition));
+		this.onChange.accept(ALL_MEMBERS);
 		return this;
 	}
 
@@ -187,13 +187,13 @@ public final class Network {
 	 */
 	public Network heal() {
 		this.cuts.clear();
-		this.islands.clear();
+		this.partitions.clear();
 		this.into.clear();
 		this.outOf.clear();
 		this.between.clear();
 		this.everywhere = new Link(this.everywhere.latency(), 0, 0, 0, this.everywhere.holdUp(), 0,
 				this.everywhere.mtu());
-		this.touched.accept(EVERYBODY);
+		this.onChange.accept(ALL_MEMBERS);
 		return this;
 	}
 
@@ -205,7 +205,7 @@ public final class Network {
 	 */
 	public Network setResolvable(int member, boolean resolvable) {
 		this.unresolvable.set(member, !resolvable);
-		this.touched.accept(member);
+		this.onChange.accept(member);
 		return this;
 	}
 
@@ -213,42 +213,43 @@ public final class Network {
 		return !this.unresolvable.get(member);
 	}
 
-	private void touch(int one, int other) {
-		this.touched.accept(one);
-		this.touched.accept(other);
+	private void notifyChange(int one, int other) {
+		this.onChange.accept(one);
+		this.onChange.accept(other);
 	}
 
 	/**
 	 * Returns whether a partition, a cut, a specific link or a DNS failure affects a
 	 * member.
 	 */
-	boolean troubles(int member) {
-		return !this.islands.isEmpty() || this.into.containsKey(member) || this.outOf.containsKey(member)
-				|| this.unresolvable.get(member) || this.cuts.stream().anyMatch((way) -> way.touches(member))
-				|| this.between.keySet().stream().anyMatch((way) -> way.touches(member));
+	boolean hasFault(int member) {
+		return !this.partitions.isEmpty() || this.into.containsKey(member) || this.outOf.containsKey(member)
+				|| this.unresolvable.get(member)
+				|| this.cuts.stream().anyMatch((direction) -> direction.involves(member))
+				|| this.between.keySet().stream().anyMatch((direction) -> direction.involves(member));
 	}
 
 	boolean isCut(int from, int to) {
-		if (this.cuts.isEmpty() && this.islands.isEmpty()) {
+		if (this.cuts.isEmpty() && this.partitions.isEmpty()) {
 			return false;
 		}
-		return this.cuts.contains(new Way(from, to))
-				|| !this.islands.getOrDefault(from, 0).equals(this.islands.getOrDefault(to, 0));
+		return this.cuts.contains(new Direction(from, to))
+				|| !this.partitions.getOrDefault(from, 0).equals(this.partitions.getOrDefault(to, 0));
 	}
 
 	Link link(int from, int to) {
 		if (this.between.isEmpty() && this.into.isEmpty() && this.outOf.isEmpty()) {
 			return this.everywhere;
 		}
-		Link link = this.between.get(new Way(from, to));
+		Link link = this.between.get(new Direction(from, to));
 		link = (link != null) ? link : this.into.get(to);
 		link = (link != null) ? link : this.outOf.get(from);
 		return (link != null) ? link : this.everywhere;
 	}
 
-	private record Way(int from, int to) {
+	private record Direction(int from, int to) {
 
-		boolean touches(int member) {
+		boolean involves(int member) {
 			return this.from == member || this.to == member;
 		}
 

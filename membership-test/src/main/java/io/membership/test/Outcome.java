@@ -21,22 +21,22 @@ import io.membership.MemberStatus;
  */
 public final class Outcome {
 
-	private final Duration begin;
+	private final Duration start;
 
 	private final Duration took;
 
 	private final Traffic traffic;
 
-	private final StatusChanges changes;
+	private final StatusChangeLog changes;
 
-	private final String mesh;
+	private final String description;
 
-	Outcome(Duration begin, Duration took, Traffic traffic, StatusChanges changes, String mesh) {
-		this.begin = begin;
+	Outcome(Duration start, Duration took, Traffic traffic, StatusChangeLog changes, String description) {
+		this.start = start;
 		this.took = took;
 		this.traffic = traffic;
 		this.changes = changes;
-		this.mesh = mesh;
+		this.description = description;
 	}
 
 	/**
@@ -102,12 +102,12 @@ public final class Outcome {
 	}
 
 	private Change relative(Change change) {
-		return new Change(change.at().minus(this.begin), change.observer(), change.subject(), change.status());
+		return new Change(change.at().minus(this.start), change.observer(), change.subject(), change.status());
 	}
 
 	@Override
 	public String toString() {
-		return this.took.toMillis() + " ms, " + this.traffic.totalDatagrams() + " packets (" + this.mesh + ")";
+		return this.took.toMillis() + " ms, " + this.traffic.totalDatagrams() + " packets (" + this.description + ")";
 	}
 
 }

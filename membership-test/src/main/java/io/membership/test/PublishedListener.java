@@ -17,9 +17,9 @@ public interface PublishedListener {
 
 	/**
 	 * Called when a member receives an event that another member has published.
-	 * @param hearer the number of the receiving member
+	 * @param receiver the number of the receiving member
 	 * @param event the event
 	 */
-	void onPublished(int hearer, PublishedEvent event);
+	void onPublished(int receiver, PublishedEvent event);
 
 }

@@ -10,14 +10,14 @@ import java.time.Duration;
  */
 public final class Run {
 
-	private final SimulatedMesh mesh;
+	private final SimulatedMesh cluster;
 
-	private final World world;
+	private final SimulationContext world;
 
 	private final Condition condition;
 
-	Run(SimulatedMesh mesh, World world, Condition condition) {
-		this.mesh = mesh;
+	Run(SimulatedMesh cluster, SimulationContext world, Condition condition) {
+		this.cluster = cluster;
 		this.world = world;
 		this.condition = condition;
 	}
@@ -47,14 +47,14 @@ public final class Run {
 
 	private Outcome run(Duration limit, boolean required) {
 		VirtualTime time = this.world.time();
-		Duration begin = time.elapsed();
+		Duration start = time.elapsed();
 		long end = time.nanos() + limit.toNanos();
-		Traffic before = this.mesh.traffic();
-		StatusChanges changes = this.world.newChanges();
-		boolean reached = this.condition.holds(this.mesh);
+		Traffic before = this.cluster.traffic();
+		StatusChangeLog changes = this.world.newChanges();
+		boolean reached = this.condition.holds(this.cluster);
 		while (!reached && time.step(end)) {
-			boolean touched = this.world.takeTouched();
-			reached = (touched || !this.condition.dependsOnViewsOnly()) && this.condition.holds(this.mesh);
+			boolean changed = this.world.pollChanged();
+			reached = (changed || !this.condition.dependsOnViewsOnly()) && this.condition.holds(this.cluster);
 		}
 		if (!reached) {
 			time.skipTo(end);
@@ -62,8 +62,8 @@ public final class Run {
 				throw this.world.failure("Condition not met within " + limit + ": " + this.condition, null);
 			}
 		}
-		return new Outcome(begin, time.elapsed().minus(begin), this.mesh.traffic().since(before), changes,
-				this.mesh.toString());
+		return new Outcome(start, time.elapsed().minus(start), this.cluster.traffic().since(before), changes,
+				this.cluster.toString());
 	}
 
 }

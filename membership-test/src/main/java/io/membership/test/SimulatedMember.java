@@ -9,8 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.Encryption;
 import io.membership.MemberStatus;
@@ -24,17 +22,18 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
-import io.membership.node.MemberLog;
-import io.membership.publication.Publications;
+import io.membership.node.MemberChangeLogger;
+import io.membership.publication.EventBroadcaster;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
-import io.membership.swim.SendResult;
-import io.membership.swim.Sighting;
 import io.membership.swim.SwimProtocol;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Decoded;
-import io.membership.wire.SealingContext;
-import io.membership.wire.Senders;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.SendResult;
+import io.membership.wire.DecodeResult;
+import io.membership.wire.PacketCipherContext;
+import io.membership.wire.PacketCodec;
+import io.membership.wire.SenderReplayCache;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One process of a member in a {@link SimulatedMesh}, from start to stop. It runs the
@@ -43,7 +42,7 @@ import io.membership.wire.Senders;
  */
 final class SimulatedMember implements Environment {
 
-	private final World world;
+	private final SimulationContext world;
 
 	private final int number;
 
@@ -53,37 +52,37 @@ final class SimulatedMember implements Environment {
 
 	private final RandomGenerator random;
 
-	private final Worker worker;
+	private final SimulatedEventLoop eventLoop;
 
 	private final SwimProtocol protocol;
 
-	private final MemberLog log = new MemberLog(this::nanoTime);
+	private final MemberChangeLogger log = new MemberChangeLogger(this::nanoTime);
 
-	private final View view;
+	private final SimulatedMemberList memberList;
 
-	private final SealingContext sealing;
+	private final PacketCipherContext sealing;
 
 	private Encryption encryption = Encryption.NONE;
 
-	private DatagramCodec codec;
+	private PacketCodec codec;
 
-	private boolean begun;
+	private boolean started;
 
-	private boolean ended;
+	private boolean stopped;
 
-	SimulatedMember(World world, int number, MembershipOptions options, String clusterName, RandomGenerator random,
-			int bufferSize) {
+	SimulatedMember(SimulationContext world, int number, MembershipOptions options, String clusterName,
+			RandomGenerator random, int bufferSize) {
 		this.world = world;
 		this.number = number;
-		this.uri = world.census().uri(number);
+		this.uri = world.directory().uri(number);
 		this.clock = world.clock(number);
 		this.random = random;
-		this.codec = world.plain();
-		this.sealing = new SealingContext(clusterName, List.of(), () -> this.uri, random, new Senders(),
+		this.codec = world.plainCodec();
+		this.sealing = new PacketCipherContext(clusterName, List.of(), () -> this.uri, random, new SenderReplayCache(),
 				this::nowMicros, this::nanoTime);
-		this.view = new View(world.size());
-		this.worker = new Worker(world.time(), bufferSize, this::read, this::guarded);
-		this.protocol = new SwimProtocol(this, options, this.uri, Publications::new);
+		this.memberList = new SimulatedMemberList(world.size());
+		this.eventLoop = new SimulatedEventLoop(world.time(), bufferSize, this::read, this::execute);
+		this.protocol = new SwimProtocol(this, options, this.uri, EventBroadcaster::new);
 	}
 
 	int number() {
@@ -98,34 +97,34 @@ final class SimulatedMember implements Environment {
 		return this.protocol;
 	}
 
-	Worker worker() {
-		return this.worker;
+	SimulatedEventLoop eventLoop() {
+		return this.eventLoop;
 	}
 
-	View view() {
-		return this.view;
+	SimulatedMemberList memberList() {
+		return this.memberList;
 	}
 
 	/** Starts immediately and contacts the seeds until they are alive. */
-	void begin(Map<String, Object> payload, List<MemberUri> seeds) {
-		appear(1, encode(payload), List.of());
-		guarded(() -> {
+	void start(Map<String, Object> payload, List<MemberUri> seeds) {
+		announce(1, encode(payload), List.of());
+		execute(() -> {
 			this.protocol.begin();
 			this.protocol.join(seeds, 0);
 		});
 	}
 
 	/** Starts with a complete member list, and begins to probe after the delay. */
-	void begin(Rumor self, List<Rumor> all, Duration delay) {
+	void start(Rumor self, List<Rumor> all, Duration delay) {
 		Payload announced = Objects.requireNonNull(self.payload());
-		appear(self.incarnation(), announced, all.stream().filter((rumor) -> !rumor.equals(self)).toList());
+		announce(self.incarnation(), announced, all.stream().filter((rumor) -> !rumor.equals(self)).toList());
 		schedule(delay, this.protocol::begin);
 	}
 
-	private void appear(long lowestIncarnation, Payload payload, List<Rumor> known) {
-		guarded(() -> {
+	private void announce(long lowestIncarnation, Payload payload, List<Rumor> known) {
+		execute(() -> {
 			this.protocol.remember(known);
-			this.begun = true;
+			this.started = true;
 			this.protocol.appear(lowestIncarnation, payload);
 		});
 	}
@@ -134,7 +133,7 @@ final class SimulatedMember implements Environment {
 	 * Returns the state in which the other members know this member when all start as a
 	 * formed cluster.
 	 */
-	Rumor announcement(Map<String, Object> payload) {
+	Rumor initialRumor(Map<String, Object> payload) {
 		long incarnation = this.protocol.options().uses(MembershipExtension.IDENTITY)
 				? TimeUnit.MICROSECONDS.toSeconds(nowMicros()) : 1;
 		return new Rumor(this.uri, MemberStatus.ALIVE, incarnation, encode(payload), 0, this.protocol.supplement());
@@ -148,8 +147,8 @@ final class SimulatedMember implements Environment {
 	 * Sets a payload entry. Does nothing before startup, which sets the initial payload.
 	 */
 	void setPayload(String key, Object value) {
-		if (this.begun) {
-			guarded(() -> this.protocol.setPayload(Map.of(key, value)));
+		if (this.started) {
+			execute(() -> this.protocol.setPayload(Map.of(key, value)));
 		}
 	}
 
@@ -158,16 +157,16 @@ final class SimulatedMember implements Environment {
 	 * failure of the member.
 	 */
 	void publish(String name, @Nullable Object value) {
-		Publications.of(this.protocol).publish(DatagramCodec.publication(name, value));
+		EventBroadcaster.of(this.protocol).publish(PacketCodec.encodeEvent(name, value));
 	}
 
 	/**
 	 * Runs a task as the protocol thread and then checks the invariants. The call takes
 	 * no virtual time, even if the member is slow.
 	 */
-	void guarded(Runnable task) {
-		this.log.sumUp();
-		if (this.ended) {
+	void execute(Runnable task) {
+		this.log.logSummaries();
+		if (this.stopped) {
 			return;
 		}
 		try {
@@ -180,8 +179,8 @@ final class SimulatedMember implements Environment {
 	}
 
 	/** Stops the member without notifying other members. */
-	void end() {
-		this.ended = true;
+	void stop() {
+		this.stopped = true;
 		this.log.close();
 		this.protocol.stop();
 	}
@@ -189,30 +188,30 @@ final class SimulatedMember implements Environment {
 	/**
 	 * Changes the encryption. Members without encryption share one codec to save memory.
 	 */
-	void seal(Encryption changed) {
+	void setEncryption(Encryption changed) {
 		this.encryption = changed;
-		this.codec = changed.equals(Encryption.NONE) ? this.world.plain() : DatagramCodec.of(changed, this.sealing);
-		if (this.begun) {
-			guarded(this.protocol::encryptionChanged);
+		this.codec = changed.equals(Encryption.NONE) ? this.world.plainCodec() : PacketCodec.of(changed, this.sealing);
+		if (this.started) {
+			execute(this.protocol::encryptionChanged);
 		}
 	}
 
-	private void read(Datagram datagram) {
+	private void read(InboundPacket packet) {
 		MembershipObserver observer = observer();
-		byte[] bytes = datagram.bytes();
-		Decoded decoded = this.protocol.inbox().isOversized(bytes.length) ? new Decoded.Dropped(DropReason.OVERSIZED)
-				: this.codec.decode(bytes, bytes.length);
-		if (decoded instanceof Decoded.Understood understood) {
-			this.protocol.inbox().credit(understood.message().sender(), datagram.bytes().length);
+		byte[] bytes = packet.bytes();
+		DecodeResult decoded = this.protocol.inbox().isOversized(bytes.length)
+				? new DecodeResult.Dropped(DropReason.OVERSIZED) : this.codec.decode(bytes, bytes.length);
+		if (decoded instanceof DecodeResult.Success understood) {
+			this.protocol.inbox().credit(understood.message().sender(), packet.bytes().length);
 			for (int i = 0; i < understood.skipped(); i++) {
 				observer.dropped(DropReason.BAD_EVENT);
 			}
 			this.protocol.inbox().receive(understood.message());
 		}
-		else if (decoded instanceof Decoded.Dropped dropped) {
+		else if (decoded instanceof DecodeResult.Dropped dropped) {
 			observer.dropped(dropped.reason());
 			if (dropped.isUnreadable()) {
-				this.protocol.receiveUnreadable(this.world.census().uri(datagram.from()));
+				this.protocol.receiveUnreadable(this.world.directory().uri(packet.from()));
 			}
 		}
 	}
@@ -231,7 +230,7 @@ final class SimulatedMember implements Environment {
 
 	@Override
 	public long cluster() {
-		return this.sealing.cluster();
+		return this.sealing.clusterTag();
 	}
 
 	@Override
@@ -240,7 +239,7 @@ final class SimulatedMember implements Environment {
 	}
 
 	@Override
-	public void foreign(@Nullable MemberUri peer, long cluster) {
+	public void onForeignCluster(@Nullable MemberUri peer, long cluster) {
 		observer().dropped(DropReason.OTHER_CLUSTER);
 	}
 
@@ -254,12 +253,12 @@ final class SimulatedMember implements Environment {
 		byte[] bytes = this.codec.encode(message, this.protocol.recipient(to, message));
 		if (bytes.length > this.protocol.options().maxPacketSize()) {
 			observer().dropped(DropReason.TOO_LARGE);
-			this.world.invariants().tooLarge(this, bytes.length);
+			this.world.invariants().onOversizedPacket(this, bytes.length);
 			return SendResult.TOO_LARGE;
 		}
-		SendResult result = this.world.post().send(this.number, to, message.type(), bytes);
+		SendResult result = this.world.router().send(this.number, to, message.type(), bytes);
 		if (result == SendResult.SENT) {
-			this.world.counters().carried(message.rumors().size());
+			this.world.counters().countRumors(message.rumors().size());
 		}
 		return result;
 	}
@@ -268,7 +267,7 @@ final class SimulatedMember implements Environment {
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		byte[] bytes = this.codec.encode(message, this.protocol.recipient(to, message));
 		if (bytes.length <= this.protocol.options().maxPacketSize()) {
-			this.world.post().probeRefusal(this.number, to, message.type(), bytes, once(onRefused));
+			this.world.router().probeRefusal(this.number, to, message.type(), bytes, once(onRefused));
 		}
 	}
 
@@ -279,15 +278,15 @@ final class SimulatedMember implements Environment {
 	private Runnable once(Runnable onRefused) {
 		AtomicBoolean refused = new AtomicBoolean();
 		return () -> {
-			if (!this.ended && refused.compareAndSet(false, true)) {
-				this.worker.receiveRefusal(onRefused);
+			if (!this.stopped && refused.compareAndSet(false, true)) {
+				this.eventLoop.receiveRefusal(onRefused);
 			}
 		};
 	}
 
 	@Override
 	public Cancellable schedule(Duration delay, Runnable task) {
-		return this.worker.schedule(this.clock.dueAfter(delay), task);
+		return this.eventLoop.schedule(this.clock.dueAfter(delay), task);
 	}
 
 	@Override
@@ -302,17 +301,17 @@ final class SimulatedMember implements Environment {
 
 	@Override
 	public Rumor intern(Rumor known) {
-		return this.world.census().intern(known);
+		return this.world.directory().intern(known);
 	}
 
 	@Override
-	public void show(Sighting sighting) {
-		Rumor after = sighting.known();
-		int subject = this.world.census().number(after.uri());
-		Rumor before = this.view.put(subject, after);
+	public void publishMember(MemberSnapshot sighting) {
+		Rumor after = sighting.state();
+		int subject = this.world.directory().number(after.uri());
+		Rumor before = this.memberList.put(subject, after);
 		// Do not record the initial member list as changes: a large cluster would have
 		// 10^8 of them
-		if (!this.begun || after.equals(before)) {
+		if (!this.started || after.equals(before)) {
 			return;
 		}
 		if (before == null || before.status() != after.status()) {
@@ -325,23 +324,23 @@ final class SimulatedMember implements Environment {
 	}
 
 	@Override
-	public void hide(MemberUri hidden) {
-		int subject = this.world.census().number(hidden);
-		this.view.remove(subject);
+	public void unpublishMember(MemberUri hidden) {
+		int subject = this.world.directory().number(hidden);
+		this.memberList.remove(subject);
 		this.world.changed(this.number, subject, null);
 	}
 
 	@Override
-	public void changed(Supplier<MembershipEvent> event) {
-		if (this.begun) {
-			this.log.write(event);
+	public void notifyChange(Supplier<MembershipEvent> event) {
+		if (this.started) {
+			this.log.log(event);
 		}
 		this.world.publish(this.number, event);
 	}
 
 	@Override
 	public void deliver(PublishedEvent event) {
-		this.world.hearers().forEach((hearer) -> hearer.onPublished(this.number, event));
+		this.world.publishedListeners().forEach((listener) -> listener.onPublished(this.number, event));
 	}
 
 	@Override

@@ -15,8 +15,8 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.swim.SwimProtocol;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Sealing;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,18 +46,18 @@ public final class SimulatedMesh {
 
 	private final SimulatedMeshBuilder setup;
 
-	private final World world;
+	private final SimulationContext world;
 
 	private final Views views;
 
-	private final Beginning beginning;
+	private final MemberStarter starter;
 
 	SimulatedMesh(SimulatedMeshBuilder setup) {
 		this.setup = setup;
 		SplittableRandom random = new SplittableRandom(setup.seed);
-		this.world = new World(setup, random.split());
+		this.world = new SimulationContext(setup, random.split());
 		this.views = new Views(this.world);
-		this.beginning = new Beginning(setup, this.world, random);
+		this.starter = new MemberStarter(setup, this.world, random);
 	}
 
 	/**
@@ -77,7 +77,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh start(int member, int... seeds) {
-		this.beginning.of(member, seeds);
+		this.starter.start(member, seeds);
 		return this;
 	}
 
@@ -87,7 +87,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh startAll() {
-		this.beginning.ofAll();
+		this.starter.startAll();
 		return this;
 	}
 
@@ -98,7 +98,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh startJoined() {
-		this.beginning.ofAllJoined();
+		this.starter.startAllJoined();
 		run(this.setup.options.protocolPeriod());
 		return this;
 	}
@@ -110,8 +110,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh crash(int member) {
-		SimulatedMember crashing = this.world.life(member);
-		crashing.end();
+		SimulatedMember crashing = this.world.requireMember(member);
+		crashing.stop();
 		this.world.remove(crashing);
 		return this;
 	}
@@ -159,8 +159,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh freeze(int member) {
-		this.world.life(member).worker().freeze();
-		this.world.touch(member);
+		this.world.requireMember(member).eventLoop().freeze();
+		this.world.onFaultChanged(member);
 		return this;
 	}
 
@@ -171,9 +171,9 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh freeze(int member, Duration duration) {
-		SimulatedMember frozen = this.world.life(member);
+		SimulatedMember frozen = this.world.requireMember(member);
 		freeze(member);
-		return after(duration, (mesh) -> {
+		return after(duration, (cluster) -> {
 			if (this.world.member(member) == frozen) {
 				thaw(member);
 			}
@@ -187,8 +187,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh thaw(int member) {
-		this.world.life(member).worker().thaw();
-		this.world.touch(member);
+		this.world.requireMember(member).eventLoop().thaw();
+		this.world.onFaultChanged(member);
 		return this;
 	}
 
@@ -200,8 +200,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh slow(int member, Duration cost) {
-		this.world.life(member).worker().setCost(cost);
-		this.world.touch(member);
+		this.world.requireMember(member).eventLoop().setCost(cost);
+		this.world.onFaultChanged(member);
 		return this;
 	}
 
@@ -224,7 +224,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh setPayload(int member, String key, Object value) {
-		this.beginning.setPayload(member, key, value);
+		this.starter.setPayload(member, key, value);
 		SimulatedMember running = this.world.member(member);
 		if (running != null) {
 			running.setPayload(key, value);
@@ -241,7 +241,7 @@ public final class SimulatedMesh {
 	 * @see io.membership.Membership#publish
 	 */
 	public SimulatedMesh publish(int member, String name, @Nullable Object value) {
-		this.world.life(member).publish(name, value);
+		this.world.requireMember(member).publish(name, value);
 		return this;
 	}
 
@@ -252,7 +252,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh setEncryption(int member, Encryption encryption) {
-		this.world.life(member).seal(encryption);
+		this.world.requireMember(member).setEncryption(encryption);
 		return this;
 	}
 
@@ -263,8 +263,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh call(int member, Consumer<SwimProtocol> task) {
-		SimulatedMember running = this.world.life(member);
-		running.guarded(() -> task.accept(running.protocol()));
+		SimulatedMember running = this.world.requireMember(member);
+		running.execute(() -> task.accept(running.protocol()));
 		return this;
 	}
 
@@ -273,11 +273,11 @@ public final class SimulatedMesh {
 	 * network.
 	 * @param from the number of the apparent sender
 	 * @param to the number of the recipient
-	 * @param datagram the content of the packet
+	 * @param packet the content of the packet
 	 * @return this cluster
 	 */
-	public SimulatedMesh inject(int from, int to, byte[] datagram) {
-		this.world.life(to).worker().receive(new Datagram(from, datagram.clone()));
+	public SimulatedMesh inject(int from, int to, byte[] packet) {
+		this.world.requireMember(to).eventLoop().receive(new InboundPacket(from, packet.clone()));
 		return this;
 	}
 
@@ -316,7 +316,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh hear(PublishedListener listener) {
-		this.world.hearers().add(listener);
+		this.world.publishedListeners().add(listener);
 		return this;
 	}
 
@@ -372,7 +372,7 @@ public final class SimulatedMesh {
 	 * @return the hash
 	 */
 	public long fingerprint() {
-		return this.world.post().fingerprint();
+		return this.world.router().fingerprint();
 	}
 
 	/**
@@ -389,10 +389,10 @@ public final class SimulatedMesh {
 	 * @return the URI
 	 */
 	public MemberUri uri(int member) {
-		return this.world.census().uri(member);
+		return this.world.directory().uri(member);
 	}
 
-	World world() {
+	SimulationContext world() {
 		return this.world;
 	}
 
@@ -416,7 +416,7 @@ public final class SimulatedMesh {
 	 * @throws SimulationError if an invariant was violated
 	 */
 	public Outcome run(Duration duration) {
-		return new Run(this, this.world, (mesh) -> false).orAtMost(duration);
+		return new Run(this, this.world, (cluster) -> false).orAtMost(duration);
 	}
 
 	/**

@@ -191,9 +191,9 @@ public final class SimulatedMeshBuilder {
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder uriLength(int characters) {
-		if (characters < Census.SHORTEST_URI || characters > Census.LONGEST_URI) {
-			throw new IllegalArgumentException(
-					"uriLength is " + characters + ": use " + Census.SHORTEST_URI + " to " + Census.LONGEST_URI);
+		if (characters < MemberDirectory.MIN_URI_LENGTH || characters > MemberDirectory.MAX_URI_LENGTH) {
+			throw new IllegalArgumentException("uriLength is " + characters + ": use " + MemberDirectory.MIN_URI_LENGTH
+					+ " to " + MemberDirectory.MAX_URI_LENGTH);
 		}
 		this.uriLength = characters;
 		return this;

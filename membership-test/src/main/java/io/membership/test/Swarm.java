@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
 public final class Swarm {
 
 	/** The run stops after this many failures, because a longer list is not useful. */
-	private static final int MOST_FAILURES = 20;
+	private static final int MAX_FAILURES = 20;
 
-	private static final Duration LONGEST_SHRINKING = Duration.ofMinutes(1);
+	private static final Duration SHRINK_TIMEOUT = Duration.ofMinutes(1);
 
 	/**
 	 * A scenario that takes longer than this in real time is reported, because it may
 	 * contain a packet storm.
 	 */
-	private static final Duration SLOW = Duration.ofMinutes(2);
+	private static final Duration SLOW_THRESHOLD = Duration.ofMinutes(2);
 
 	private final PrintStream out;
 
@@ -62,7 +62,7 @@ public final class Swarm {
 		}
 		Swarm swarm = new Swarm(System.out);
 		if (arguments[0].equals("replay")) {
-			swarm.replay(Scenario.parse(arguments[1]));
+			swarm.replay(FaultScenario.parse(arguments[1]));
 		}
 		else {
 			long first = (arguments.length > 1) ? Long.parseLong(arguments[1])
@@ -72,7 +72,7 @@ public final class Swarm {
 		System.exit(swarm.failures().isEmpty() ? 0 : 1);
 	}
 
-	static String replayCommand(Scenario scenario) {
+	static String replayCommand(FaultScenario scenario) {
 		return "mvn verify -pl membership-core,membership-test -Dsurefire.failIfNoSpecifiedTests=false"
 				+ " -Dtest=SwarmTests#replay -Dmembership.swarm.replay=" + scenario;
 	}
@@ -81,9 +81,9 @@ public final class Swarm {
 	void run(Duration wallTime, long firstSeed) {
 		this.out.printf("running random scenarios from seed %d for %s%n", firstSeed, wallTime);
 		long end = System.nanoTime() + wallTime.toNanos();
-		for (long seed = firstSeed; System.nanoTime() - end < 0 && this.failures.size() < MOST_FAILURES; seed++) {
-			run(MeshScenario.random(seed));
-			run(NodeScenario.random(seed));
+		for (long seed = firstSeed; System.nanoTime() - end < 0 && this.failures.size() < MAX_FAILURES; seed++) {
+			run(ProtocolFaultScenario.random(seed));
+			run(NodeFaultScenario.random(seed));
 		}
 		this.out.printf("%d scenarios, %d failures; time to converge: %s%n", this.scenarios, this.failures.size(),
 				distribution());
@@ -96,23 +96,23 @@ public final class Swarm {
 	}
 
 	/** Runs one scenario, and shrinks and reports it if it fails. */
-	void run(Scenario scenario) {
+	void run(FaultScenario scenario) {
 		CompletableFuture<?> notice = CompletableFuture.runAsync(
-				() -> this.out.printf("still running after %s: %s%n", SLOW, scenario),
-				CompletableFuture.delayedExecutor(SLOW.toSeconds(), TimeUnit.SECONDS));
-		SimulationError fault = fault(scenario::run);
+				() -> this.out.printf("still running after %s: %s%n", SLOW_THRESHOLD, scenario),
+				CompletableFuture.delayedExecutor(SLOW_THRESHOLD.toSeconds(), TimeUnit.SECONDS));
+		SimulationError failure = findFailure(scenario::run);
 		notice.cancel(false);
-		if (fault != null) {
-			long end = System.nanoTime() + LONGEST_SHRINKING.toNanos();
-			replay(scenario.shrink((simpler) -> System.nanoTime() - end < 0 && fault(simpler::run) != null));
+		if (failure != null) {
+			long end = System.nanoTime() + SHRINK_TIMEOUT.toNanos();
+			replay(scenario.shrink((simpler) -> System.nanoTime() - end < 0 && findFailure(simpler::run) != null));
 		}
 	}
 
 	/** Runs one scenario with logging and without shrinking. */
-	void replay(Scenario scenario) {
-		SimulationError fault = fault(() -> scenario.run(this.out::println));
-		if (fault != null) {
-			String report = "scenario " + scenario + "\n" + fault.getMessage();
+	void replay(FaultScenario scenario) {
+		SimulationError failure = findFailure(() -> scenario.run(this.out::println));
+		if (failure != null) {
+			String report = "scenario " + scenario + "\n" + failure.getMessage();
 			this.failures.add(report);
 			this.out.println(report);
 		}
@@ -122,7 +122,7 @@ public final class Swarm {
 	 * Runs a scenario and returns its failure, or {@code null} if it passed. An exception
 	 * from a node counts as a failure.
 	 */
-	private @Nullable SimulationError fault(Supplier<Duration> scenario) {
+	private @Nullable SimulationError findFailure(Supplier<Duration> scenario) {
 		try {
 			this.times.add(scenario.get());
 			this.scenarios++;

@@ -13,7 +13,7 @@ import io.membership.test.Traffic.Fate;
  */
 final class TrafficCounters implements MembershipObserver {
 
-	private final Map<MessageType, long[]> datagrams = counters(MessageType.class);
+	private final Map<MessageType, long[]> packets = counters(MessageType.class);
 
 	private final Map<MessageType, long[]> bytes = counters(MessageType.class);
 
@@ -35,7 +35,7 @@ final class TrafficCounters implements MembershipObserver {
 
 	@Override
 	public void sent(MessageType type, int length) {
-		add(this.datagrams, type, 1);
+		add(this.packets, type, 1);
 		add(this.bytes, type, length);
 		this.largest = Math.max(this.largest, length);
 	}
@@ -45,11 +45,11 @@ final class TrafficCounters implements MembershipObserver {
 		add(this.dropped, reason, 1);
 	}
 
-	void carried(int copies) {
+	void countRumors(int copies) {
 		this.rumors += copies;
 	}
 
-	void met(Fate fate) {
+	void countFate(Fate fate) {
 		add(this.fates, fate, 1);
 	}
 
@@ -61,8 +61,8 @@ final class TrafficCounters implements MembershipObserver {
 	}
 
 	Traffic snapshot() {
-		return new Traffic(values(MessageType.class, this.datagrams), values(MessageType.class, this.bytes),
-				this.rumors, this.largest, values(Fate.class, this.fates), values(DropReason.class, this.dropped));
+		return new Traffic(values(MessageType.class, this.packets), values(MessageType.class, this.bytes), this.rumors,
+				this.largest, values(Fate.class, this.fates), values(DropReason.class, this.dropped));
 	}
 
 	private static <E extends Enum<E>> Map<E, Long> values(Class<E> type, Map<E, long[]> counters) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Views {
 
-	private final World world;
+	private final SimulationContext world;
 
-	Views(World world) {
+	Views(SimulationContext world) {
 		this.world = world;
 	}
 
@@ -29,7 +29,7 @@ public final class Views {
 	 * @return the status, or {@code null} if the observer does not know the subject
 	 */
 	public @Nullable MemberStatus status(int observer, int subject) {
-		return view(observer).status(subject);
+		return memberList(observer).status(subject);
 	}
 
 	/**
@@ -60,7 +60,7 @@ public final class Views {
 	 * @return the count, including the observer
 	 */
 	public int alive(int observer) {
-		return view(observer).alive();
+		return memberList(observer).alive();
 	}
 
 	/**
@@ -70,7 +70,7 @@ public final class Views {
 	 * packets
 	 */
 	public int known(int observer) {
-		return view(observer).size();
+		return memberList(observer).size();
 	}
 
 	/**
@@ -80,17 +80,17 @@ public final class Views {
 	 * @return the digest
 	 */
 	public long digest(int observer) {
-		return view(observer).digest();
+		return memberList(observer).digest();
 	}
 
 	/** Returns whether the observer sees exactly the running members as alive. */
-	boolean isRight(int observer) {
-		View view = view(observer);
-		if (view.alive() != this.world.running()) {
+	boolean isCorrect(int observer) {
+		SimulatedMemberList members = memberList(observer);
+		if (members.alive() != this.world.running()) {
 			return false;
 		}
 		for (int subject = 1; subject <= this.world.size(); subject++) {
-			if (this.world.member(subject) != null && view.status(subject) != MemberStatus.ALIVE) {
+			if (this.world.member(subject) != null && members.status(subject) != MemberStatus.ALIVE) {
 				return false;
 			}
 		}
@@ -98,15 +98,15 @@ public final class Views {
 	}
 
 	@Nullable Rumor known(int observer, int subject) {
-		return view(observer).known(subject);
+		return memberList(observer).known(subject);
 	}
 
-	private View view(int observer) {
+	private SimulatedMemberList memberList(int observer) {
 		SimulatedMember member = this.world.member(observer);
 		if (member == null) {
 			throw new IllegalArgumentException("Member " + observer + " is not running");
 		}
-		return member.view();
+		return member.memberList();
 	}
 
 }

@@ -58,13 +58,13 @@ public final class VirtualHost implements Platform {
 
 	private final SplittableRandom random;
 
-	private final List<VirtualThread> threads = new ArrayList<>();
+	private final List<VirtualProtocolThread> threads = new ArrayList<>();
 
 	private final List<ExecutorService> eventExecutors = new CopyOnWriteArrayList<>();
 
 	private final Set<Thread> eventThreads = ConcurrentHashMap.newKeySet();
 
-	private volatile boolean listenersInTurn;
+	private volatile boolean deterministicListeners;
 
 	private boolean frozen;
 
@@ -121,7 +121,7 @@ public final class VirtualHost implements Platform {
 			this.suspendedNanos += isSuspended() ? this.network.nanos() - this.suspendedAt : 0;
 			this.suspendedAt = -1;
 			this.frozen = false;
-			this.threads.forEach(VirtualThread::catchUp);
+			this.threads.forEach(VirtualProtocolThread::catchUp);
 			return true;
 		});
 	}
@@ -163,10 +163,10 @@ public final class VirtualHost implements Platform {
 
 	/**
 	 * Calls listeners in virtual time instead of on real threads; see
-	 * {@link VirtualListenerThread}.
+	 * {@link VirtualListenerExecutor}.
 	 */
-	void callListenersInTurn() {
-		this.listenersInTurn = true;
+	void useDeterministicListeners() {
+		this.deterministicListeners = true;
 	}
 
 	boolean isFrozen() {
@@ -181,14 +181,14 @@ public final class VirtualHost implements Platform {
 	 * Waits until the node's listeners have processed all pending events. The wait is in
 	 * real time, and virtual time does not advance. If a listener calls this method, it
 	 * returns immediately.
-	 * @param patience the maximum real time to wait
+	 * @param timeout the maximum real time to wait
 	 * @return {@code false} if the wait timed out or was interrupted
 	 */
-	public boolean awaitListeners(Duration patience) {
+	public boolean awaitListeners(Duration timeout) {
 		if (this.eventThreads.contains(Thread.currentThread())) {
 			return true;
 		}
-		long deadline = System.nanoTime() + patience.toNanos();
+		long deadline = System.nanoTime() + timeout.toNanos();
 		try {
 			// Two rounds, because one executor may submit tasks to another
 			for (int round = 0; round < 2; round++) {
@@ -236,22 +236,22 @@ public final class VirtualHost implements Platform {
 	}
 
 	@Override
-	public ProtocolThread createProtocolThread(String threadName, Runnable afterEachTurn, Consumer<Throwable> onError) {
+	public ProtocolThread createProtocolThread(String threadName, Runnable afterEachTask, Consumer<Throwable> onError) {
 		return this.network.locked(() -> {
-			VirtualThread created = new VirtualThread(this.network, this, afterEachTurn, onError);
+			VirtualProtocolThread created = new VirtualProtocolThread(this.network, this, afterEachTask, onError);
 			this.threads.add(created);
 			return created;
 		});
 	}
 
-	void ended(VirtualThread thread) {
+	void onThreadClosed(VirtualProtocolThread thread) {
 		this.threads.remove(thread);
 	}
 
 	@Override
 	public ExecutorService createEventThread(ThreadFactory factory) {
-		if (this.listenersInTurn) {
-			return new VirtualListenerThread(this.network);
+		if (this.deterministicListeners) {
+			return new VirtualListenerExecutor(this.network);
 		}
 		ExecutorService created = Executors.newSingleThreadExecutor((task) -> {
 			Thread thread = factory.newThread(task);
@@ -266,7 +266,7 @@ public final class VirtualHost implements Platform {
 
 	@Override
 	public <T> CompletableFuture<T> createFuture() {
-		return new VirtualFuture<>(this.network);
+		return new VirtualTimeFuture<>(this.network);
 	}
 
 	/**
@@ -276,23 +276,23 @@ public final class VirtualHost implements Platform {
 	public DatagramPort bind(@Nullable InetAddress address, int firstPort, int attempts) throws IOException {
 		int first = (firstPort != 0) ? firstPort : MembershipBuilder.DEFAULT_PORT;
 		int last = (firstPort != 0) ? Math.min(firstPort + attempts - 1, 65535) : 65535;
-		VirtualPort bound = this.network.<@Nullable VirtualPort>locked(() -> bindFirstFree(address, first, last));
+		VirtualUdpPort bound = this.network.<@Nullable VirtualUdpPort>locked(() -> bindFirstFree(address, first, last));
 		if (bound == null) {
 			throw new BindException("Address already in use: " + this.name + ":" + first);
 		}
 		return bound;
 	}
 
-	private @Nullable VirtualPort bindFirstFree(@Nullable InetAddress address, int first, int last) {
+	private @Nullable VirtualUdpPort bindFirstFree(@Nullable InetAddress address, int first, int last) {
 		InetAddress own = address();
-		InetAddress wish = (address != null && !address.isAnyLocalAddress()) ? address : own;
+		InetAddress requested = (address != null && !address.isAnyLocalAddress()) ? address : own;
 		for (int port = first; port <= last; port++) {
 			InetSocketAddress ownPort = new InetSocketAddress(own, port);
-			InetSocketAddress wishedPort = new InetSocketAddress(wish, port);
-			if (this.network.isFree(ownPort) && this.network.isFree(wishedPort)) {
-				VirtualPort bound = new VirtualPort(this.network, this, wishedPort);
+			InetSocketAddress requestedPort = new InetSocketAddress(requested, port);
+			if (this.network.isFree(ownPort) && this.network.isFree(requestedPort)) {
+				VirtualUdpPort bound = new VirtualUdpPort(this.network, this, requestedPort);
 				this.network.bind(ownPort, bound);
-				this.network.bind(wishedPort, bound);
+				this.network.bind(requestedPort, bound);
 				return bound;
 			}
 		}
@@ -301,7 +301,7 @@ public final class VirtualHost implements Platform {
 
 	@Override
 	public AddressBook.Lookup names() {
-		return new VirtualLookup(this.network);
+		return new VirtualDnsLookup(this.network);
 	}
 
 	@Override

@@ -28,18 +28,18 @@ final class VirtualLifelines {
 
 	static final Duration KEEP_ALIVE = Duration.ofMinutes(4);
 
-	private static final Duration KEEP_ALIVE_OF_HOST = Duration.ofHours(2);
+	private static final Duration SERVER_KEEP_ALIVE = Duration.ofHours(2);
 
-	private static final Duration CHECK = Duration.ofSeconds(40);
+	private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(40);
 
 	/** All invitations can use the same port, because their tokens identify them. */
 	private static final int PORT = 40_000;
 
 	private final VirtualNetwork network;
 
-	private final Set<End> ends = new LinkedHashSet<>();
+	private final Set<Endpoint> endpoints = new LinkedHashSet<>();
 
-	private final Map<Long, End> invitations = new HashMap<>();
+	private final Map<Long, Endpoint> invitations = new HashMap<>();
 
 	private boolean blocked;
 
@@ -56,7 +56,7 @@ final class VirtualLifelines {
 	 * @param isAllowed tests whether an address may connect to the node
 	 */
 	LifelinePort port(Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
-		return new Owner(thread, isAllowed);
+		return new NodeLifelines(thread, isAllowed);
 	}
 
 	/** Blocks or unblocks new lifelines, as a firewall does. */
@@ -65,11 +65,11 @@ final class VirtualLifelines {
 	}
 
 	/** Resets all lifelines of a node at both endpoints, as a restarting proxy does. */
-	void sever(InetSocketAddress node) {
+	void reset(InetSocketAddress node) {
 		this.network.locked(() -> {
-			for (End end : at(node)) {
-				end.tellOther(true);
-				end.later(Duration.ZERO, () -> end.over(true));
+			for (Endpoint endpoint : endpointsOf(node)) {
+				endpoint.notifyPeer(true);
+				endpoint.schedule(Duration.ZERO, () -> endpoint.onClosed(true));
 			}
 			return true;
 		});
@@ -80,26 +80,26 @@ final class VirtualLifelines {
 	 * network's lock.
 	 * @param paths the paths, which must include both directions
 	 */
-	void sever(Middleboxes.Paths paths) {
-		for (End end : this.ends) {
-			if (end.other != null && this.network.isBetween(end.address, end.other.address, paths)) {
-				end.later(Duration.ZERO, () -> end.over(true));
+	void reset(MiddleboxRules.Paths paths) {
+		for (Endpoint endpoint : this.endpoints) {
+			if (endpoint.peer != null && this.network.isBetween(endpoint.address, endpoint.peer.address, paths)) {
+				endpoint.schedule(Duration.ZERO, () -> endpoint.onClosed(true));
 			}
 		}
 	}
 
 	/** Returns the number of a node's listening and connected lifeline sockets. */
 	int sockets(InetSocketAddress node) {
-		return at(node).size();
+		return endpointsOf(node).size();
 	}
 
 	/**
 	 * Returns the peers to which a node has a lifeline that is open at both endpoints.
 	 */
 	List<InetSocketAddress> partners(InetSocketAddress node) {
-		return at(node).stream().<InetSocketAddress>mapMulti((end, partners) -> {
-			if (end.isOpen && end.other != null && end.other.isOpen) {
-				partners.accept(end.other.address);
+		return endpointsOf(node).stream().<InetSocketAddress>mapMulti((endpoint, partners) -> {
+			if (endpoint.isOpen && endpoint.peer != null && endpoint.peer.isOpen) {
+				partners.accept(endpoint.peer.address);
 			}
 		}).toList();
 	}
@@ -109,64 +109,67 @@ final class VirtualLifelines {
 		return this.attempts;
 	}
 
-	private List<End> at(InetSocketAddress node) {
-		VirtualPort port = this.network.port(node);
-		return this.ends.stream().filter((end) -> end.port == port).toList();
+	private List<Endpoint> endpointsOf(InetSocketAddress node) {
+		VirtualUdpPort port = this.network.port(node);
+		return this.endpoints.stream().filter((endpoint) -> endpoint.port == port).toList();
 	}
 
-	private final class Owner implements LifelinePort {
+	private final class NodeLifelines implements LifelinePort {
 
 		private final Consumer<Runnable> thread;
 
 		private final Predicate<InetAddress> isAllowed;
 
-		Owner(Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
+		NodeLifelines(Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
 			this.thread = thread;
 			this.isAllowed = isAllowed;
 		}
 
 		@Override
-		public Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening,
+		public Cancellable invite(InetSocketAddress own, long token, IntConsumer onListening,
 				LifelineListener listener) {
-			End host = new End(this, own, word, listener);
-			host.keepAlive = KEEP_ALIVE_OF_HOST;
-			VirtualLifelines.this.invitations.put(word, host);
-			whenListening.accept(PORT);
-			return host;
+			Endpoint server = new Endpoint(this, own, token, listener);
+			server.keepAlive = SERVER_KEEP_ALIVE;
+			VirtualLifelines.this.invitations.put(token, server);
+			onListening.accept(PORT);
+			return server;
 		}
 
 		@Override
-		public Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
-			End guest = new End(this, own, word, listener);
-			End host = VirtualLifelines.this.invitations.get(word);
+		public Cancellable connect(InetSocketAddress own, InetSocketAddress to, long token, LifelineListener listener) {
+			Endpoint client = new Endpoint(this, own, token, listener);
+			Endpoint server = VirtualLifelines.this.invitations.get(token);
 			VirtualLifelines.this.attempts++;
-			if (host != null && host.address.getAddress().equals(to.getAddress()) && !VirtualLifelines.this.blocked) {
-				guest.dial(host);
+			if (server != null && server.address.getAddress().equals(to.getAddress())
+					&& !VirtualLifelines.this.blocked) {
+				client.connectTo(server);
 			}
-			return guest;
+			return client;
 		}
 
 		@Override
-		public void check(Cancellable line) {
-			if (line instanceof End end && end.other != null && !end.other.exists()) {
-				end.later(CHECK, () -> end.over(false));
+		public void check(Cancellable lifeline) {
+			if (lifeline instanceof Endpoint endpoint && endpoint.peer != null && !endpoint.peer.exists()) {
+				endpoint.schedule(CHECK_TIMEOUT, () -> endpoint.onClosed(false));
 			}
 		}
 
 		@Override
 		public void close() {
 			VirtualLifelines.this.network.locked(() -> {
-				List<End> own = VirtualLifelines.this.ends.stream().filter((end) -> end.owner == this).toList();
-				own.forEach((end) -> end.close(true));
+				List<Endpoint> own = VirtualLifelines.this.endpoints.stream()
+					.filter((endpoint) -> endpoint.owner == this)
+					.toList();
+				own.forEach((endpoint) -> endpoint.close(true));
 				return true;
 			});
 		}
 
 	}
 
-	private final class End implements Cancellable {
+	private final class Endpoint implements Cancellable {
 
-		private final Owner owner;
+		private final NodeLifelines owner;
 
 		private final InetSocketAddress address;
 
@@ -174,50 +177,50 @@ final class VirtualLifelines {
 		 * Identifies the node, because other nodes may use the same address at other
 		 * times.
 		 */
-		private final @Nullable VirtualPort port;
+		private final @Nullable VirtualUdpPort port;
 
-		private final long word;
+		private final long token;
 
 		private final LifelineListener listener;
 
-		private @Nullable End other;
+		private @Nullable Endpoint peer;
 
 		private boolean isOpen;
 
 		private Duration keepAlive = KEEP_ALIVE;
 
-		End(Owner owner, InetSocketAddress address, long word, LifelineListener listener) {
+		Endpoint(NodeLifelines owner, InetSocketAddress address, long token, LifelineListener listener) {
 			this.owner = owner;
 			this.address = address;
 			this.port = VirtualLifelines.this.network.port(address);
-			this.word = word;
+			this.token = token;
 			this.listener = listener;
-			VirtualLifelines.this.ends.add(this);
-			later(LifelinePort.PATIENCE, () -> {
+			VirtualLifelines.this.endpoints.add(this);
+			schedule(LifelinePort.PATIENCE, () -> {
 				if (!this.isOpen) {
-					over(false);
+					onClosed(false);
 				}
 			});
 		}
 
-		void dial(End host) {
-			if (!isRefusedBefore(host)) {
-				send(host, () -> host.welcome(this));
+		void connectTo(Endpoint server) {
+			if (!isRefusedOnPathTo(server)) {
+				send(server, () -> server.accept(this));
 			}
 		}
 
-		private boolean isRefusedBefore(End host) {
-			return VirtualLifelines.this.network.refusesConnection(this.address, host.address,
-					() -> run(() -> over(false)));
+		private boolean isRefusedOnPathTo(Endpoint server) {
+			return VirtualLifelines.this.network.refusesConnection(this.address, server.address,
+					() -> run(() -> onClosed(false)));
 		}
 
-		void welcome(End guest) {
-			if (!this.isOpen && guest.exists() && !guest.isRefusedBefore(this)
-					&& this.owner.isAllowed.test(guest.address.getAddress())) {
-				this.other = guest;
-				guest.other = this;
+		void accept(Endpoint client) {
+			if (!this.isOpen && client.exists() && !client.isRefusedOnPathTo(this)
+					&& this.owner.isAllowed.test(client.address.getAddress())) {
+				this.peer = client;
+				client.peer = this;
 				open();
-				send(guest, guest::open);
+				send(client, client::open);
 			}
 		}
 
@@ -226,9 +229,9 @@ final class VirtualLifelines {
 			this.listener.opened();
 		}
 
-		void over(boolean broke) {
+		void onClosed(boolean broke) {
 			boolean wasOpen = this.isOpen;
-			this.other = broke ? null : this.other;
+			this.peer = broke ? null : this.peer;
 			cancel();
 			this.listener.over(broke && wasOpen);
 		}
@@ -240,24 +243,24 @@ final class VirtualLifelines {
 
 		void close(boolean broke) {
 			this.isOpen = false;
-			VirtualLifelines.this.invitations.remove(this.word, this);
-			if (VirtualLifelines.this.ends.remove(this)) {
-				tellOther(broke);
+			VirtualLifelines.this.invitations.remove(this.token, this);
+			if (VirtualLifelines.this.endpoints.remove(this)) {
+				notifyPeer(broke);
 			}
 		}
 
-		void tellOther(boolean broke) {
-			End to = this.other;
-			if (to != null && !send(to, () -> to.over(broke))) {
-				to.later(to.keepAlive, () -> to.over(false));
+		void notifyPeer(boolean broke) {
+			Endpoint to = this.peer;
+			if (to != null && !send(to, () -> to.onClosed(broke))) {
+				to.schedule(to.keepAlive, () -> to.onClosed(false));
 			}
 		}
 
-		boolean send(End to, Runnable arrival) {
-			return VirtualLifelines.this.network.reach(this.address, to.address, () -> to.run(arrival));
+		boolean send(Endpoint to, Runnable onArrival) {
+			return VirtualLifelines.this.network.sendReliably(this.address, to.address, () -> to.run(onArrival));
 		}
 
-		void later(Duration delay, Runnable task) {
+		void schedule(Duration delay, Runnable task) {
 			VirtualLifelines.this.network.after(delay.toNanos(), () -> run(task));
 		}
 
@@ -270,7 +273,7 @@ final class VirtualLifelines {
 		}
 
 		private boolean exists() {
-			return VirtualLifelines.this.ends.contains(this);
+			return VirtualLifelines.this.endpoints.contains(this);
 		}
 
 	}

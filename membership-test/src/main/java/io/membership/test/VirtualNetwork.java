@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.test.Middleboxes.Verdict;
+import io.membership.test.MiddleboxRules.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,26 +57,26 @@ public final class VirtualNetwork {
 	/** The default of {@code net.ipv4.icmp_ratelimit} on Linux. */
 	private static final long NANOS_PER_REFUSAL = TimeUnit.SECONDS.toNanos(1);
 
-	private static final int REFUSALS_AT_ONCE = 6;
+	private static final int REFUSAL_BURST = 6;
 
 	private final ReentrantLock lock = new ReentrantLock();
 
 	private final VirtualTime time = new VirtualTime();
 
-	private final long beginMicros;
+	private final long startMicros;
 
 	private final SplittableRandom random;
 
 	private final Network faults = new Network(Link.LAN, (host) -> {
 	});
 
-	private final Carrier carrier;
+	private final PacketDelivery carrier;
 
 	private final VirtualLifelines lifelines = new VirtualLifelines(this);
 
-	private final VirtualNames names = new VirtualNames();
+	private final VirtualDnsRecords names = new VirtualDnsRecords();
 
-	private final Map<InetSocketAddress, VirtualPort> ports = new HashMap<>();
+	private final Map<InetSocketAddress, VirtualUdpPort> ports = new HashMap<>();
 
 	/**
 	 * The ICMP rate limit for each pair of addresses, stored as the time up to which its
@@ -88,12 +88,12 @@ public final class VirtualNetwork {
 	 * A separate random source for TCP, so that connections do not change the random
 	 * sequence for UDP packets.
 	 */
-	private final SplittableRandom chanceOfStreams;
+	private final SplittableRandom tcpRandom;
 
-	private final Middleboxes middleboxes = new Middleboxes();
+	private final MiddleboxRules middleboxes = new MiddleboxRules();
 
 	/** The stream ports that have opened a connection and are not closed. */
-	private final Set<VirtualStreams> dialers = new LinkedHashSet<>();
+	private final Set<VirtualTcpPort> dialers = new LinkedHashSet<>();
 
 	/** When a connection from one host to another last lost a packet, in nanoseconds. */
 	private final Map<List<Integer>, Long> stalledAt = new HashMap<>();
@@ -102,9 +102,9 @@ public final class VirtualNetwork {
 
 	private boolean limitsRefusals;
 
-	private int losses;
+	private int lossGeneration;
 
-	private @Nullable VirtualThread current;
+	private @Nullable VirtualProtocolThread current;
 
 	/**
 	 * Creates a network without hosts.
@@ -119,11 +119,11 @@ public final class VirtualNetwork {
 	 * Creates a network whose wall clock starts at a fixed time, which makes timestamps
 	 * reproducible too.
 	 */
-	VirtualNetwork(long seed, Instant begin) {
+	VirtualNetwork(long seed, Instant start) {
 		this.random = new SplittableRandom(seed);
-		this.chanceOfStreams = new SplittableRandom(~seed);
-		this.carrier = new Carrier(this.time, this.faults, this.random);
-		this.beginMicros = ChronoUnit.MICROS.between(Instant.EPOCH, begin);
+		this.tcpRandom = new SplittableRandom(~seed);
+		this.carrier = new PacketDelivery(this.time, this.faults, this.random);
+		this.startMicros = ChronoUnit.MICROS.between(Instant.EPOCH, start);
 	}
 
 	/**
@@ -145,7 +145,7 @@ public final class VirtualNetwork {
 	 */
 	public void name(String name, VirtualHost... hosts) {
 		locked(() -> {
-			this.names.give(name, Stream.of(hosts).map(VirtualHost::address).toList());
+			this.names.setAddresses(name, Stream.of(hosts).map(VirtualHost::address).toList());
 			return true;
 		});
 	}
@@ -158,7 +158,7 @@ public final class VirtualNetwork {
 	 */
 	public void service(String name, MemberUri... members) {
 		locked(() -> {
-			this.names.serve(name, List.of(members));
+			this.names.setService(name, List.of(members));
 			return true;
 		});
 	}
@@ -166,10 +166,10 @@ public final class VirtualNetwork {
 	/**
 	 * Creates a network partition in which the given hosts reach only each other, until
 	 * {@link #heal}.
-	 * @param island the hosts in the new partition
+	 * @param partition the hosts in the new partition
 	 */
-	public void isolate(Collection<VirtualHost> island) {
-		locked(() -> this.faults.isolate(island.stream().map(VirtualHost::number).toList()));
+	public void isolate(Collection<VirtualHost> partition) {
+		locked(() -> this.faults.isolate(partition.stream().map(VirtualHost::number).toList()));
 	}
 
 	/**
@@ -189,7 +189,7 @@ public final class VirtualNetwork {
 	 * @param to the recipients
 	 */
 	public void blockUdp(Collection<VirtualHost> from, Collection<VirtualHost> to) {
-		locked(() -> this.middleboxes.filter(Verdict.DROP_UDP, Middleboxes.from(from, to)));
+		locked(() -> this.middleboxes.filter(Verdict.DROP_UDP, MiddleboxRules.from(from, to)));
 	}
 
 	/**
@@ -203,7 +203,7 @@ public final class VirtualNetwork {
 	 * @param to the recipients
 	 */
 	public void reject(Collection<VirtualHost> from, Collection<VirtualHost> to) {
-		locked(() -> this.middleboxes.filter(Verdict.REJECT, Middleboxes.from(from, to)));
+		locked(() -> this.middleboxes.filter(Verdict.REJECT, MiddleboxRules.from(from, to)));
 	}
 
 	/**
@@ -213,25 +213,26 @@ public final class VirtualNetwork {
 	 * or until {@link #heal}. UDP is not affected, and neither are connections among the
 	 * hosts behind the proxy. This method does not advance the time.
 	 * @param behind the hosts behind the proxy
-	 * @param away how long the proxy is unavailable
-	 * @throws IllegalArgumentException if {@code away} is negative
+	 * @param downtime how long the proxy is unavailable
+	 * @throws IllegalArgumentException if {@code downtime} is negative
 	 */
-	public void restartProxy(Collection<VirtualHost> behind, Duration away) {
-		if (away.isNegative()) {
-			throw new IllegalArgumentException("The proxy's downtime is " + away + ": use zero or a positive duration");
+	public void restartProxy(Collection<VirtualHost> behind, Duration downtime) {
+		if (downtime.isNegative()) {
+			throw new IllegalArgumentException(
+					"The proxy's downtime is " + downtime + ": use zero or a positive duration");
 		}
-		Middleboxes.Paths proxied = Middleboxes.acrossBoundaryOf(behind);
+		MiddleboxRules.Paths proxied = MiddleboxRules.acrossBoundaryOf(behind);
 		locked(() -> {
-			this.lifelines.sever(proxied);
+			this.lifelines.reset(proxied);
 			this.dialers.forEach((dialer) -> dialer.reset(proxied));
-			after(away.toNanos(), this.middleboxes.filter(Verdict.REJECT_TCP, proxied));
+			after(downtime.toNanos(), this.middleboxes.filter(Verdict.REJECT_TCP, proxied));
 			return true;
 		});
 	}
 
 	/** Drops all packets that are currently in flight. */
 	public void loseDatagrams() {
-		locked(() -> this.losses++);
+		locked(() -> this.lossGeneration++);
 	}
 
 	/**
@@ -304,7 +305,7 @@ public final class VirtualNetwork {
 	 * Returns the protocol thread that the calling thread is currently acting as, or
 	 * {@code null}.
 	 */
-	@Nullable VirtualThread current() {
+	@Nullable VirtualProtocolThread current() {
 		return this.lock.isHeldByCurrentThread() ? this.current : null;
 	}
 
@@ -312,7 +313,7 @@ public final class VirtualNetwork {
 	 * Sets the protocol thread that the calling thread acts as. The caller must hold the
 	 * lock.
 	 */
-	void become(@Nullable VirtualThread thread) {
+	void setCurrent(@Nullable VirtualProtocolThread thread) {
 		this.current = thread;
 	}
 
@@ -321,7 +322,7 @@ public final class VirtualNetwork {
 	}
 
 	long wallMicros() {
-		return this.beginMicros + nanos() / 1000;
+		return this.startMicros + nanos() / 1000;
 	}
 
 	/** Schedules an event. The caller must hold the lock. */
@@ -330,7 +331,7 @@ public final class VirtualNetwork {
 	}
 
 	/** Returns the DNS records. The caller must hold the lock while using them. */
-	VirtualNames names() {
+	VirtualDnsRecords names() {
 		return this.names;
 	}
 
@@ -338,20 +339,20 @@ public final class VirtualNetwork {
 		return this.lifelines;
 	}
 
-	Set<VirtualStreams> dialers() {
+	Set<VirtualTcpPort> dialers() {
 		return this.dialers;
 	}
 
-	Middleboxes middleboxes() {
+	MiddleboxRules middleboxes() {
 		return this.middleboxes;
 	}
 
 	boolean isFree(InetSocketAddress address) {
-		VirtualPort port = this.ports.get(address);
+		VirtualUdpPort port = this.ports.get(address);
 		return port == null || port.isClosed();
 	}
 
-	void bind(InetSocketAddress address, VirtualPort port) {
+	void bind(InetSocketAddress address, VirtualUdpPort port) {
 		this.ports.put(address, port);
 	}
 
@@ -361,7 +362,7 @@ public final class VirtualNetwork {
 
 	/** Rebinds the ports of a host to a new address. */
 	void move(int host, InetAddress before, InetAddress after) {
-		List<VirtualPort> moving = this.ports.values()
+		List<VirtualUdpPort> moving = this.ports.values()
 			.stream()
 			.filter((port) -> port.host() == host && port.localAddress().getAddress().equals(before))
 			.distinct()
@@ -380,25 +381,25 @@ public final class VirtualNetwork {
 
 	/**
 	 * Sends a UDP packet. The caller must hold the lock.
-	 * @param whenRefused called later if the destination port is closed or a firewall
+	 * @param onRefused called later if the destination port is closed or a firewall
 	 * rejects the packet
 	 */
-	void send(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {
-		VirtualPort sender = port(from);
-		VirtualPort recipient = port(to);
+	void send(InetSocketAddress from, InetSocketAddress to, byte[] packet, Runnable onRefused) {
+		VirtualUdpPort sender = port(from);
+		VirtualUdpPort recipient = port(to);
 		if (sender == null || recipient == null) {
 			return;
 		}
 		if (this.middleboxes.rejectsUdp(sender.host(), recipient.host())) {
 			if (!this.faults.isCut(sender.host(), recipient.host())) {
-				answerFromMiddlebox(sender.host(), recipient.host(), whenRefused);
+				answerFromMiddlebox(sender.host(), recipient.host(), onRefused);
 			}
 		}
 		else if (!this.middleboxes.dropsUdp(sender.host(), recipient.host())) {
-			int lossesBefore = this.losses;
-			this.carrier.send(sender.host(), recipient.host(), datagram, (arriving) -> {
-				if (this.losses == lossesBefore) {
-					arrive(from, to, arriving, whenRefused);
+			int generationAtSend = this.lossGeneration;
+			this.carrier.send(sender.host(), recipient.host(), packet, (arriving) -> {
+				if (this.lossGeneration == generationAtSend) {
+					arrive(from, to, arriving, onRefused);
 				}
 			});
 		}
@@ -407,17 +408,17 @@ public final class VirtualNetwork {
 	/**
 	 * Refuses a new TCP connection if a firewall or a stopped proxy is in its path. The
 	 * caller must hold the lock.
-	 * @param whenRefused called later if the connection is refused
+	 * @param onRefused called later if the connection is refused
 	 * @return whether the connection is refused
 	 */
-	boolean refusesConnection(InetSocketAddress from, InetSocketAddress to, Runnable whenRefused) {
-		VirtualPort sender = port(from);
-		VirtualPort recipient = port(to);
+	boolean refusesConnection(InetSocketAddress from, InetSocketAddress to, Runnable onRefused) {
+		VirtualUdpPort sender = port(from);
+		VirtualUdpPort recipient = port(to);
 		if (sender == null || recipient == null || !this.middleboxes.blocksTcp(sender.host(), recipient.host())
 				|| this.faults.isCut(sender.host(), recipient.host())) {
 			return false;
 		}
-		answerFromMiddlebox(sender.host(), recipient.host(), whenRefused);
+		answerFromMiddlebox(sender.host(), recipient.host(), onRefused);
 		return true;
 	}
 
@@ -425,9 +426,9 @@ public final class VirtualNetwork {
 	 * Returns whether both addresses exist and the path between their hosts is one of the
 	 * given paths.
 	 */
-	boolean isBetween(InetSocketAddress from, InetSocketAddress to, Middleboxes.Paths paths) {
-		VirtualPort sender = port(from);
-		VirtualPort recipient = port(to);
+	boolean isBetween(InetSocketAddress from, InetSocketAddress to, MiddleboxRules.Paths paths) {
+		VirtualUdpPort sender = port(from);
+		VirtualUdpPort recipient = port(to);
 		return sender != null && recipient != null && paths.includes(sender.host(), recipient.host());
 	}
 
@@ -436,16 +437,16 @@ public final class VirtualNetwork {
 	 * the round trip takes one link latency.
 	 */
 	private void answerFromMiddlebox(int from, int to, Runnable answer) {
-		after(this.faults.link(from, to).way(this.chanceOfStreams), answer);
+		after(this.faults.link(from, to).sampleDelay(this.tcpRandom), answer);
 	}
 
 	/**
 	 * Sends a TCP segment. The caller must hold the lock.
 	 * @return {@code false} if the segment was dropped
 	 */
-	boolean stream(InetSocketAddress from, InetSocketAddress to, int bytes, Runnable arrival) {
-		VirtualPort sender = port(from);
-		VirtualPort recipient = port(to);
+	boolean sendSegment(InetSocketAddress from, InetSocketAddress to, int bytes, Runnable onArrival) {
+		VirtualUdpPort sender = port(from);
+		VirtualUdpPort recipient = port(to);
 		if (sender == null || recipient == null || recipient.isSuspended()
 				|| this.faults.isCut(sender.host(), recipient.host())
 				|| this.middleboxes.blocksTcp(sender.host(), recipient.host())) {
@@ -453,13 +454,13 @@ public final class VirtualNetwork {
 		}
 		Link link = this.faults.link(sender.host(), recipient.host());
 		if (bytes + Link.HEADERS > link.mtu()
-				|| Link.strikes(Math.max(link.loss(), link.corruption()), this.chanceOfStreams)) {
+				|| Link.occurs(Math.max(link.loss(), link.corruption()), this.tcpRandom)) {
 			return false;
 		}
-		int lossesBefore = this.losses;
-		after(link.way(this.chanceOfStreams), () -> {
-			if (this.losses == lossesBefore) {
-				arrival.run();
+		int generationAtSend = this.lossGeneration;
+		after(link.sampleDelay(this.tcpRandom), () -> {
+			if (this.lossGeneration == generationAtSend) {
+				onArrival.run();
 			}
 		});
 		return true;
@@ -468,9 +469,9 @@ public final class VirtualNetwork {
 	/**
 	 * Records that a stalled connection has lost a packet. The caller must hold the lock.
 	 */
-	void stalled(InetSocketAddress from, InetSocketAddress to) {
-		VirtualPort sender = port(from);
-		VirtualPort recipient = port(to);
+	void recordStall(InetSocketAddress from, InetSocketAddress to) {
+		VirtualUdpPort sender = port(from);
+		VirtualUdpPort recipient = port(to);
 		if (sender != null && recipient != null) {
 			this.stalledAt.put(List.of(sender.host(), recipient.host()), this.time.nanos());
 		}
@@ -484,18 +485,18 @@ public final class VirtualNetwork {
 		return this.stalledAt.getOrDefault(List.of(from, to), Long.MIN_VALUE) >= since.toNanos();
 	}
 
-	private void arrive(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {
-		VirtualPort recipient = this.ports.get(to);
+	private void arrive(InetSocketAddress from, InetSocketAddress to, byte[] packet, Runnable onRefused) {
+		VirtualUdpPort recipient = this.ports.get(to);
 		if (recipient == null) {
 			return;
 		}
 		if (!recipient.isClosed()) {
-			recipient.arrive(datagram, from);
+			recipient.arrive(packet, from);
 			return;
 		}
-		VirtualPort sender = port(from);
+		VirtualUdpPort sender = port(from);
 		if (mayRefuse(to.getAddress(), from.getAddress()) && sender != null) {
-			this.carrier.refuse(recipient.host(), sender.host(), whenRefused);
+			this.carrier.sendRefusal(recipient.host(), sender.host(), onRefused);
 		}
 	}
 
@@ -504,10 +505,10 @@ public final class VirtualNetwork {
 	 * of its full burst.
 	 */
 	boolean hasRefusalsLeft(InetAddress host) {
-		long rested = nanos() - (REFUSALS_AT_ONCE - 1) * NANOS_PER_REFUSAL;
+		long fullBucketTime = nanos() - (REFUSAL_BURST - 1) * NANOS_PER_REFUSAL;
 		return this.refusedUntil.entrySet()
 			.stream()
-			.noneMatch((way) -> way.getKey().get(0).equals(host) && way.getValue() > rested);
+			.noneMatch((path) -> path.getKey().get(0).equals(host) && path.getValue() > fullBucketTime);
 	}
 
 	/**
@@ -518,13 +519,13 @@ public final class VirtualNetwork {
 		if (!this.limitsRefusals || host.equals(peer)) {
 			return true;
 		}
-		List<InetAddress> way = List.of(host, peer);
-		long rested = this.time.nanos() - REFUSALS_AT_ONCE * NANOS_PER_REFUSAL;
-		long until = Math.max(this.refusedUntil.getOrDefault(way, rested), rested) + NANOS_PER_REFUSAL;
+		List<InetAddress> path = List.of(host, peer);
+		long fullBucketTime = this.time.nanos() - REFUSAL_BURST * NANOS_PER_REFUSAL;
+		long until = Math.max(this.refusedUntil.getOrDefault(path, fullBucketTime), fullBucketTime) + NANOS_PER_REFUSAL;
 		if (until > this.time.nanos()) {
 			return false;
 		}
-		this.refusedUntil.put(way, until);
+		this.refusedUntil.put(path, until);
 		return true;
 	}
 
@@ -533,17 +534,17 @@ public final class VirtualNetwork {
 	 * lock.
 	 * @return {@code false} if there is no path
 	 */
-	boolean reach(InetSocketAddress from, InetSocketAddress to, Runnable arrival) {
-		VirtualPort sender = port(from);
-		VirtualPort recipient = port(to);
+	boolean sendReliably(InetSocketAddress from, InetSocketAddress to, Runnable onArrival) {
+		VirtualUdpPort sender = port(from);
+		VirtualUdpPort recipient = port(to);
 		return sender != null && recipient != null && !this.middleboxes.blocksTcp(sender.host(), recipient.host())
-				&& this.carrier.reach(sender.host(), recipient.host(), arrival);
+				&& this.carrier.sendReliably(sender.host(), recipient.host(), onArrival);
 	}
 
 	/**
 	 * Returns the open or closed port at an address, or {@code null} if there is none.
 	 */
-	@Nullable VirtualPort port(InetSocketAddress address) {
+	@Nullable VirtualUdpPort port(InetSocketAddress address) {
 		return this.ports.get(address);
 	}
 

@@ -28,13 +28,13 @@ final class VirtualRefusalDetector implements RefusalDetector {
 	}
 
 	@Override
-	public boolean send(byte[] datagram, InetSocketAddress from, InetSocketAddress to, Runnable onRefused) {
+	public boolean send(byte[] packet, InetSocketAddress from, InetSocketAddress to, Runnable onRefused) {
 		if (this.closed) {
 			return false;
 		}
 		long sent = this.network.nanos();
 		AtomicBoolean refused = new AtomicBoolean();
-		this.network.send(from, to, datagram, () -> {
+		this.network.send(from, to, packet, () -> {
 			boolean isInTime = this.network.nanos() - sent <= PATIENCE.toNanos();
 			if (isInTime && !this.closed && refused.compareAndSet(false, true)) {
 				this.thread.accept(onRefused);

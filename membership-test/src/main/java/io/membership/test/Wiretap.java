@@ -13,8 +13,8 @@ public interface Wiretap {
 	 * Called when a member sends a packet, even if the network later drops it.
 	 * @param from the number of the sender
 	 * @param to the number of the recipient, or 0 if the destination is not a member
-	 * @param datagram the content of the packet, which must not be modified
+	 * @param packet the content of the packet, which must not be modified
 	 */
-	void onDatagram(int from, int to, byte[] datagram);
+	void onDatagram(int from, int to, byte[] packet);
 
 }

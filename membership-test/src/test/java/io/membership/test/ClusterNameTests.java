@@ -69,8 +69,8 @@ class ClusterNameTests {
 			.start());
 		List<Membership> other = start("other", 4, "one0:3301", "other0:3301");
 		this.network.run(Duration.ofMinutes(5));
-		assertThat(one).allSatisfy((node) -> assertThat(hosts(node)).containsExactly("one"));
-		assertThat(other).allSatisfy((node) -> assertThat(hosts(node)).containsExactly("other"));
+		assertThat(one).allSatisfy((node) -> assertThat(knownClusters(node)).containsExactly("one"));
+		assertThat(other).allSatisfy((node) -> assertThat(knownClusters(node)).containsExactly("other"));
 	}
 
 	/**
@@ -81,11 +81,11 @@ class ClusterNameTests {
 	void memberOfTwoClustersDoesNotMergeThem() {
 		List<Membership> one = start("one", 4, "one0:3301");
 		List<Membership> other = start("other", 4, "other0:3301");
-		Membership between = betweenMeshes();
+		Membership between = startBridge();
 		this.network.run(Duration.ofMinutes(5));
-		assertThat(hosts(between)).containsExactly("between", "one", "other");
-		assertThat(one).allSatisfy((node) -> assertThat(hosts(node)).containsExactly("between", "one"));
-		assertThat(other).allSatisfy((node) -> assertThat(hosts(node)).containsExactly("between", "other"));
+		assertThat(knownClusters(between)).containsExactly("between", "one", "other");
+		assertThat(one).allSatisfy((node) -> assertThat(knownClusters(node)).containsExactly("between", "one"));
+		assertThat(other).allSatisfy((node) -> assertThat(knownClusters(node)).containsExactly("between", "other"));
 		assertThat(this.seen).noneMatch((pair) -> pair.equals("one other") || pair.equals("other one"));
 	}
 
@@ -93,9 +93,9 @@ class ClusterNameTests {
 	void unnamedClusterLearnsWhichMembersBelongToAnotherCluster() {
 		List<Membership> unnamed = start(MembershipBuilder.DEFAULT_CLUSTER_NAME, 4, "default0:3301");
 		start("other", 4, "other0:3301");
-		betweenMeshes();
+		startBridge();
 		this.network.run(Duration.ofMinutes(10));
-		assertThat(unnamed).allSatisfy((node) -> assertThat(hosts(node)).containsExactly("between", "default"));
+		assertThat(unnamed).allSatisfy((node) -> assertThat(knownClusters(node)).containsExactly("between", "default"));
 		this.seen.clear();
 		this.network.run(Duration.ofHours(1));
 		assertThat(this.seen).isEmpty();
@@ -103,7 +103,7 @@ class ClusterNameTests {
 
 	@Test
 	void membersFindEachOtherThroughASeedWithoutExtensions() {
-		betweenMeshes();
+		startBridge();
 		List<Membership> one = start("one", 8, "between0:3301");
 		assertThat(
 				this.network.runUntil(() -> one.stream().allMatch((node) -> alive(node) == 9), Duration.ofSeconds(5)))
@@ -117,10 +117,10 @@ class ClusterNameTests {
 	@ParameterizedTest
 	@CsvSource({ "one, other", "one, default", "default, other" })
 	void manuallyAddingAMemberOfAnotherClusterDoesNotJoinThatCluster(String name, String otherName) {
-		Membership lonely = start(name, 1).get(0);
+		Membership single = start(name, 1).get(0);
 		List<Membership> other = start(otherName, 3, otherName + "0:3301");
 		this.network.run(Duration.ofSeconds(5));
-		lonely.addMember(MemberUri.of(otherName + "1", 3301));
+		single.addMember(MemberUri.of(otherName + "1", 3301));
 		this.network.run(Duration.ofSeconds(30));
 		assertThat(other).allMatch((node) -> alive(node) == 3);
 	}
@@ -134,7 +134,7 @@ class ClusterNameTests {
 		return started;
 	}
 
-	private Membership betweenMeshes() {
+	private Membership startBridge() {
 		Membership between = builder("between0", "one0:3301", "other0:3301", "default0:3301")
 			.options(MembershipOptions.REFERENCE)
 			.start();
@@ -146,19 +146,19 @@ class ClusterNameTests {
 		return Membership.builder()
 			.platform(this.network.host(host))
 			.seeds(seeds)
-			.listener((event) -> this.seen.add(meshOf(host) + " " + meshOf(event.member().uri().host())));
+			.listener((event) -> this.seen.add(clusterOf(host) + " " + clusterOf(event.member().uri().host())));
 	}
 
-	private static String meshOf(String host) {
+	private static String clusterOf(String host) {
 		return host.substring(0, host.length() - 1);
 	}
 
 	/** Returns the names of the clusters of all members that a node knows. */
-	private static Set<String> hosts(Membership node) {
+	private static Set<String> knownClusters(Membership node) {
 		return node.members()
 			.keySet()
 			.stream()
-			.map((uri) -> meshOf(uri.host()))
+			.map((uri) -> clusterOf(uri.host()))
 			.collect(Collectors.toCollection(TreeSet::new));
 	}
 

@@ -15,29 +15,29 @@ class ConditionsTests {
 
 	private static final int SUBJECT = 3;
 
-	private final SimulatedMesh mesh = SimulatedMesh.builder().size(5).seed(1).build();
+	private final SimulatedMesh cluster = SimulatedMesh.builder().size(5).seed(1).build();
 
 	@BeforeEach
 	void join() {
-		this.mesh.startJoined().run(Duration.ofSeconds(1));
+		this.cluster.startJoined().run(Duration.ofSeconds(1));
 	}
 
 	@Test
 	void someoneSeesHoldsBeforeEveryoneSees() {
 		Condition someone = Conditions.someoneSees(SUBJECT, MemberStatus.SUSPECT);
-		assertThat(someone.holds(this.mesh)).isFalse();
-		this.mesh.crash(SUBJECT).runUntil(someone).within(Duration.ofSeconds(10));
-		assertThat(Conditions.everyoneSees(SUBJECT, MemberStatus.SUSPECT).holds(this.mesh)).isFalse();
+		assertThat(someone.holds(this.cluster)).isFalse();
+		this.cluster.crash(SUBJECT).runUntil(someone).within(Duration.ofSeconds(10));
+		assertThat(Conditions.everyoneSees(SUBJECT, MemberStatus.SUSPECT).holds(this.cluster)).isFalse();
 	}
 
 	@Test
 	void everyoneKnowsAcceptsALaterIncarnation() {
-		long before = this.mesh.views().incarnation(1, SUBJECT);
-		assertThat(Conditions.everyoneKnows(SUBJECT, before).holds(this.mesh)).isTrue();
+		long before = this.cluster.views().incarnation(1, SUBJECT);
+		assertThat(Conditions.everyoneKnows(SUBJECT, before).holds(this.cluster)).isTrue();
 		Condition next = Conditions.everyoneKnows(SUBJECT, before + 1);
-		assertThat(next.holds(this.mesh)).isFalse();
-		this.mesh.setPayload(SUBJECT, "k", "v").runUntil(next).within(Duration.ofSeconds(10));
-		assertThat(Conditions.everyoneKnows(SUBJECT, before).holds(this.mesh)).isTrue();
+		assertThat(next.holds(this.cluster)).isFalse();
+		this.cluster.setPayload(SUBJECT, "k", "v").runUntil(next).within(Duration.ofSeconds(10));
+		assertThat(Conditions.everyoneKnows(SUBJECT, before).holds(this.cluster)).isTrue();
 	}
 
 }

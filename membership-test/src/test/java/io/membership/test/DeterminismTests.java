@@ -18,19 +18,19 @@ class DeterminismTests {
 
 	@Test
 	void sameSeedProducesTheSamePackets() {
-		assertThat(eventful(7)).isEqualTo(eventful(7));
+		assertThat(fingerprintWithFaults(7)).isEqualTo(fingerprintWithFaults(7));
 	}
 
 	@Test
 	void differentSeedProducesDifferentPackets() {
-		assertThat(eventful(7)).isNotEqualTo(eventful(8));
+		assertThat(fingerprintWithFaults(7)).isNotEqualTo(fingerprintWithFaults(8));
 	}
 
 	@Test
 	void failureReportsTheSeedAndTheReplayCommand() {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(3).seed(4711).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(3).seed(4711).build().startJoined();
 		assertThatExceptionOfType(SimulationError.class)
-			.isThrownBy(() -> mesh.runUntil(everyoneSees(2, DEAD)).within(Duration.ofSeconds(3)))
+			.isThrownBy(() -> cluster.runUntil(everyoneSees(2, DEAD)).within(Duration.ofSeconds(3)))
 			.withMessageContaining("everyone sees 2 dead")
 			.withMessageContaining("seed 4711")
 			.withMessageContaining("-Dtest=" + getClass().getName() + "#failureReportsTheSeedAndTheReplayCommand"
@@ -40,10 +40,10 @@ class DeterminismTests {
 	@Test
 	void eventsDueAtTheSameTimeRunInInsertionOrder() {
 		EventQueue queue = new EventQueue();
-		List<Integer> happened = new ArrayList<>();
+		List<Integer> executed = new ArrayList<>();
 		for (int i = 0; i < 5000; i++) {
 			int event = i;
-			queue.add((i * 7919L) % 50, () -> happened.add(event));
+			queue.add((i * 7919L) % 50, () -> executed.add(event));
 		}
 		long last = 0;
 		while (queue.size() > 0) {
@@ -51,21 +51,21 @@ class DeterminismTests {
 			last = queue.nextDue();
 			queue.remove().run();
 		}
-		List<Integer> expected = new ArrayList<>(happened);
+		List<Integer> expected = new ArrayList<>(executed);
 		expected.sort((one, other) -> {
 			int order = Long.compare((one * 7919L) % 50, (other * 7919L) % 50);
 			return (order != 0) ? order : Integer.compare(one, other);
 		});
-		assertThat(happened).hasSize(5000).isEqualTo(expected);
+		assertThat(executed).hasSize(5000).isEqualTo(expected);
 	}
 
-	private static long eventful(long seed) {
+	private static long fingerprintWithFaults(long seed) {
 		Link bad = Link.LAN.withLoss(0.1).withDuplication(0.1).withReordering(0.1, Duration.ofMillis(300));
-		SimulatedMesh mesh = SimulatedMesh.builder().size(8).seed(seed).network(bad).build().startAll();
-		mesh.allow(Invariant.NO_FALSE_DEATHS).run(Duration.ofSeconds(10));
-		mesh.setPayload(2, "k", "v").crash(3).freeze(4, Duration.ofSeconds(6)).run(Duration.ofSeconds(10));
-		mesh.restart(3).leave(5).run(Duration.ofSeconds(10));
-		return mesh.fingerprint();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(8).seed(seed).network(bad).build().startAll();
+		cluster.allow(Invariant.NO_FALSE_DEATHS).run(Duration.ofSeconds(10));
+		cluster.setPayload(2, "k", "v").crash(3).freeze(4, Duration.ofSeconds(6)).run(Duration.ofSeconds(10));
+		cluster.restart(3).leave(5).run(Duration.ofSeconds(10));
+		return cluster.fingerprint();
 	}
 
 }

@@ -46,12 +46,12 @@ class EncryptionScenarioTests {
 	@Tag("slow")
 	void keyIsRotatedWithoutLosingAMember(String cipher, long seed) {
 		Encryption before = Encryption.of(cipher(cipher), OLD);
-		SimulatedMesh mesh = busyMesh(before, seed);
-		oneByOne(mesh, (encryption) -> encryption.install(NEW), before);
-		oneByOne(mesh, (encryption) -> encryption.use(NEW.fingerprint()), before.install(NEW));
+		SimulatedMesh cluster = busyCluster(before, seed);
+		rollOut(cluster, (encryption) -> encryption.install(NEW), before);
+		rollOut(cluster, (encryption) -> encryption.use(NEW.fingerprint()), before.install(NEW));
 		Encryption both = before.install(NEW).use(NEW.fingerprint());
-		oneByOne(mesh, (encryption) -> encryption.remove(OLD.fingerprint()), both);
-		nobodyWasLost(mesh);
+		rollOut(cluster, (encryption) -> encryption.remove(OLD.fingerprint()), both);
+		assertNoMemberLost(cluster);
 	}
 
 	@ParameterizedTest
@@ -59,53 +59,53 @@ class EncryptionScenarioTests {
 	@Tag("slow")
 	void cipherIsReplacedWithoutLosingAMember(String from, String to) {
 		Encryption before = Encryption.of(cipher(from), OLD);
-		SimulatedMesh mesh = busyMesh(before, 5);
+		SimulatedMesh cluster = busyCluster(before, 5);
 		Encryption acceptingNew = before.accepting(Set.of(cipher(to)));
-		oneByOne(mesh, (encryption) -> acceptingNew, before);
+		rollOut(cluster, (encryption) -> acceptingNew, before);
 		Encryption acceptingOld = before.withCipher(cipher(to)).accepting(Set.of(cipher(from)));
-		oneByOne(mesh, (encryption) -> acceptingOld, acceptingNew);
-		oneByOne(mesh, (encryption) -> before.withCipher(cipher(to)), acceptingOld);
-		nobodyWasLost(mesh);
+		rollOut(cluster, (encryption) -> acceptingOld, acceptingNew);
+		rollOut(cluster, (encryption) -> before.withCipher(cipher(to)), acceptingOld);
+		assertNoMemberLost(cluster);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "none", "aes-256-gcm" })
 	void clustersWithDifferentNamesStaySeparate(String cipher) {
-		SimulatedMesh mesh = twoMeshes(Encryption.of(cipher(cipher), OLD), MembershipOptions.DEFAULTS);
-		mesh.run(Duration.ofMinutes(2));
+		SimulatedMesh cluster = twoClusters(Encryption.of(cipher(cipher), OLD), MembershipOptions.DEFAULTS);
+		cluster.run(Duration.ofMinutes(2));
 		for (int member = 1; member <= SIZE; member++) {
-			assertThat(mesh.views().known(member)).as("%d in %s", member, mesh).isEqualTo(SIZE / 2);
-			assertThat(mesh.views().alive(member)).as("%d in %s", member, mesh).isEqualTo(SIZE / 2);
+			assertThat(cluster.views().known(member)).as("%d in %s", member, cluster).isEqualTo(SIZE / 2);
+			assertThat(cluster.views().alive(member)).as("%d in %s", member, cluster).isEqualTo(SIZE / 2);
 		}
-		assertThat(mesh.traffic().dropped().get(DropReason.OTHER_CLUSTER)).isPositive();
+		assertThat(cluster.traffic().dropped().get(DropReason.OTHER_CLUSTER)).isPositive();
 	}
 
 	/** In this simulation, members without extensions do not send a cluster name. */
 	@Test
 	void unencryptedTarantoolClustersMergeRegardlessOfTheirNames() {
-		SimulatedMesh mesh = twoMeshes(Encryption.NONE, MembershipOptions.REFERENCE);
-		mesh.runUntil(allSeeAll()).within(Duration.ofMinutes(2));
+		SimulatedMesh cluster = twoClusters(Encryption.NONE, MembershipOptions.REFERENCE);
+		cluster.runUntil(allSeeAll()).within(Duration.ofMinutes(2));
 	}
 
-	private SimulatedMesh twoMeshes(Encryption encryption, MembershipOptions options) {
+	private SimulatedMesh twoClusters(Encryption encryption, MembershipOptions options) {
 		SimulatedMeshBuilder builder = SimulatedMesh.builder()
 			.size(SIZE)
 			.seed(6)
 			.encryption(encryption)
 			.options(options);
 		IntStream.rangeClosed(SIZE / 2 + 1, SIZE).forEach((member) -> builder.clusterName(member, "other"));
-		SimulatedMesh mesh = builder.build();
+		SimulatedMesh cluster = builder.build();
 		for (int member = 1; member <= SIZE; member++) {
-			mesh.start(member, 1, SIZE);
+			cluster.start(member, 1, SIZE);
 		}
-		return mesh;
+		return cluster;
 	}
 
 	/** Returns a cluster whose members change their payloads continuously. */
-	private SimulatedMesh busyMesh(Encryption encryption, long seed) {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(seed).encryption(encryption).build();
-		mesh.startJoined().run(Duration.ofSeconds(5));
-		mesh.listen((observer, event) -> {
+	private SimulatedMesh busyCluster(Encryption encryption, long seed) {
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(seed).encryption(encryption).build();
+		cluster.startJoined().run(Duration.ofSeconds(5));
+		cluster.listen((observer, event) -> {
 			if (event instanceof MemberStatusChangedEvent) {
 				this.statusChanges.add(event);
 			}
@@ -114,22 +114,22 @@ class EncryptionScenarioTests {
 		for (int millis = 0; millis < 60_000; millis += 100) {
 			int changing = random.nextInt(1, SIZE + 1);
 			int value = millis;
-			mesh.after(Duration.ofMillis(millis), (now) -> now.setPayload(changing, "load", value));
+			cluster.after(Duration.ofMillis(millis), (now) -> now.setPayload(changing, "load", value));
 		}
-		return mesh;
+		return cluster;
 	}
 
-	private static void oneByOne(SimulatedMesh mesh, UnaryOperator<Encryption> change, Encryption before) {
+	private static void rollOut(SimulatedMesh cluster, UnaryOperator<Encryption> change, Encryption before) {
 		for (int member = 1; member <= SIZE; member++) {
-			mesh.setEncryption(member, change.apply(before)).run(Duration.ofMillis(700));
+			cluster.setEncryption(member, change.apply(before)).run(Duration.ofMillis(700));
 		}
 	}
 
-	private void nobodyWasLost(SimulatedMesh mesh) {
-		mesh.run(Duration.ofSeconds(30));
-		mesh.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(30));
-		assertThat(this.statusChanges).as(mesh.toString()).isEmpty();
-		assertThat(mesh.traffic().dropped().values()).as("%s", mesh.traffic()).containsOnly(0L);
+	private void assertNoMemberLost(SimulatedMesh cluster) {
+		cluster.run(Duration.ofSeconds(30));
+		cluster.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(30));
+		assertThat(this.statusChanges).as(cluster.toString()).isEmpty();
+		assertThat(cluster.traffic().dropped().values()).as("%s", cluster.traffic()).containsOnly(0L);
 	}
 
 	private static MembershipCipher cipher(String name) {

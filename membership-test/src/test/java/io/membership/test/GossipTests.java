@@ -37,84 +37,84 @@ class GossipTests {
 
 	@Test
 	void payloadChangeReachesAllMembersWithinASecond() {
-		SimulatedMesh mesh = joined(11);
-		Outcome changed = mesh.setPayload(7, "k", "v").runUntil(everyoneSeesPayload(7, "k", "v")).within(SECOND);
-		assertThat(changed.took()).as(mesh.toString()).isLessThan(SECOND);
+		SimulatedMesh cluster = joined(11);
+		Outcome changed = cluster.setPayload(7, "k", "v").runUntil(everyoneSeesPayload(7, "k", "v")).within(SECOND);
+		assertThat(changed.took()).as(cluster.toString()).isLessThan(SECOND);
 	}
 
 	@Test
 	void thirtyPercentLossBarelyDelaysAnUpdate() {
-		SimulatedMesh mesh = joined(12).allow(Invariant.NO_FALSE_DEATHS);
-		mesh.network().everywhere(Link.LAN.withLoss(0.3));
-		mesh.setPayload(7, "k", "v").runUntil(everyoneSeesPayload(7, "k", "v")).within(SECOND.multipliedBy(2));
+		SimulatedMesh cluster = joined(12).allow(Invariant.NO_FALSE_DEATHS);
+		cluster.network().everywhere(Link.LAN.withLoss(0.3));
+		cluster.setPayload(7, "k", "v").runUntil(everyoneSeesPayload(7, "k", "v")).within(SECOND.multipliedBy(2));
 	}
 
 	@Test
 	void joinReachesAllMembersWithinTwoSeconds() {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(13).options(ON).build().startJoined();
-		mesh.leave(SIZE).run(SECOND.multipliedBy(5));
-		mesh.start(SIZE, 1).runUntil(everyoneSees(SIZE, ALIVE)).within(SECOND.multipliedBy(2));
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(13).options(ON).build().startJoined();
+		cluster.leave(SIZE).run(SECOND.multipliedBy(5));
+		cluster.start(SIZE, 1).runUntil(everyoneSees(SIZE, ALIVE)).within(SECOND.multipliedBy(2));
 	}
 
 	@Test
 	void twoClustersMergeWithinSeconds() {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(30).seed(14).options(ON).build();
-		IntStream.rangeClosed(1, 15).forEach((member) -> mesh.start(member, 1));
-		IntStream.rangeClosed(16, 30).forEach((member) -> mesh.start(member, 16));
-		mesh.run(SECOND.multipliedBy(20));
-		mesh.call(1, (protocol) -> protocol.greet(mesh.uri(16)));
-		mesh.runUntil(both(allSeeAll(), viewsAreEqual())).within(SECOND.multipliedBy(5));
+		SimulatedMesh cluster = SimulatedMesh.builder().size(30).seed(14).options(ON).build();
+		IntStream.rangeClosed(1, 15).forEach((member) -> cluster.start(member, 1));
+		IntStream.rangeClosed(16, 30).forEach((member) -> cluster.start(member, 16));
+		cluster.run(SECOND.multipliedBy(20));
+		cluster.call(1, (protocol) -> protocol.greet(cluster.uri(16)));
+		cluster.runUntil(both(allSeeAll(), viewsAreEqual())).within(SECOND.multipliedBy(5));
 	}
 
 	@Test
 	void idleMembersSendNoGossip() {
-		SimulatedMesh mesh = joined(15);
-		Traffic idle = mesh.run(SECOND.multipliedBy(5)).traffic();
-		assertThat(idle.datagrams()).as(mesh.toString())
+		SimulatedMesh cluster = joined(15);
+		Traffic idle = cluster.run(SECOND.multipliedBy(5)).traffic();
+		assertThat(idle.datagrams()).as(cluster.toString())
 			.containsEntry(MessageType.GOSSIP, 0L)
 			.containsEntry(MessageType.LEAVE, 0L);
 	}
 
 	@Test
 	void updatesSpreadWhenHalfOfTheMembersLackTheExtension() {
-		SimulatedMesh mesh = mixed(16);
-		mesh.setPayload(7, "k", "has it")
+		SimulatedMesh cluster = mixed(16);
+		cluster.setPayload(7, "k", "has it")
 			.runUntil(everyoneSeesPayload(7, "k", "has it"))
 			.within(SECOND.multipliedBy(5));
-		mesh.setPayload(8, "k", "has not")
+		cluster.setPayload(8, "k", "has not")
 			.runUntil(everyoneSeesPayload(8, "k", "has not"))
 			.within(SECOND.multipliedBy(5));
-		mesh.leave(9).runUntil(everyoneSees(9, LEFT)).within(SECOND);
-		mesh.crash(10).runUntil(everyoneSees(10, DEAD)).within(SECOND.multipliedBy(20));
-		mesh.restart(10).runUntil(allSeeAll()).within(SECOND.multipliedBy(20));
-		mesh.runUntil(viewsAreEqual()).within(SECOND.multipliedBy(20));
+		cluster.leave(9).runUntil(everyoneSees(9, LEFT)).within(SECOND);
+		cluster.crash(10).runUntil(everyoneSees(10, DEAD)).within(SECOND.multipliedBy(20));
+		cluster.restart(10).runUntil(allSeeAll()).within(SECOND.multipliedBy(20));
+		cluster.runUntil(viewsAreEqual()).within(SECOND.multipliedBy(20));
 	}
 
 	@Test
 	void gossipMessagesGoOnlyToMembersThatSupportThem() {
-		SimulatedMesh mesh = mixed(17);
-		Traffic traffic = mesh.setPayload(7, "k", "v").run(SECOND.multipliedBy(5)).traffic();
-		assertThat(traffic.datagrams().get(MessageType.GOSSIP)).as(mesh.toString()).isPositive();
-		assertThat(traffic.datagrams().get(MessageType.LEAVE)).as(mesh.toString()).isPositive();
-		assertThat(mesh.traffic().dropped()).as(mesh.toString()).containsEntry(DropReason.UNKNOWN_TYPE, 0L);
+		SimulatedMesh cluster = mixed(17);
+		Traffic traffic = cluster.setPayload(7, "k", "v").run(SECOND.multipliedBy(5)).traffic();
+		assertThat(traffic.datagrams().get(MessageType.GOSSIP)).as(cluster.toString()).isPositive();
+		assertThat(traffic.datagrams().get(MessageType.LEAVE)).as(cluster.toString()).isPositive();
+		assertThat(cluster.traffic().dropped()).as(cluster.toString()).containsEntry(DropReason.UNKNOWN_TYPE, 0L);
 	}
 
 	@Test
 	void extensionCanBeToggledWhileUpdatesArePending() {
-		SimulatedMesh mesh = joined(18);
-		mesh.setPayload(7, "k", "v").run(Duration.ofMillis(1));
-		setOptions(mesh, MembershipOptions.REFERENCE, (member) -> true);
-		mesh.runUntil(both(everyoneSeesPayload(7, "k", "v"), viewsAreEqual())).within(SECOND.multipliedBy(30));
-		mesh.setPayload(8, "k", "v").run(Duration.ofMillis(1));
-		setOptions(mesh, ON, (member) -> true);
-		mesh.runUntil(both(everyoneSeesPayload(8, "k", "v"), viewsAreEqual())).within(SECOND.multipliedBy(5));
+		SimulatedMesh cluster = joined(18);
+		cluster.setPayload(7, "k", "v").run(Duration.ofMillis(1));
+		setOptions(cluster, MembershipOptions.REFERENCE, (member) -> true);
+		cluster.runUntil(both(everyoneSeesPayload(7, "k", "v"), viewsAreEqual())).within(SECOND.multipliedBy(30));
+		cluster.setPayload(8, "k", "v").run(Duration.ofMillis(1));
+		setOptions(cluster, ON, (member) -> true);
+		cluster.runUntil(both(everyoneSeesPayload(8, "k", "v"), viewsAreEqual())).within(SECOND.multipliedBy(5));
 	}
 
 	/** Returns a converged, idle cluster. */
 	private static SimulatedMesh joined(long seed) {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(seed).options(ON).build().startJoined();
-		mesh.run(SECOND.multipliedBy(4));
-		return mesh;
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(seed).options(ON).build().startJoined();
+		cluster.run(SECOND.multipliedBy(4));
+		return cluster;
 	}
 
 	/**
@@ -122,21 +122,21 @@ class GossipTests {
 	 * announced it.
 	 */
 	private static SimulatedMesh mixed(long seed) {
-		SimulatedMesh mesh = SimulatedMesh.builder()
+		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(SIZE)
 			.seed(seed)
 			.options(MembershipOptions.REFERENCE)
 			.build()
 			.startJoined();
-		setOptions(mesh, ON, (member) -> member % 2 != 0);
-		mesh.run(SECOND.multipliedBy(10));
-		return mesh;
+		setOptions(cluster, ON, (member) -> member % 2 != 0);
+		cluster.run(SECOND.multipliedBy(10));
+		return cluster;
 	}
 
-	private static void setOptions(SimulatedMesh mesh, MembershipOptions options, IntPredicate whose) {
-		IntStream.rangeClosed(1, mesh.size())
-			.filter(whose)
-			.forEach((member) -> mesh.call(member, (protocol) -> protocol.setOptions(options)));
+	private static void setOptions(SimulatedMesh cluster, MembershipOptions options, IntPredicate selected) {
+		IntStream.rangeClosed(1, cluster.size())
+			.filter(selected)
+			.forEach((member) -> cluster.call(member, (protocol) -> protocol.setOptions(options)));
 	}
 
 }

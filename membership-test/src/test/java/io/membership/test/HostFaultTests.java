@@ -28,7 +28,7 @@ class HostFaultTests {
 
 	private static final int SEEDS = Integer.getInteger("membership.seeds", 8);
 
-	private static final Duration SETTLING = Duration.ofSeconds(6);
+	private static final Duration SETTLE_TIME = Duration.ofSeconds(6);
 
 	/** Long enough for every member to have probed a member across the firewall. */
 	private static final Duration UNTIL_ALL_USE_TCP = Duration.ofSeconds(25);
@@ -41,14 +41,14 @@ class HostFaultTests {
 	@ParameterizedTest(name = "{0} addresses, UDP {1}")
 	@CsvSource({ "SHARED, DROPPED", "SHARED, REJECTED", "SEPARATE, DROPPED", "SEPARATE, REJECTED" })
 	void proxyRestartCausesNoDeath(Addresses addresses, Udp udp) {
-		forEachSeed((cluster) -> restartProxy(cluster, addresses, udp, SETTLING));
+		forEachSeed((cluster) -> restartProxy(cluster, addresses, udp, SETTLE_TIME));
 	}
 
 	/** With this seed, one member has not yet found out that UDP is rejected. */
 	@Test
 	void refusalOfAnUninformedWitnessDoesNotKillAMemberThatOnlyTcpReaches() {
 		try (VirtualCluster cluster = new VirtualCluster(56)) {
-			restartProxy(cluster, Addresses.SHARED, Udp.REJECTED, SETTLING);
+			restartProxy(cluster, Addresses.SHARED, Udp.REJECTED, SETTLE_TIME);
 			assertThat(cluster.changes()).anyMatch(HostFaultTests::namesRefusal);
 		}
 	}
@@ -173,7 +173,7 @@ class HostFaultTests {
 	}
 
 	private static void start(VirtualCluster cluster, boolean lifelines) {
-		cluster.start((node) -> node.options(MembershipOptions.builder().lifelines(lifelines).build()), SETTLING);
+		cluster.start((node) -> node.options(MembershipOptions.builder().lifelines(lifelines).build()), SETTLE_TIME);
 	}
 
 	/**
@@ -239,7 +239,7 @@ class HostFaultTests {
 			}
 			else {
 				network.middleboxes()
-					.filter(Middleboxes.Verdict.REJECT_UDP, Middleboxes.from(from.hosts(), to.hosts()));
+					.filter(MiddleboxRules.Verdict.REJECT_UDP, MiddleboxRules.from(from.hosts(), to.hosts()));
 			}
 		}
 

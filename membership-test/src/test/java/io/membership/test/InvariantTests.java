@@ -7,8 +7,8 @@ import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Sealing;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +23,7 @@ class InvariantTests {
 	/**
 	 * Member 1 has suspicion disabled, so it accepts every rumor without verification.
 	 */
-	private final SimulatedMesh mesh = SimulatedMesh.builder()
+	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(5)
 		.seed(3)
 		.options(MembershipOptions.REFERENCE)
@@ -33,35 +33,35 @@ class InvariantTests {
 
 	@Test
 	void falseDeathIsReportedImmediately() {
-		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::sayThatThreeIsDead)
+		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::injectDeathOfThree)
 			.withMessageContaining("NO_FALSE_DEATHS")
 			.withMessageContaining("seed 3");
 	}
 
 	@Test
 	void falseDeathCanBeAllowed() {
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
-		sayThatThreeIsDead();
-		assertThat(this.mesh.views().status(1, 3)).isEqualTo(MemberStatus.DEAD);
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS);
+		injectDeathOfThree();
+		assertThat(this.cluster.views().status(1, 3)).isEqualTo(MemberStatus.DEAD);
 	}
 
 	@Test
 	void deathWithinTheGracePeriodIsNotAViolation() {
-		this.mesh.freeze(3, Duration.ofMillis(100)).run(Duration.ofSeconds(1));
-		sayThatThreeIsDead();
-		assertThat(this.mesh.views().status(1, 3)).isEqualTo(MemberStatus.DEAD);
+		this.cluster.freeze(3, Duration.ofMillis(100)).run(Duration.ofSeconds(1));
+		injectDeathOfThree();
+		assertThat(this.cluster.views().status(1, 3)).isEqualTo(MemberStatus.DEAD);
 	}
 
 	@Test
 	void deathAfterTheGracePeriodIsAViolation() {
-		this.mesh.freeze(3, Duration.ofMillis(100)).run(Duration.ofSeconds(31));
-		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::sayThatThreeIsDead);
+		this.cluster.freeze(3, Duration.ofMillis(100)).run(Duration.ofSeconds(31));
+		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::injectDeathOfThree);
 	}
 
-	private void sayThatThreeIsDead() {
-		Rumor rumor = new Rumor(this.mesh.uri(3), MemberStatus.DEAD, 1, null, 0);
-		Message leave = new Message.Leave(this.mesh.uri(2), List.of(rumor));
-		this.mesh.inject(2, 1, new DatagramCodec(Sealing.none()).encode(leave));
+	private void injectDeathOfThree() {
+		Rumor rumor = new Rumor(this.cluster.uri(3), MemberStatus.DEAD, 1, null, 0);
+		Message leave = new Message.Leave(this.cluster.uri(2), List.of(rumor));
+		this.cluster.inject(2, 1, new PacketCodec(PacketCipher.none()).encode(leave));
 	}
 
 }

@@ -31,11 +31,11 @@ class LifeguardTests {
 	 * A single run is not meaningful, because the result depends heavily on the random
 	 * probe order.
 	 */
-	private static final int MESHES = 10;
+	private static final int RUNS = 10;
 
-	private static final Duration SPELL = Duration.ofSeconds(8);
+	private static final Duration SLOW_INTERVAL = Duration.ofSeconds(8);
 
-	private static final Duration WELL = Duration.ofMillis(500);
+	private static final Duration HEALTHY_INTERVAL = Duration.ofMillis(500);
 
 	private static final MembershipOptions LIFEGUARD = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.LOCAL_HEALTH, MembershipExtension.DYNAMIC_SUSPICION,
@@ -44,7 +44,7 @@ class LifeguardTests {
 
 	@Test
 	void noHealthyMemberIsDeclaredDead() {
-		assertThat(deathsOfHealthy(() -> mesh(MembershipOptions.DEFAULTS))).isZero();
+		assertThat(deathsOfHealthy(() -> cluster(MembershipOptions.DEFAULTS))).isZero();
 	}
 
 	/**
@@ -52,8 +52,8 @@ class LifeguardTests {
 	 */
 	@Test
 	void lifeguardAloneHalvesTheFalsePositives() {
-		assertThat(2 * deathsOfHealthy(() -> mesh(LIFEGUARD)))
-			.isLessThan(deathsOfHealthy(() -> mesh(MembershipOptions.REFERENCE)));
+		assertThat(2 * deathsOfHealthy(() -> cluster(LIFEGUARD)))
+			.isLessThan(deathsOfHealthy(() -> cluster(MembershipOptions.REFERENCE)));
 	}
 
 	/**
@@ -63,7 +63,7 @@ class LifeguardTests {
 	@Test
 	void mixedClusterIsNoWorseThanOneWithoutLifeguard() {
 		assertThat(deathsOfHealthy(LifeguardTests::half))
-			.isLessThanOrEqualTo(deathsOfHealthy(() -> mesh(MembershipOptions.REFERENCE)));
+			.isLessThanOrEqualTo(deathsOfHealthy(() -> cluster(MembershipOptions.REFERENCE)));
 	}
 
 	/**
@@ -73,65 +73,67 @@ class LifeguardTests {
 	@Test
 	void memberThatReceivesNothingCausesNoMoreThanOneRefutation() {
 		Set<MemberUri> refuted = new HashSet<>();
-		SimulatedMesh mesh = mesh(MembershipOptions.DEFAULTS).build().allow(Invariant.NO_FALSE_DEATHS).startJoined();
-		mesh.run(Duration.ofSeconds(10));
-		mesh.listen((observer, event) -> {
+		SimulatedMesh cluster = cluster(MembershipOptions.DEFAULTS).build()
+			.allow(Invariant.NO_FALSE_DEATHS)
+			.startJoined();
+		cluster.run(Duration.ofSeconds(10));
+		cluster.listen((observer, event) -> {
 			if (event instanceof MemberIncarnationChangedEvent changed) {
 				refuted.add(changed.member().uri());
 			}
 		});
-		mesh.network().into(1, Link.LAN.withLoss(1));
-		mesh.run(Duration.ofMinutes(1));
-		assertThat(mesh.views().alive(1)).isLessThanOrEqualTo(1);
+		cluster.network().into(1, Link.LAN.withLoss(1));
+		cluster.run(Duration.ofMinutes(1));
+		assertThat(cluster.views().alive(1)).isLessThanOrEqualTo(1);
 		assertThat(refuted).hasSizeLessThanOrEqualTo(1);
 	}
 
 	@Test
 	void mixedClusterDetectsCrashesInTime() {
-		SimulatedMesh mesh = half().build().startJoined();
-		mesh.run(Duration.ofSeconds(10));
-		mesh.crashHost(7).runUntil(Conditions.everyoneSees(7, MemberStatus.DEAD)).within(Duration.ofSeconds(12));
-		mesh.crashHost(8).runUntil(Conditions.everyoneSees(8, MemberStatus.DEAD)).within(Duration.ofSeconds(12));
+		SimulatedMesh cluster = half().build().startJoined();
+		cluster.run(Duration.ofSeconds(10));
+		cluster.crashHost(7).runUntil(Conditions.everyoneSees(7, MemberStatus.DEAD)).within(Duration.ofSeconds(12));
+		cluster.crashHost(8).runUntil(Conditions.everyoneSees(8, MemberStatus.DEAD)).within(Duration.ofSeconds(12));
 	}
 
 	private static SimulatedMeshBuilder half() {
-		SimulatedMeshBuilder half = mesh(MembershipOptions.REFERENCE);
+		SimulatedMeshBuilder half = cluster(MembershipOptions.REFERENCE);
 		for (int member = 1; member <= SIZE; member += 2) {
 			half.options(member, LIFEGUARD);
 		}
 		return half;
 	}
 
-	private static SimulatedMeshBuilder mesh(MembershipOptions options) {
+	private static SimulatedMeshBuilder cluster(MembershipOptions options) {
 		return SimulatedMesh.builder().size(SIZE).seed(3).options(options);
 	}
 
 	/** Counts how often a healthy member sees another healthy member dead. */
 	private static int deathsOfHealthy(Supplier<SimulatedMeshBuilder> builder) {
-		return IntStream.rangeClosed(1, MESHES).map((seed) -> deathsOfHealthy(builder.get().seed(seed))).sum();
+		return IntStream.rangeClosed(1, RUNS).map((seed) -> deathsOfHealthy(builder.get().seed(seed))).sum();
 	}
 
 	private static int deathsOfHealthy(SimulatedMeshBuilder builder) {
-		SimulatedMesh mesh = builder.build().allow(Invariant.NO_FALSE_DEATHS).startJoined();
-		mesh.run(Duration.ofSeconds(5));
+		SimulatedMesh cluster = builder.build().allow(Invariant.NO_FALSE_DEATHS).startJoined();
+		cluster.run(Duration.ofSeconds(5));
 		for (int member = 1; member <= SLOW; member++) {
 			int slow = member;
-			mesh.after(SPELL.multipliedBy(member).dividedBy(SLOW), (now) -> slowDown(now, slow));
+			cluster.after(SLOW_INTERVAL.multipliedBy(member).dividedBy(SLOW), (now) -> slowDown(now, slow));
 		}
-		return mesh.run(Duration.ofSeconds(40))
+		return cluster.run(Duration.ofSeconds(40))
 			.changes((change) -> change.status() == MemberStatus.DEAD && change.subject() > SLOW
 					&& change.observer() > SLOW)
 			.size();
 	}
 
 	/** Repeatedly holds back all messages from and to a member, with short breaks. */
-	private static void slowDown(SimulatedMesh mesh, int member) {
-		long end = mesh.elapsed().plus(SPELL).toNanos();
+	private static void slowDown(SimulatedMesh cluster, int member) {
+		long end = cluster.elapsed().plus(SLOW_INTERVAL).toNanos();
 		Link waiting = Link.LAN
-			.withLatency((random) -> Math.max(0, end - mesh.elapsed().toNanos()) + Link.LAN.latency().draw(random));
-		mesh.network().into(member, waiting).outOf(member, waiting);
-		mesh.after(SPELL, (now) -> now.network().into(member, null).outOf(member, null));
-		mesh.after(SPELL.plus(WELL), (now) -> slowDown(now, member));
+			.withLatency((random) -> Math.max(0, end - cluster.elapsed().toNanos()) + Link.LAN.latency().draw(random));
+		cluster.network().into(member, waiting).outOf(member, waiting);
+		cluster.after(SLOW_INTERVAL, (now) -> now.network().into(member, null).outOf(member, null));
+		cluster.after(SLOW_INTERVAL.plus(HEALTHY_INTERVAL), (now) -> slowDown(now, member));
 	}
 
 }

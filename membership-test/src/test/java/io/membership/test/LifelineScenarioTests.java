@@ -34,17 +34,17 @@ class LifelineScenarioTests {
 
 	private static final MembershipOptions WITHOUT = OPTIONS.toBuilder().lifelines(false).build();
 
-	private static final Duration FORMING = Duration.ofSeconds(5);
+	private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);
 
-	private final VirtualLifelines lines = this.network.lifelines();
+	private final VirtualLifelines lifelines = this.network.lifelines();
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	private final List<MemberStatusChangedEvent> troubles = new ArrayList<>();
+	private final List<MemberStatusChangedEvent> statusChanges = new ArrayList<>();
 
 	@AfterEach
 	void crashAll() {
@@ -53,11 +53,11 @@ class LifelineScenarioTests {
 
 	@Test
 	void allMembersDetectAKilledProcessImmediately() {
-		begin(SIZE, OPTIONS);
+		startCluster(SIZE, OPTIONS);
 		for (int i = SIZE - 1; i > SIZE - 6; i--) {
-			MemberUri gone = uri(i);
+			MemberUri stopped = uri(i);
 			this.nodes.remove(i).crash();
-			assertThat(awaitAll(MemberStatus.DEAD, List.of(gone))).isLessThan(Duration.ofMillis(500));
+			assertThat(awaitAll(MemberStatus.DEAD, List.of(stopped))).isLessThan(Duration.ofMillis(500));
 			this.network.run(Duration.ofSeconds(10));
 			assertPartners(4);
 		}
@@ -65,7 +65,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void processRestartedInPlaceIsAliveAgainForAllMembers() {
-		begin(SIZE, OPTIONS);
+		startCluster(SIZE, OPTIONS);
 		this.nodes.get(5).crash();
 		this.network.run(Duration.ofMillis(50));
 		this.nodes.set(5, start(5, OPTIONS));
@@ -76,7 +76,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void frozenMemberKeepsTheFullSuspectTimeout() {
-		begin(SIZE, OPTIONS);
+		startCluster(SIZE, OPTIONS);
 		this.hosts.get(5).freeze();
 		this.network.run(OPTIONS.suspectTimeout());
 		assertThat(seenBy(uri(5), MemberStatus.DEAD)).isZero();
@@ -87,7 +87,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void pausedPartnersDoNotDeclareARestartedMemberDead() {
-		begin(SIZE, OPTIONS);
+		startCluster(SIZE, OPTIONS);
 		this.hosts.subList(0, SIZE / 2).forEach(VirtualHost::freeze);
 		this.nodes.get(15).crash();
 		this.nodes.set(15, start(15, OPTIONS));
@@ -99,8 +99,8 @@ class LifelineScenarioTests {
 
 	@Test
 	void disablingLifelinesCausesNoSuspicion() {
-		begin(SIZE, OPTIONS);
-		hear();
+		startCluster(SIZE, OPTIONS);
+		recordChanges();
 		this.nodes.forEach((node) -> {
 			node.updateOptions((options) -> options.lifelines(false));
 			this.network.run(Duration.ofMillis(300));
@@ -108,52 +108,52 @@ class LifelineScenarioTests {
 		this.network.run(Duration.ofSeconds(10));
 		assertPartners(0);
 		this.nodes.forEach((node) -> node.updateOptions((options) -> options.lifelines(true)));
-		this.network.run(FORMING);
+		this.network.run(CONNECT_TIME);
 		assertPartners(4);
-		assertNoTrouble();
+		assertNoStatusChange();
 	}
 
 	@Test
 	void memberThatLeavesIsNotDeclaredDead() {
-		begin(SIZE, OPTIONS);
-		hear();
+		startCluster(SIZE, OPTIONS);
+		recordChanges();
 		MemberUri leaving = uri(9);
 		this.nodes.remove(9).close();
 		awaitAll(MemberStatus.LEFT, List.of(leaving));
-		assertThat(this.troubles).extracting((event) -> event.member().status()).containsOnly(MemberStatus.LEFT);
+		assertThat(this.statusChanges).extracting((event) -> event.member().status()).containsOnly(MemberStatus.LEFT);
 	}
 
 	@Test
 	void unpluggedHostIsDetectedByProbes() {
-		begin(SIZE, OPTIONS);
-		MemberUri gone = uri(9);
+		startCluster(SIZE, OPTIONS);
+		MemberUri stopped = uri(9);
 		this.hosts.get(9).unplug();
 		this.nodes.remove(9).crash();
-		assertThat(awaitAll(MemberStatus.DEAD, List.of(gone))).isBetween(OPTIONS.suspectTimeout(),
+		assertThat(awaitAll(MemberStatus.DEAD, List.of(stopped))).isBetween(OPTIONS.suspectTimeout(),
 				Duration.ofSeconds(20));
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3, SIZE })
 	void eachMemberHasUpToFourPartnersAndOpensNoneWhenIdle(int size) {
-		begin(size, OPTIONS);
+		startCluster(size, OPTIONS);
 		assertPartners(Math.min(4, size - 1));
-		int before = this.lines.attempts();
+		int before = this.lifelines.attempts();
 		this.network.run(Duration.ofMinutes(2));
-		assertThat(this.lines.attempts()).isEqualTo(before);
+		assertThat(this.lifelines.attempts()).isEqualTo(before);
 	}
 
 	@Test
 	void noLifelinesAreOpenedIfTheyOrAllExtensionsAreDisabled() {
-		begin(4, WITHOUT, OPTIONS.toBuilder().extensions(List.of()).build());
-		assertThat(this.lines.attempts()).isZero();
+		startCluster(4, WITHOUT, OPTIONS.toBuilder().extensions(List.of()).build());
+		assertThat(this.lifelines.attempts()).isZero();
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 3, SIZE })
 	void refusalAfterABrokenLifelineSkipsTheSuspicion(int size) {
-		begin(size, OPTIONS);
-		hear();
+		startCluster(size, OPTIONS);
+		recordChanges();
 		assertThat(kill(1, 2)).isLessThan(OPTIONS.refusedTimeout());
 		assertOnly(MemberStatus.DEAD);
 		assertThat(this.nodes.get(0).member(uri(1)).orElseThrow().evidence().refused()).hasSizeGreaterThan(1);
@@ -161,64 +161,64 @@ class LifelineScenarioTests {
 
 	@Test
 	void onlyCrashesOfMembersWithLifelinesAreDetectedFaster() {
-		begin(SIZE, OPTIONS, WITHOUT);
+		startCluster(SIZE, OPTIONS, WITHOUT);
 		assertThat(this.nodes)
-			.allMatch((node) -> this.lines.partners(address(node)).size() == (node.options().lifelines() ? 4 : 0));
+			.allMatch((node) -> this.lifelines.partners(address(node)).size() == (node.options().lifelines() ? 4 : 0));
 		assertThat(kill(4, 5)).isLessThan(Duration.ofSeconds(2));
 		assertThat(kill(3, 4)).isLessThan(Duration.ofSeconds(10));
 	}
 
 	@Test
 	void sidecarRestartsCauseNoSuspicion() {
-		begin(SIZE, OPTIONS);
-		hear();
+		startCluster(SIZE, OPTIONS);
+		recordChanges();
 		for (Membership node : this.nodes) {
-			this.lines.sever(address(node));
+			this.lifelines.reset(address(node));
 			this.network.run(Duration.ofMillis(100));
 		}
 		this.network.run(Duration.ofSeconds(20));
-		assertNoTrouble();
+		assertNoStatusChange();
 		assertPartners(4);
 	}
 
 	@Test
 	void sidecarRestartDuringAShortPauseCausesNoDeath() {
-		begin(6, OPTIONS);
-		hear();
+		startCluster(6, OPTIONS);
+		recordChanges();
 		this.hosts.get(5).freeze();
-		this.lines.sever(address(this.nodes.get(5)));
+		this.lifelines.reset(address(this.nodes.get(5)));
 		this.network.run(OPTIONS.refusedTimeout().minusMillis(50));
 		this.hosts.get(5).thaw();
-		this.network.run(FORMING);
-		assertThat(troubles()).doesNotContain(MemberStatus.DEAD);
+		this.network.run(CONNECT_TIME);
+		assertThat(statusChanges()).doesNotContain(MemberStatus.DEAD);
 	}
 
 	/** The experiment of Lifeguard §V. */
 	@Test
 	@Tag("slow")
 	void repeatedlyPausedMembersCauseNoSuspicionOfHealthyMembers() {
-		begin(SIZE, OPTIONS);
-		hear();
+		startCluster(SIZE, OPTIONS);
+		recordChanges();
 		for (int i = 0; i < 8; i++) {
 			this.hosts.subList(15, SIZE).forEach(VirtualHost::freeze);
 			this.network.run(Duration.ofSeconds(8));
 			this.hosts.forEach(VirtualHost::thaw);
 			this.network.run(Duration.ofMillis(500));
 		}
-		assertThat(troubles()).contains(MemberStatus.DEAD);
-		assertThat(this.troubles).extracting((event) -> event.member().uri()).isSubsetOf(uris().subList(15, SIZE));
+		assertThat(statusChanges()).contains(MemberStatus.DEAD);
+		assertThat(this.statusChanges).extracting((event) -> event.member().uri()).isSubsetOf(uris().subList(15, SIZE));
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
 	void halfOpenLifelineIsReplacedLongBeforeTheNextKeepAlive(int closing) {
-		begin(2, OPTIONS);
+		startCluster(2, OPTIONS);
 		this.network.cut(this.hosts.get(0), this.hosts.get(1));
 		this.nodes.get(closing).updateOptions((options) -> options.lifelines(false));
 		this.network.heal();
 		this.nodes.get(closing).updateOptions((options) -> options.lifelines(true));
-		this.network.run(FORMING);
-		assertThat(this.lines.partners(address(this.nodes.get(closing)))).isEmpty();
+		this.network.run(CONNECT_TIME);
+		assertThat(this.lifelines.partners(address(this.nodes.get(closing)))).isEmpty();
 
 		this.network.run(Duration.ofSeconds(70));
 
@@ -227,7 +227,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void gracefullyClosedLifelineIsNotEvidenceOfACrash() {
-		begin(6, OPTIONS);
+		startCluster(6, OPTIONS);
 		this.nodes.get(5).updateOptions((options) -> options.lifelines(false));
 		this.hosts.get(5).freeze();
 		this.network.run(OPTIONS.suspectTimeout());
@@ -237,7 +237,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void brokenLifelinesWithoutARefusalLeaveTheNormalSuspectTimeout() {
-		begin(6, OPTIONS);
+		startCluster(6, OPTIONS);
 		this.nodes.remove(5).crash();
 		this.hosts.get(5).unplug();
 		assertThat(awaitAll(MemberStatus.DEAD, List.of(uri(5)))).isBetween(OPTIONS.suspectTimeout(),
@@ -258,32 +258,32 @@ class LifelineScenarioTests {
 		for (int i = 0; i < others + killed; i++) {
 			add((i < others) ? "h0" : "h1", OPTIONS);
 		}
-		this.network.run(FORMING);
+		this.network.run(CONNECT_TIME);
 		assertThat(kill(others, others + killed)).isLessThan(Duration.ofMillis(millis));
 	}
 
 	@Test
 	void reconnectsBackOffIfLifelinesKeepBreaking() {
-		begin(3, OPTIONS);
-		hear();
-		int before = this.lines.attempts();
+		startCluster(3, OPTIONS);
+		recordChanges();
+		int before = this.lifelines.attempts();
 		for (int i = 0; i < 600; i++) {
-			this.lines.sever(address(this.nodes.get(0)));
+			this.lifelines.reset(address(this.nodes.get(0)));
 			this.network.run(Duration.ofSeconds(1));
 		}
-		assertThat(this.lines.attempts() - before).isBetween(2 * 10, 2 * 20);
-		assertNoTrouble();
+		assertThat(this.lifelines.attempts() - before).isBetween(2 * 10, 2 * 20);
+		assertNoStatusChange();
 	}
 
 	@Test
 	void probesDetectACrashWhereTcpIsBlocked() {
-		this.lines.block(true);
-		begin(6, OPTIONS);
-		hear();
+		this.lifelines.block(true);
+		startCluster(6, OPTIONS);
+		recordChanges();
 		this.network.run(Duration.ofMinutes(1));
-		assertNoTrouble();
+		assertNoStatusChange();
 		assertThat(kill(5, 6)).isBetween(OPTIONS.refusedTimeout(), Duration.ofSeconds(3));
-		this.lines.block(false);
+		this.lifelines.block(false);
 		this.network.run(Duration.ofSeconds(70));
 		assertPartners(4);
 	}
@@ -292,24 +292,24 @@ class LifelineScenarioTests {
 	@Tag("slow")
 	@Timeout(300)
 	void rollingRestartOfAHundredMembersCausesNoSuspicionOrConnectionStorm() {
-		begin(100, OPTIONS);
+		startCluster(100, OPTIONS);
 		assertPartners(4);
-		hear();
-		int before = this.lines.attempts();
+		recordChanges();
+		int before = this.lifelines.attempts();
 		for (int i = 1; i < 100; i++) {
 			this.nodes.get(i).close();
 			this.network.run(Duration.ofMillis((i % 8 == 0) ? 1200 : 200));
 			this.nodes.set(i, start(i, OPTIONS));
-			hear(this.nodes.get(i));
+			recordChanges(this.nodes.get(i));
 		}
-		this.network.run(FORMING);
+		this.network.run(CONNECT_TIME);
 		assertOnly(MemberStatus.LEFT, MemberStatus.ALIVE);
 		assertPartners(4);
-		assertThat(this.lines.attempts() - before).isLessThan(100 * 8);
+		assertThat(this.lifelines.attempts() - before).isLessThan(100 * 8);
 		assertThat(kill(50, 51)).isLessThan(Duration.ofMillis(500));
 	}
 
-	private void begin(int size, MembershipOptions... options) {
+	private void startCluster(int size, MembershipOptions... options) {
 		for (int i = 0; i < size; i++) {
 			add("h" + i, options[i % options.length]);
 		}
@@ -326,10 +326,10 @@ class LifelineScenarioTests {
 	 * Kills a range of nodes and returns the time until all other nodes see them dead.
 	 */
 	private Duration kill(int from, int to) {
-		List<MemberUri> gone = uris().subList(from, to);
+		List<MemberUri> stopped = uris().subList(from, to);
 		this.nodes.subList(from, to).forEach(Membership::crash);
 		this.nodes.subList(from, to).clear();
-		return awaitAll(MemberStatus.DEAD, gone);
+		return awaitAll(MemberStatus.DEAD, stopped);
 	}
 
 	private static InetSocketAddress address(Membership node) {
@@ -338,8 +338,8 @@ class LifelineScenarioTests {
 
 	private void assertPartners(int count) {
 		assertThat(this.nodes).map(LifelineScenarioTests::address).allSatisfy((node) -> {
-			assertThat(this.lines.partners(node)).hasSize(count).doesNotHaveDuplicates().doesNotContain(node);
-			assertThat(this.lines.sockets(node)).isEqualTo(count);
+			assertThat(this.lifelines.partners(node)).hasSize(count).doesNotHaveDuplicates().doesNotContain(node);
+			assertThat(this.lifelines.sockets(node)).isEqualTo(count);
 		});
 	}
 
@@ -361,31 +361,31 @@ class LifelineScenarioTests {
 	}
 
 	/** Starts recording the status changes at all nodes. */
-	private void hear() {
-		this.nodes.forEach(this::hear);
+	private void recordChanges() {
+		this.nodes.forEach(this::recordChanges);
 	}
 
-	private void hear(Membership node) {
+	private void recordChanges(Membership node) {
 		node.subscribe((event) -> {
 			if (event instanceof MemberStatusChangedEvent change) {
-				synchronized (this.troubles) {
-					this.troubles.add(change);
+				synchronized (this.statusChanges) {
+					this.statusChanges.add(change);
 				}
 			}
 		});
 	}
 
-	private void assertNoTrouble() {
+	private void assertNoStatusChange() {
 		assertOnly();
 	}
 
 	private void assertOnly(MemberStatus... statuses) {
-		assertThat(troubles()).containsOnly(statuses);
+		assertThat(statusChanges()).containsOnly(statuses);
 	}
 
-	private List<MemberStatus> troubles() {
+	private List<MemberStatus> statusChanges() {
 		assertThat(this.hosts).allMatch((host) -> host.awaitListeners(Duration.ofSeconds(10)));
-		return this.troubles.stream().map((event) -> event.member().status()).toList();
+		return this.statusChanges.stream().map((event) -> event.member().status()).toList();
 	}
 
 	private long seenBy(MemberUri member, MemberStatus status) {
@@ -396,11 +396,11 @@ class LifelineScenarioTests {
 
 	/** Returns the time until all nodes see all given members with the given status. */
 	private Duration awaitAll(MemberStatus status, List<MemberUri> members) {
-		Duration begin = this.network.elapsed();
+		Duration startCluster = this.network.elapsed();
 		BooleanSupplier known = () -> members.stream()
 			.allMatch((member) -> seenBy(member, status) == this.nodes.size());
 		assertThat(this.network.runUntil(known, Duration.ofMinutes(1))).isTrue();
-		return this.network.elapsed().minus(begin);
+		return this.network.elapsed().minus(startCluster);
 	}
 
 }

@@ -126,8 +126,8 @@ class MiddleboxTests {
 		Endpoint(String name) throws IOException {
 			this.host = this.network.host(name);
 			this.port = this.host.bind(null, 3301, 1);
-			((VirtualPort) this.port).listen(() -> this.events.add("udp at " + name));
-			this.streams = new VirtualStreams(this.network, Runnable::run, (address) -> true);
+			((VirtualUdpPort) this.port).listen(() -> this.events.add("udp at " + name));
+			this.streams = new VirtualTcpPort(this.network, Runnable::run, (address) -> true);
 			this.streams.listen(this.port.localAddress(), (packet, from, origin) -> true);
 			this.lifelines = this.network.lifelines().port(Runnable::run, (address) -> true);
 		}
@@ -146,10 +146,10 @@ class MiddleboxTests {
 		}
 
 		void openLifeline(Endpoint to) {
-			long word = ++MiddleboxTests.this.invitations;
-			to.lifelines.invite(to.address(), word, (listening) -> {
+			long token = ++MiddleboxTests.this.invitations;
+			to.lifelines.invite(to.address(), token, (listening) -> {
 			}, to.listener(this));
-			this.lifelines.connect(address(), to.address(), word, listener(to));
+			this.lifelines.connect(address(), to.address(), token, listener(to));
 		}
 
 		private LifelineListener listener(Endpoint to) {
@@ -168,8 +168,8 @@ class MiddleboxTests {
 			};
 		}
 
-		private void record(String kind, Endpoint to, String what) {
-			this.events.add(kind + " " + this.host + ">" + to.host + " " + what);
+		private void record(String kind, Endpoint to, String event) {
+			this.events.add(kind + " " + this.host + ">" + to.host + " " + event);
 		}
 
 	}

@@ -27,7 +27,7 @@ class NetworkTests {
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	private final SimulatedMesh mesh = SimulatedMesh.builder()
+	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(10)
 		.seed(42)
 		.options(MembershipOptions.REFERENCE)
@@ -36,14 +36,14 @@ class NetworkTests {
 
 	@Test
 	void withoutFaultsDeliversEverything() {
-		Traffic traffic = this.mesh.run(MINUTE).traffic();
+		Traffic traffic = this.cluster.run(MINUTE).traffic();
 		assertThat(traffic.count(Fate.DELIVERED)).isCloseTo(traffic.totalDatagrams(), within(5L));
 		assertThat(traffic.totalDatagrams() / 600.0).isBetween(2.15, 2.3);
 	}
 
 	@Test
 	void losesTheConfiguredShare() {
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS);
 		assertThat(shareOf(Fate.LOST, Link.LAN.withLoss(0.3))).isCloseTo(0.3, within(0.04));
 	}
 
@@ -54,40 +54,40 @@ class NetworkTests {
 
 	@Test
 	void corruptsTheConfiguredShare() {
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS);
 		assertThat(shareOf(Fate.CORRUPTED, Link.LAN.withCorruption(0.15))).isCloseTo(0.15, within(0.04));
 	}
 
 	@Test
 	void corruptedPacketsAreMostlyDropped() {
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
-		this.mesh.network().everywhere(Link.LAN.withCorruption(0.15));
-		Traffic traffic = this.mesh.run(MINUTE).traffic();
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS);
+		this.cluster.network().everywhere(Link.LAN.withCorruption(0.15));
+		Traffic traffic = this.cluster.run(MINUTE).traffic();
 		assertThat(traffic.dropped().values().stream().mapToLong(Long::longValue).sum()).isGreaterThan(20);
 		assertThat(traffic.dropped().get(DropReason.MALFORMED)).isPositive();
 	}
 
 	@Test
 	void dropsPacketsAboveTheMtu() {
-		this.mesh.network().everywhere(Link.LAN.withMtu(250));
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
-		assertThat(this.mesh.run(Duration.ofSeconds(5)).traffic().count(Fate.TOO_LARGE)).isGreaterThan(50);
+		this.cluster.network().everywhere(Link.LAN.withMtu(250));
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS);
+		assertThat(this.cluster.run(Duration.ofSeconds(5)).traffic().count(Fate.TOO_LARGE)).isGreaterThan(50);
 	}
 
 	@Test
 	void latencyDelaysAcks() {
 		Link far = Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(600)));
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS).network().everywhere(far);
-		this.mesh.run(Duration.ofSeconds(3));
-		assertThat(this.mesh.views().status(1, 2) == ALIVE && this.mesh.views().isRight(1)).isFalse();
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS).network().everywhere(far);
+		this.cluster.run(Duration.ofSeconds(3));
+		assertThat(this.cluster.views().status(1, 2) == ALIVE && this.cluster.views().isCorrect(1)).isFalse();
 	}
 
 	@Test
 	void reorderingDelaysSomePackets() {
 		Link reordering = Link.LAN.withReordering(0.5, Duration.ofMillis(100));
 		SplittableRandom random = new SplittableRandom(1);
-		List<Long> ways = Stream.generate(() -> reordering.way(random)).limit(100).toList();
-		assertThat(ways).anyMatch((way) -> way > 100_000_000).anyMatch((way) -> way < 1_000_000);
+		List<Long> delays = Stream.generate(() -> reordering.sampleDelay(random)).limit(100).toList();
+		assertThat(delays).anyMatch((delay) -> delay > 100_000_000).anyMatch((delay) -> delay < 1_000_000);
 	}
 
 	@Test
@@ -101,24 +101,24 @@ class NetworkTests {
 
 	@Test
 	void cutAffectsOneDirection() {
-		this.mesh.network().cut(1, 2);
-		assertThat(this.mesh.run(MINUTE).traffic().count(Fate.CUT)).isPositive();
-		assertThat(this.mesh.views().isRight(2)).isTrue();
+		this.cluster.network().cut(1, 2);
+		assertThat(this.cluster.run(MINUTE).traffic().count(Fate.CUT)).isPositive();
+		assertThat(this.cluster.views().isCorrect(2)).isTrue();
 	}
 
 	@Test
 	void mendedCutDropsNothing() {
-		this.mesh.network().cut(1, 2).mend(1, 2);
-		assertThat(this.mesh.run(MINUTE).traffic().count(Fate.CUT)).isZero();
+		this.cluster.network().cut(1, 2).mend(1, 2);
+		assertThat(this.cluster.run(MINUTE).traffic().count(Fate.CUT)).isZero();
 	}
 
 	@Test
 	void memberThatCannotSendIsDeclaredDead() {
-		allowAccusationsOfTheFaulty();
-		this.mesh.network().outOf(3, Link.LAN.withLoss(1));
-		this.mesh.runUntil(everyoneSees(3, DEAD)).within(Duration.ofSeconds(20));
-		this.mesh.network().heal();
-		this.mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(15));
+		allowFalseDeaths();
+		this.cluster.network().outOf(3, Link.LAN.withLoss(1));
+		this.cluster.runUntil(everyoneSees(3, DEAD)).within(Duration.ofSeconds(20));
+		this.cluster.network().heal();
+		this.cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(15));
 	}
 
 	@Test
@@ -126,30 +126,30 @@ class NetworkTests {
 		Link into = Link.LAN.withLoss(0.1);
 		Link outOf = Link.LAN.withLoss(0.2);
 		Link between = Link.LAN.withLoss(0.3);
-		Network network = this.mesh.network().into(2, into).outOf(1, outOf).between(1, 2, between);
+		Network network = this.cluster.network().into(2, into).outOf(1, outOf).between(1, 2, between);
 		assertThat(List.of(network.link(1, 2), network.link(3, 2), network.link(1, 3), network.link(3, 4)))
 			.containsExactly(between, into, outOf, Link.LAN);
 	}
 
 	@Test
 	void partitionsCannotReachEachOther() {
-		this.mesh.network().isolate(List.of(1, 2, 3));
-		this.mesh.run(MINUTE);
-		assertThat(this.mesh.views().alive(1)).isEqualTo(3);
-		assertThat(this.mesh.views().alive(4)).isEqualTo(7);
+		this.cluster.network().isolate(List.of(1, 2, 3));
+		this.cluster.run(MINUTE);
+		assertThat(this.cluster.views().alive(1)).isEqualTo(3);
+		assertThat(this.cluster.views().alive(4)).isEqualTo(7);
 	}
 
 	@Test
 	void memberWithAnUnresolvableNameIsUnreachable() {
-		allowAccusationsOfTheFaulty();
-		this.mesh.network().setResolvable(3, false);
-		this.mesh.run(Duration.ofSeconds(30));
-		assertThat(this.mesh.views().status(1, 3)).isEqualTo(DEAD);
+		allowFalseDeaths();
+		this.cluster.network().setResolvable(3, false);
+		this.cluster.run(Duration.ofSeconds(30));
+		assertThat(this.cluster.views().status(1, 3)).isEqualTo(DEAD);
 	}
 
 	@Test
 	void countsByTypeWithAndWithoutHeaders() {
-		Traffic traffic = this.mesh.run(MINUTE).traffic();
+		Traffic traffic = this.cluster.run(MINUTE).traffic();
 		assertThat(traffic.totalBytes(Link.HEADERS) - traffic.totalBytes(0)).isEqualTo(28 * traffic.totalDatagrams());
 		assertThat(traffic.largest()).isBetween(100, MembershipOptions.DEFAULTS.maxPacketSize());
 	}
@@ -161,20 +161,20 @@ class NetworkTests {
 
 	@Test
 	void payloadsAreVisibleInMemberLists() {
-		this.mesh.setPayload(3, "k", "v")
+		this.cluster.setPayload(3, "k", "v")
 			.runUntil(Conditions.everyoneSeesPayload(3, "k", "v"))
 			.within(Duration.ofSeconds(10));
-		assertThat(this.mesh.views().payload(1, 3)).isEqualTo(Map.of("k", "v"));
+		assertThat(this.cluster.views().payload(1, 3)).isEqualTo(Map.of("k", "v"));
 	}
 
 	/** A member that receives no acks declares healthy members dead and gossips that. */
-	private void allowAccusationsOfTheFaulty() {
-		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
+	private void allowFalseDeaths() {
+		this.cluster.allow(Invariant.NO_FALSE_DEATHS);
 	}
 
 	private double shareOf(Fate fate, Link link) {
-		this.mesh.network().everywhere(link);
-		Traffic traffic = this.mesh.run(MINUTE).traffic();
+		this.cluster.network().everywhere(link);
+		Traffic traffic = this.cluster.run(MINUTE).traffic();
 		return (double) traffic.count(fate) / (traffic.totalDatagrams() - traffic.count(Fate.UNHEARD));
 	}
 

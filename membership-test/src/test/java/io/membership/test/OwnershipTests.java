@@ -32,7 +32,7 @@ class OwnershipTests {
 	private static final List<String> KEYS = IntStream.range(0, 30).mapToObj((key) -> "key-" + key).toList();
 
 	/** A handover takes one protocol period. */
-	private static final Duration HAND_OVER = Duration.ofSeconds(1);
+	private static final Duration HANDOVER = Duration.ofSeconds(1);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);
 
@@ -49,7 +49,7 @@ class OwnershipTests {
 	void allMembersAgreeOnOneOwnerPerKey() {
 		startThree();
 		KEYS.forEach((key) -> {
-			MemberUri owner = work(0).owner(key).orElseThrow();
+			MemberUri owner = job(0).owner(key).orElseThrow();
 			assertThat(this.nodes).allSatisfy((node) -> {
 				assertThat(node.ownership("work").owner(key)).contains(owner);
 				assertThat(node.ownership("work").isMine(key)).isEqualTo(node.myself().uri().equals(owner));
@@ -69,18 +69,18 @@ class OwnershipTests {
 	@Test
 	void singleNodeOwnsAllKeys() {
 		start("a");
-		assertThat(work(0).isMine()).isFalse();
-		this.network.run(HAND_OVER);
-		assertThat(work(0).isMine()).isTrue();
+		assertThat(job(0).isMine()).isFalse();
+		this.network.run(HANDOVER);
+		assertThat(job(0).isMine()).isTrue();
 	}
 
 	@Test
 	void nodeWithAnUnresponsiveSeedWaitsLongerBeforeOwningKeys() {
 		start("b");
 		this.network.run(Duration.ofSeconds(10));
-		assertThat(work(0).isMine()).isFalse();
-		this.network.run(HAND_OVER);
-		assertThat(work(0).isMine()).isTrue();
+		assertThat(job(0).isMine()).isFalse();
+		this.network.run(HANDOVER);
+		assertThat(job(0).isMine()).isTrue();
 	}
 
 	@Test
@@ -94,7 +94,7 @@ class OwnershipTests {
 				(options) -> options.protocolPeriod(Duration.ofMillis(100)).ackTimeout(Duration.ofMillis(20)));
 		newcomer.ownership("work").takePart();
 		newcomer.start();
-		assertThat(this.network.runUntil(newcomer.ownership("work")::isSettled, HAND_OVER)).isTrue();
+		assertThat(this.network.runUntil(newcomer.ownership("work")::isSettled, HANDOVER)).isTrue();
 		assertThat(newcomer.members()).hasSameSizeAs(this.nodes);
 	}
 
@@ -102,16 +102,16 @@ class OwnershipTests {
 	void newMemberOwnsItsWholeShareOnceSettled() {
 		startThree();
 		start("d");
-		work(3).setMinimumMembers(4);
-		assertThat(work(3).isSettled()).isFalse();
-		assertThat(this.network.runUntil(work(3)::isSettled, HAND_OVER.multipliedBy(2))).isTrue();
+		job(3).setMinimumMembers(4);
+		assertThat(job(3).isSettled()).isFalse();
+		assertThat(this.network.runUntil(job(3)::isSettled, HANDOVER.multipliedBy(2))).isTrue();
 		Set<String> first = owned(3);
 		this.network.run(Duration.ofSeconds(5));
 		assertThat(first).isNotEmpty().isEqualTo(owned(3));
-		work(3).setMinimumMembers(5);
-		assertThat(work(3).isSettled()).as("below the minimum").isTrue();
+		job(3).setMinimumMembers(5);
+		assertThat(job(3).isSettled()).as("below the minimum").isTrue();
 		this.nodes.get(3).leave();
-		assertThat(work(3).isSettled()).isFalse();
+		assertThat(job(3).isSettled()).isFalse();
 	}
 
 	@Test
@@ -121,7 +121,7 @@ class OwnershipTests {
 		other.start();
 		this.network.run(Duration.ofSeconds(5));
 		assertThat(other.ownership("work").isMine("key-1")).isFalse();
-		assertThat(other.ownership("work").owner("key-1")).isEqualTo(work(0).owner("key-1"));
+		assertThat(other.ownership("work").owner("key-1")).isEqualTo(job(0).owner("key-1"));
 	}
 
 	@Test
@@ -130,7 +130,7 @@ class OwnershipTests {
 		Ownership added = this.nodes.get(1).ownership("added");
 		added.takePart();
 		assertThat(added.isMine()).as("before the handover").isFalse();
-		this.network.run(HAND_OVER);
+		this.network.run(HANDOVER);
 		assertThat(added.isMine()).isTrue();
 		assertThat(this.nodes.get(0).ownership("added").isMine()).isFalse();
 		assertThat(owned(1)).as("keys of the existing job").isNotEmpty();
@@ -151,13 +151,13 @@ class OwnershipTests {
 	@Test
 	void keysFailOverWhenTheOwnerWithdraws() {
 		startThree();
-		work(2).withdraw();
+		job(2).withdraw();
 		assertThat(owned(2)).isEmpty();
-		this.network.run(HAND_OVER);
-		assertThat(work(0).owners("key-1", 9)).hasSize(2);
+		this.network.run(HANDOVER);
+		assertThat(job(0).owners("key-1", 9)).hasSize(2);
 		assertThat(owned(0).size() + owned(1).size()).isEqualTo(KEYS.size());
-		work(2).takePart();
-		this.network.run(HAND_OVER.plusMillis(1));
+		job(2).takePart();
+		this.network.run(HANDOVER.plusMillis(1));
 		assertThat(owned(2)).isNotEmpty();
 	}
 
@@ -171,10 +171,10 @@ class OwnershipTests {
 				this.network.runUntil(() -> this.nodes.get(0).member(dead).orElseThrow().status() == MemberStatus.DEAD,
 						Duration.ofMinutes(1)))
 			.isTrue();
-		assertThat(work(0).owner(key)).isEmpty();
-		assertThat(work(0).owners(key, 9)).hasSize(2);
-		this.network.run(HAND_OVER);
-		assertThat(work(0).owner(key)).isPresent();
+		assertThat(job(0).owner(key)).isEmpty();
+		assertThat(job(0).owners(key, 9)).hasSize(2);
+		this.network.run(HANDOVER);
+		assertThat(job(0).owner(key)).isPresent();
 	}
 
 	@Test
@@ -197,7 +197,7 @@ class OwnershipTests {
 		this.hosts.get(0).thaw();
 		this.network.run(Duration.ofMillis(100));
 		assertThat(owned(0)).as("right after the pause").isEmpty();
-		this.network.run(HAND_OVER);
+		this.network.run(HANDOVER);
 		assertThat(owned(0)).isNotEmpty();
 	}
 
@@ -209,7 +209,7 @@ class OwnershipTests {
 		this.nodes.get(2).close();
 		this.nodes.get(0).start();
 		assertThat(owned(0)).isEmpty();
-		this.network.run(HAND_OVER);
+		this.network.run(HANDOVER);
 		assertThat(owned(0)).hasSize(KEYS.size());
 	}
 
@@ -229,14 +229,14 @@ class OwnershipTests {
 	@Test
 	void twoProcessesWithOneUriOwnNothing() {
 		startThree();
-		Membership twin = Membership.builder()
+		Membership duplicate = Membership.builder()
 			.platform(this.network.host("twin"))
 			.advertise("c", MembershipBuilder.DEFAULT_PORT)
 			.seeds("a:3301")
 			.build();
-		this.nodes.add(twin);
-		twin.ownership("work").takePart();
-		twin.start();
+		this.nodes.add(duplicate);
+		duplicate.ownership("work").takePart();
+		duplicate.start();
 		this.network.run(Duration.ofMinutes(1));
 		assertThat(owned(2)).isEmpty();
 		assertThat(owned(3)).isEmpty();
@@ -245,91 +245,91 @@ class OwnershipTests {
 	@Test
 	void listenersAreNotifiedWhenTheStartupHandoverEnds() {
 		start("a");
-		List<Boolean> told = listen(0);
-		run(HAND_OVER.minusMillis(10));
-		assertThat(told).containsOnly(false);
+		List<Boolean> notified = listen(0);
+		run(HANDOVER.minusMillis(10));
+		assertThat(notified).containsOnly(false);
 		run(Duration.ofMillis(20));
-		assertThat(told).endsWith(true);
+		assertThat(notified).endsWith(true);
 	}
 
 	@Test
 	void listenersAreNotifiedWhenNoOtherMemberWasFound() {
 		start("b");
-		List<Boolean> told = listen(0);
+		List<Boolean> notified = listen(0);
 		run(Duration.ofSeconds(10));
-		assertThat(told).containsOnly(false);
-		run(HAND_OVER.multipliedBy(2));
-		assertThat(told).endsWith(true);
+		assertThat(notified).containsOnly(false);
+		run(HANDOVER.multipliedBy(2));
+		assertThat(notified).endsWith(true);
 	}
 
 	@Test
 	void listenersAreNotifiedWhenTheHandoverAfterACrashEnds() {
 		startThree();
 		this.nodes.forEach((node) -> node.ownership("work").setMinimumMembers(2));
-		run(HAND_OVER);
+		run(HANDOVER);
 		int owner = owner();
-		int heir = heir();
-		List<Boolean> told = listen(heir);
-		run(HAND_OVER);
-		assertThat(told).containsExactly(false);
+		int successor = successor();
+		List<Boolean> notified = listen(successor);
+		run(HANDOVER);
+		assertThat(notified).containsExactly(false);
 		this.nodes.get(owner).crash();
-		assertThat(this.network.runUntil(work(heir)::isMine, Duration.ofSeconds(10))).isTrue();
+		assertThat(this.network.runUntil(job(successor)::isMine, Duration.ofSeconds(10))).isTrue();
 		run(Duration.ofMillis(10));
-		assertThat(told).startsWith(false).endsWith(true);
+		assertThat(notified).startsWith(false).endsWith(true);
 	}
 
 	@Test
 	void listenersAreNotifiedOfAPauseAndOfAShutdown() {
 		startThree();
 		int owner = owner();
-		List<Boolean> told = listen(owner);
-		run(HAND_OVER);
-		assertThat(told).containsExactly(true);
+		List<Boolean> notified = listen(owner);
+		run(HANDOVER);
+		assertThat(notified).containsExactly(true);
 		this.hosts.get(owner).freeze();
 		run(Duration.ofSeconds(5));
 		this.hosts.get(owner).thaw();
 		run(Duration.ofMillis(10));
-		assertThat(told).endsWith(false);
-		run(HAND_OVER.multipliedBy(2));
-		assertThat(told).endsWith(true);
+		assertThat(notified).endsWith(false);
+		run(HANDOVER.multipliedBy(2));
+		assertThat(notified).endsWith(true);
 		this.nodes.get(owner).close();
-		assertThat(told).endsWith(false);
+		assertThat(notified).endsWith(false);
 		this.nodes.get(owner).start();
-		run(HAND_OVER.multipliedBy(3));
-		assertThat(told).endsWith(true);
+		run(HANDOVER.multipliedBy(3));
+		assertThat(notified).endsWith(true);
 		this.nodes.get(owner).crash();
-		assertThat(told).endsWith(false);
+		assertThat(notified).endsWith(false);
 	}
 
 	@Test
 	void listenersAreNotNotifiedWithoutAChangeOrAfterRemoval() {
 		startThree();
 		int owner = owner();
-		List<Ownership> told = new CopyOnWriteArrayList<>();
-		OwnershipListener listener = told::add;
-		work(owner).addListener(listener);
-		work(owner).addListener(listener);
+		List<Ownership> notified = new CopyOnWriteArrayList<>();
+		OwnershipListener listener = notified::add;
+		job(owner).addListener(listener);
+		job(owner).addListener(listener);
 		run(Duration.ofMinutes(1));
-		assertThat(told).containsExactly(work(owner));
-		work(owner).removeListener(listener);
+		assertThat(notified).containsExactly(job(owner));
+		job(owner).removeListener(listener);
 		this.nodes.get(owner).leave();
-		run(HAND_OVER);
-		assertThat(told).hasSize(1);
+		run(HANDOVER);
+		assertThat(notified).hasSize(1);
 	}
 
 	@Test
 	void listenersAreNotifiedOfDeparturesBelowTheMinimum() {
 		startThree();
-		work(2).withdraw();
-		work(2).setMinimumMembers(2);
-		run(HAND_OVER.multipliedBy(2));
-		List<Integer> told = new CopyOnWriteArrayList<>();
-		work(2).addListener((work) -> told.add(work.owners(Ownership.WHOLE, 3).size()));
-		run(HAND_OVER);
-		assertThat(told).containsExactly(2);
+		job(2).withdraw();
+		job(2).setMinimumMembers(2);
+		run(HANDOVER.multipliedBy(2));
+		List<Integer> notified = new CopyOnWriteArrayList<>();
+		job(2).addListener((job) -> notified.add(job.owners(Ownership.WHOLE, 3).size()));
+		run(HANDOVER);
+		assertThat(notified).containsExactly(2);
 		this.nodes.get(1).crash();
 		run(Duration.ofMinutes(1));
-		assertThat(told).endsWith(1);
+		assertThat(notified).endsWith(1);
 	}
 
 	@Test
@@ -338,21 +338,21 @@ class OwnershipTests {
 		int owner = owner();
 		CompletableFuture<Void> release = new CompletableFuture<>();
 		AtomicInteger calls = new AtomicInteger();
-		work(owner).addListener((work) -> {
+		job(owner).addListener((job) -> {
 			throw new IllegalStateException("on purpose");
 		});
-		work(owner).addListener((work) -> {
+		job(owner).addListener((job) -> {
 			calls.incrementAndGet();
 			release.join();
 		});
 		for (int i = 0; i < 5; i++) {
 			this.network.run(Duration.ofSeconds(2));
-			work(owner).withdraw();
+			job(owner).withdraw();
 			this.network.run(Duration.ofSeconds(2));
-			work(owner).takePart();
+			job(owner).takePart();
 		}
 		release.complete(null);
-		run(HAND_OVER);
+		run(HANDOVER);
 		assertThat(calls.get()).isBetween(1, 4);
 	}
 
@@ -370,19 +370,19 @@ class OwnershipTests {
 	@Test
 	void takePartRestoresAClearedPayloadEntry() {
 		start("a");
-		this.network.run(HAND_OVER);
+		this.network.run(HANDOVER);
 		this.nodes.get(0).setPayload(Ownership.PAYLOAD_KEY, null);
-		assertThat(work(0).isMine()).isFalse();
-		work(0).takePart();
-		this.network.run(HAND_OVER);
-		assertThat(work(0).isMine()).isTrue();
+		assertThat(job(0).isMine()).isFalse();
+		job(0).takePart();
+		this.network.run(HANDOVER);
+		assertThat(job(0).isMine()).isTrue();
 	}
 
 	@Test
 	void weightsAreValidated() {
-		Ownership work = build("a").ownership("work");
-		assertThatIllegalArgumentException().isThrownBy(() -> work.takePart(0));
-		assertThatIllegalArgumentException().isThrownBy(() -> work.takePart(Ownership.MAX_WEIGHT + 1));
+		Ownership job = build("a").ownership("work");
+		assertThatIllegalArgumentException().isThrownBy(() -> job.takePart(0));
+		assertThatIllegalArgumentException().isThrownBy(() -> job.takePart(Ownership.MAX_WEIGHT + 1));
 	}
 
 	private void startThree() {
@@ -420,30 +420,30 @@ class OwnershipTests {
 	 * Adds a listener and returns the result of {@code isMine()} at each of its calls.
 	 */
 	private List<Boolean> listen(int node) {
-		List<Boolean> told = new CopyOnWriteArrayList<>();
-		work(node).addListener((work) -> told.add(work.isMine()));
-		return told;
+		List<Boolean> notified = new CopyOnWriteArrayList<>();
+		job(node).addListener((job) -> notified.add(job.isMine()));
+		return notified;
 	}
 
 	private int owner() {
-		return indexOf(work(0).owners(Ownership.WHOLE, 1).get(0));
+		return indexOf(job(0).owners(Ownership.WHOLE, 1).get(0));
 	}
 
 	/** Returns the index of the node that would take over from the owner. */
-	private int heir() {
-		return indexOf(work(0).owners(Ownership.WHOLE, 2).get(1));
+	private int successor() {
+		return indexOf(job(0).owners(Ownership.WHOLE, 2).get(1));
 	}
 
 	private int indexOf(MemberUri uri) {
 		return this.nodes.stream().map((node) -> node.myself().uri()).toList().indexOf(uri);
 	}
 
-	private Ownership work(int node) {
+	private Ownership job(int node) {
 		return this.nodes.get(node).ownership("work");
 	}
 
 	private Set<String> owned(int node) {
-		return new HashSet<>(KEYS.stream().filter(work(node)::isMine).toList());
+		return new HashSet<>(KEYS.stream().filter(job(node)::isMine).toList());
 	}
 
 }

@@ -25,15 +25,15 @@ class PacketSizeTests {
 			.maxPacketSize(before)
 			.build();
 		MembershipOptions changed = options.toBuilder().maxPacketSize(after).build();
-		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(12).options(options).build();
-		mesh.startJoined().run(Duration.ofSeconds(5));
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(12).options(options).build();
+		cluster.startJoined().run(Duration.ofSeconds(5));
 		for (int member = 1; member <= SIZE; member++) {
-			mesh.call(member, (protocol) -> protocol.setOptions(changed)).run(Duration.ofMillis(700));
+			cluster.call(member, (protocol) -> protocol.setOptions(changed)).run(Duration.ofMillis(700));
 			for (int other = 1; other <= SIZE; other++) {
-				assertThat(mesh.views().status(member, other)).as(mesh.toString()).isEqualTo(MemberStatus.ALIVE);
+				assertThat(cluster.views().status(member, other)).as(cluster.toString()).isEqualTo(MemberStatus.ALIVE);
 			}
 		}
-		assertThat(mesh.traffic().dropped().get(DropReason.OVERSIZED)).as(mesh.toString()).isZero();
+		assertThat(cluster.traffic().dropped().get(DropReason.OVERSIZED)).as(cluster.toString()).isZero();
 	}
 
 }

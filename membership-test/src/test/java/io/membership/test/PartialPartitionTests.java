@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PartialPartitionTests {
 
-	private static final Duration LONG_ENOUGH = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private final VirtualNetwork network = new VirtualNetwork(18);
 
@@ -29,27 +29,27 @@ class PartialPartitionTests {
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	private final List<MemberStatus> bad = new ArrayList<>();
+	private final List<MemberStatus> nonAliveStatuses = new ArrayList<>();
 
 	@BeforeEach
-	void begin() {
+	void startCluster() {
 		for (String name : List.of("a", "b", "c", "d", "e")) {
 			VirtualHost host = this.network.host(name);
 			this.hosts.add(host);
 			this.nodes.add(Membership.builder().platform(host).seeds("a:3301", "b:3301").start());
 		}
 		assertThat(this.network.runUntil(() -> this.nodes.stream().allMatch((node) -> node.members().size() == 5),
-				LONG_ENOUGH))
+				TIMEOUT))
 			.isTrue();
 		this.nodes.forEach((node) -> node.subscribe((event) -> {
 			if (event instanceof MemberStatusChangedEvent change && change.status() != MemberStatus.ALIVE) {
-				this.bad.add(change.status());
+				this.nonAliveStatuses.add(change.status());
 			}
 		}));
 	}
 
 	@AfterEach
-	void end() {
+	void crashAll() {
 		this.nodes.forEach(Membership::crash);
 	}
 
@@ -57,14 +57,13 @@ class PartialPartitionTests {
 	void bothMembersReportTheIndirectProberThatConnectsThem() {
 		assertThat(via(0, "b")).isEmpty();
 		this.network.cut(this.hosts.get(0), this.hosts.get(1));
-		assertThat(this.network.runUntil(() -> via(0, "b").isPresent() && via(1, "a").isPresent(), LONG_ENOUGH))
-			.isTrue();
+		assertThat(this.network.runUntil(() -> via(0, "b").isPresent() && via(1, "a").isPresent(), TIMEOUT)).isTrue();
 		assertThat(via(0, "b").orElseThrow().host()).isIn("c", "d", "e");
 		assertThat(via(2, "a")).isEmpty();
 		this.network.run(Duration.ofMinutes(2));
-		assertThat(this.bad).doesNotContain(MemberStatus.DEAD);
+		assertThat(this.nonAliveStatuses).doesNotContain(MemberStatus.DEAD);
 		this.network.heal();
-		assertThat(this.network.runUntil(() -> via(0, "b").isEmpty() && via(1, "a").isEmpty(), LONG_ENOUGH)).isTrue();
+		assertThat(this.network.runUntil(() -> via(0, "b").isEmpty() && via(1, "a").isEmpty(), TIMEOUT)).isTrue();
 	}
 
 	private Optional<MemberUri> via(int node, String other) {

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Timeout(30)
 class PublishedEventTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(10);
+	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -39,9 +39,9 @@ class PublishedEventTests {
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	private final List<PublishedEvent> heard = new CopyOnWriteArrayList<>();
+	private final List<PublishedEvent> received = new CopyOnWriteArrayList<>();
 
-	private final PublishedEventListener listener = this.heard::add;
+	private final PublishedEventListener listener = this.received::add;
 
 	private final Membership a = start("a");
 
@@ -59,7 +59,7 @@ class PublishedEventTests {
 		this.a.addPublishedEventListener(this.listener);
 		this.a.publish("prices", List.of("EUR"));
 		run(MINUTE);
-		assertThat(this.heard)
+		assertThat(this.received)
 			.containsExactly(new PublishedEvent("prices", List.of("EUR"), this.a.myself().uri(), Duration.ZERO));
 	}
 
@@ -69,7 +69,7 @@ class PublishedEventTests {
 		this.b.removePublishedEventListener(this.listener);
 		this.a.publish("prices", null);
 		run(MINUTE);
-		assertThat(this.heard).isEmpty();
+		assertThat(this.received).isEmpty();
 	}
 
 	@Test
@@ -83,7 +83,7 @@ class PublishedEventTests {
 		run(Duration.ofSeconds(3));
 		this.a.publish("after", null);
 		run(MINUTE);
-		assertThat(this.heard).extracting(PublishedEvent::name).containsExactly("before", "after");
+		assertThat(this.received).extracting(PublishedEvent::name).containsExactly("before", "after");
 	}
 
 	@Test
@@ -97,7 +97,7 @@ class PublishedEventTests {
 		this.a.addPublishedEventListener(this.listener);
 		host("b").thaw();
 		run(MINUTE);
-		assertThat(this.heard).isEmpty();
+		assertThat(this.received).isEmpty();
 	}
 
 	/** Both clocks of the virtual machine stop, so the node cannot detect the pause. */
@@ -123,7 +123,7 @@ class PublishedEventTests {
 		run(Duration.ofSeconds(10));
 		(stopped.equals("a") ? this.a : this.b).publish("new", null);
 		run(MINUTE);
-		assertThat(this.heard).extracting(PublishedEvent::name).containsOnly("new").hasSize(4);
+		assertThat(this.received).extracting(PublishedEvent::name).containsOnly("new").hasSize(4);
 	}
 
 	@Test
@@ -135,19 +135,19 @@ class PublishedEventTests {
 
 	@Test
 	void oversizedEventIsRejectedWithItsSizeAndTheLimit() {
-		assertRefused(() -> this.a.publish("prices", "x".repeat(2000)));
+		assertRejected(() -> this.a.publish("prices", "x".repeat(2000)));
 	}
 
 	/** The check also works while the node is stopped. */
 	@Test
 	void eventSizeCanBeCheckedInAdvance() {
-		assertRefused(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
+		assertRejected(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
 		this.a.checkPublishable("prices", "x".repeat(1300));
 		this.a.leave();
-		assertRefused(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
+		assertRejected(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
 	}
 
-	private static void assertRefused(ThrowingCallable call) {
+	private static void assertRejected(ThrowingCallable call) {
 		assertThatExceptionOfType(InvalidPayloadException.class).isThrownBy(call)
 			.withMessageMatching("The event \\[prices] is \\d+ bytes too large: its packet needs \\d+ bytes, but only"
 					+ " 1472 bytes are available with a maximum packet size of 1472 bytes");
@@ -162,7 +162,7 @@ class PublishedEventTests {
 
 	private void run(Duration duration) {
 		this.network.run(duration);
-		assertThat(this.hosts.values()).allMatch((host) -> host.awaitListeners(PATIENCE));
+		assertThat(this.hosts.values()).allMatch((host) -> host.awaitListeners(TIMEOUT));
 	}
 
 	private VirtualHost host(String name) {

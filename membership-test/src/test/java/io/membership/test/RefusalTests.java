@@ -26,7 +26,7 @@ class RefusalTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private final SimulatedMesh mesh = SimulatedMesh.builder()
+	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(5)
 		.seed(42)
 		.network(Link.LAN.withLatency(Latency.fixed(LATENCY)))
@@ -37,74 +37,74 @@ class RefusalTests {
 
 	@Test
 	void hostOfACrashedMemberRefusesAfterARoundTrip() {
-		this.mesh.crash(2);
+		this.cluster.crash(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).containsExactly(LATENCY.multipliedBy(2));
 	}
 
 	@Test
 	void crashedHostIsSilent() {
-		this.mesh.crashHost(2);
+		this.cluster.crashHost(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void hostIsUpAgainAfterItsMemberRestarts() {
-		this.mesh.crashHost(2).restart(2).crash(2);
+		this.cluster.crashHost(2).restart(2).crash(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).hasSize(1);
 	}
 
 	@Test
 	void hostOfAMemberThatLeftRefuses() {
-		this.mesh.leave(2);
+		this.cluster.leave(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).hasSize(1);
 	}
 
 	@Test
 	void runningMemberRespondsWithAnAck() {
-		Traffic before = this.mesh.traffic();
+		Traffic before = this.cluster.traffic();
 		probe(1, 2);
-		assertThat(this.mesh.traffic().since(before).datagrams().get(MessageType.PING)).isEqualTo(1);
-		Outcome outcome = this.mesh.run(Duration.ofMillis(25));
+		assertThat(this.cluster.traffic().since(before).datagrams().get(MessageType.PING)).isEqualTo(1);
+		Outcome outcome = this.cluster.run(Duration.ofMillis(25));
 		assertThat(outcome.traffic().datagrams().get(MessageType.ACK)).isPositive();
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void frozenMemberDoesNotRefuse() {
-		this.mesh.freeze(2);
+		this.cluster.freeze(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void frozenSenderReceivesTheRefusalWhenItResumes() {
-		this.mesh.crash(2);
+		this.cluster.crash(2);
 		probe(1, 2).freeze(1, Duration.ofMillis(500)).run(SECOND);
 		assertThat(this.refused).containsExactly(Duration.ofMillis(500));
 	}
 
 	@Test
 	void crashedSenderReceivesNoRefusal() {
-		this.mesh.crash(2);
+		this.cluster.crash(2);
 		probe(1, 2).crash(1).restart(1).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void lateRefusalIsIgnored() {
-		this.mesh.crash(2);
-		this.mesh.network().between(2, 1, Link.LAN.withLatency(Latency.fixed(SECOND)));
+		this.cluster.crash(2);
+		this.cluster.network().between(2, 1, Link.LAN.withLatency(Latency.fixed(SECOND)));
 		probe(1, 2).run(SECOND.multipliedBy(3));
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void duplicatedPacketIsRefusedOnce() {
-		this.mesh.crash(2).network().everywhere(Link.LAN.withDuplication(1));
+		this.cluster.crash(2).network().everywhere(Link.LAN.withDuplication(1));
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).hasSize(1);
 	}
@@ -112,7 +112,7 @@ class RefusalTests {
 	@ParameterizedTest
 	@CsvSource({ "1, 2", "2, 1" })
 	void cutInEitherDirectionPreventsARefusal(int from, int to) {
-		this.mesh.crash(2).network().cut(from, to);
+		this.cluster.crash(2).network().cut(from, to);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
@@ -120,34 +120,36 @@ class RefusalTests {
 	@ParameterizedTest
 	@CsvSource({ "1, 2", "2, 1" })
 	void lossInEitherDirectionPreventsARefusal(int from, int to) {
-		this.mesh.crash(2).network().between(from, to, Link.LAN.withLoss(1));
+		this.cluster.crash(2).network().between(from, to, Link.LAN.withLoss(1));
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void partitionPreventsARefusal() {
-		this.mesh.crash(2).network().isolate(List.of(2));
+		this.cluster.crash(2).network().isolate(List.of(2));
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void unresolvableNameIsNotProbed() {
-		this.mesh.crash(2).network().setResolvable(2, false);
-		Traffic before = this.mesh.traffic();
+		this.cluster.crash(2).network().setResolvable(2, false);
+		Traffic before = this.cluster.traffic();
 		probe(1, 2);
-		assertThat(this.mesh.traffic().since(before).totalDatagrams()).isZero();
-		this.mesh.run(SECOND);
+		assertThat(this.cluster.traffic().since(before).totalDatagrams()).isZero();
+		this.cluster.run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
 	void hostOutsideTheClusterIsSilent() {
-		Traffic before = this.mesh.traffic();
-		this.mesh.world().life(1).probeRefusal(MemberUri.of("elsewhere", 1), ping(1, 2), this::noteRefusal);
-		assertThat(this.mesh.traffic().since(before).count(Fate.UNHEARD)).isEqualTo(1);
-		this.mesh.run(SECOND);
+		Traffic before = this.cluster.traffic();
+		this.cluster.world()
+			.requireMember(1)
+			.probeRefusal(MemberUri.of("elsewhere", 1), ping(1, 2), this::recordRefusal);
+		assertThat(this.cluster.traffic().since(before).count(Fate.UNHEARD)).isEqualTo(1);
+		this.cluster.run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
@@ -162,27 +164,30 @@ class RefusalTests {
 		List<Duration> refusals = new ArrayList<>();
 		lossy.start(1);
 		for (int i = 0; i < 100; i++) {
-			lossy.world().life(1).probeRefusal(lossy.uri(2), tests.ping(1, 2), () -> refusals.add(lossy.elapsed()));
+			lossy.world()
+				.requireMember(1)
+				.probeRefusal(lossy.uri(2), tests.ping(1, 2), () -> refusals.add(lossy.elapsed()));
 		}
 		lossy.run(SECOND);
 		return refusals;
 	}
 
 	private SimulatedMesh probe(int from, int to) {
-		Duration begin = this.mesh.elapsed();
-		this.mesh.world()
-			.life(from)
-			.probeRefusal(this.mesh.uri(to), ping(from, to), () -> this.refused.add(this.mesh.elapsed().minus(begin)));
-		return this.mesh;
+		Duration start = this.cluster.elapsed();
+		this.cluster.world()
+			.requireMember(from)
+			.probeRefusal(this.cluster.uri(to), ping(from, to),
+					() -> this.refused.add(this.cluster.elapsed().minus(start)));
+		return this.cluster;
 	}
 
 	private Message ping(int from, int to) {
-		return new Message.Ping(this.mesh.uri(from),
-				new ProbeData(this.mesh.uri(from), this.mesh.uri(to), 7, ProbeData.UNKNOWN, Map.of()), List.of());
+		return new Message.Ping(this.cluster.uri(from),
+				new ProbeData(this.cluster.uri(from), this.cluster.uri(to), 7, ProbeData.UNKNOWN, Map.of()), List.of());
 	}
 
-	private void noteRefusal() {
-		this.refused.add(this.mesh.elapsed());
+	private void recordRefusal() {
+		this.refused.add(this.cluster.elapsed());
 	}
 
 }

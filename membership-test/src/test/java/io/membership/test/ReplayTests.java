@@ -27,106 +27,106 @@ class ReplayTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private static final Duration FORGOTTEN = Duration.ofSeconds(70);
+	private static final Duration AFTER_RETENTION = Duration.ofSeconds(70);
 
 	private static final int RECORDED = 2;
 
 	private final List<Runnable> recording = new ArrayList<>();
 
-	private final List<String> heard = new ArrayList<>();
+	private final List<String> received = new ArrayList<>();
 
 	@ParameterizedTest
 	@CsvSource({ "0, false", "5, false", "3000, false", "0, true", "3000, true" })
 	void recordedPacketsAreIgnoredAfterARestart(int millis, boolean all) {
-		SimulatedMesh mesh = mesh(3);
-		mesh.publish(1, "old", null).run(SECOND);
+		SimulatedMesh cluster = cluster(3);
+		cluster.publish(1, "old", null).run(SECOND);
 		List<Runnable> recorded = List.copyOf(this.recording);
-		mesh.run(FORGOTTEN);
+		cluster.run(AFTER_RETENTION);
 		if (all) {
-			mesh.crash(1).restart(1).crash(3).restart(3);
+			cluster.crash(1).restart(1).crash(3).restart(3);
 		}
-		mesh.crash(RECORDED).restart(RECORDED).run(Duration.ofMillis(millis));
+		cluster.crash(RECORDED).restart(RECORDED).run(Duration.ofMillis(millis));
 		recorded.forEach(Runnable::run);
-		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
-		mesh.run(Duration.ofMillis(5));
-		mesh.publish(1, "new", null).run(Duration.ofSeconds(5));
-		assertThat(this.heard).as("%s", mesh).containsExactlyInAnyOrder("2 old", "3 old", "2 new", "3 new");
+		cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
+		cluster.run(Duration.ofMillis(5));
+		cluster.publish(1, "new", null).run(Duration.ofSeconds(5));
+		assertThat(this.received).as("%s", cluster).containsExactlyInAnyOrder("2 old", "3 old", "2 new", "3 new");
 	}
 
 	@Test
 	void packetsDelayedForALongTimeAreIgnored() {
-		SimulatedMesh mesh = mesh(3);
-		mesh.network().isolate(List.of(RECORDED));
+		SimulatedMesh cluster = cluster(3);
+		cluster.network().isolate(List.of(RECORDED));
 		this.recording.clear();
-		mesh.publish(1, "old", null).run(SECOND);
+		cluster.publish(1, "old", null).run(SECOND);
 		List<Runnable> recorded = List.copyOf(this.recording);
-		mesh.run(FORGOTTEN);
-		mesh.network().heal();
+		cluster.run(AFTER_RETENTION);
+		cluster.network().heal();
 		assertThat(recorded).isNotEmpty();
 		recorded.forEach(Runnable::run);
-		mesh.run(Duration.ofSeconds(10));
-		assertThat(this.heard).as("%s", mesh).containsExactly("3 old");
+		cluster.run(Duration.ofSeconds(10));
+		assertThat(this.received).as("%s", cluster).containsExactly("3 old");
 	}
 
 	@Test
 	void replayedSelfPingsAreNotMistakenForADuplicateUri() {
-		SimulatedMesh mesh = mesh(3);
+		SimulatedMesh cluster = cluster(3);
 		for (int i = 0; i < 10; i++) {
-			mesh.call(RECORDED, (protocol) -> protocol.greet(mesh.uri(RECORDED))).run(SECOND);
+			cluster.call(RECORDED, (protocol) -> protocol.greet(cluster.uri(RECORDED))).run(SECOND);
 		}
 		List<Runnable> recorded = List.copyOf(this.recording);
-		mesh.crash(RECORDED).restart(RECORDED).run(SECOND);
+		cluster.crash(RECORDED).restart(RECORDED).run(SECOND);
 		recorded.forEach(Runnable::run);
-		mesh.run(SECOND);
+		cluster.run(SECOND);
 		List<Boolean> found = new ArrayList<>();
-		mesh.call(RECORDED, (protocol) -> found.add(protocol.state().duplicateUri())).run(SECOND);
-		assertThat(found).as("%s", mesh).containsExactly(false);
+		cluster.call(RECORDED, (protocol) -> found.add(protocol.state().duplicateUri())).run(SECOND);
+		assertThat(found).as("%s", cluster).containsExactly(false);
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 40 })
 	void eventPublishedRightAfterStartupIsDelivered(int size) {
-		SimulatedMesh mesh = mesh(size);
-		mesh.crash(RECORDED).restart(RECORDED).run(Duration.ofMillis(5));
-		mesh.publish(1, "to it", null).publish(RECORDED, "from it", null).run(SECOND);
-		assertThat(this.heard).as("%s", mesh).doesNotHaveDuplicates().hasSize(2 * (size - 1));
+		SimulatedMesh cluster = cluster(size);
+		cluster.crash(RECORDED).restart(RECORDED).run(Duration.ofMillis(5));
+		cluster.publish(1, "to it", null).publish(RECORDED, "from it", null).run(SECOND);
+		assertThat(this.received).as("%s", cluster).doesNotHaveDuplicates().hasSize(2 * (size - 1));
 	}
 
 	@Test
 	void eventOfAShortLivedMemberIsDelivered() {
-		SimulatedMesh mesh = mesh(5);
-		mesh.leave(RECORDED).run(SECOND);
-		mesh.restart(RECORDED).run(Duration.ofMillis(20));
-		mesh.publish(RECORDED, "event", null).leave(RECORDED).run(SECOND);
-		assertThat(this.heard).as("%s", mesh).doesNotHaveDuplicates().hasSize(4);
+		SimulatedMesh cluster = cluster(5);
+		cluster.leave(RECORDED).run(SECOND);
+		cluster.restart(RECORDED).run(Duration.ofMillis(20));
+		cluster.publish(RECORDED, "event", null).leave(RECORDED).run(SECOND);
+		assertThat(this.received).as("%s", cluster).doesNotHaveDuplicates().hasSize(4);
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { -1, 1 })
 	void clocksNeedNotAgree(int days) {
-		SimulatedMesh mesh = mesh(2);
-		mesh.clock(1).setOffset(Duration.ofDays(days));
-		mesh.publish(1, "first", null).run(FORGOTTEN);
-		mesh.publish(1, "last", null).leave(1).run(SECOND);
-		assertThat(this.heard).as("%s", mesh).containsExactly("2 first", "2 last");
+		SimulatedMesh cluster = cluster(2);
+		cluster.clock(1).setOffset(Duration.ofDays(days));
+		cluster.publish(1, "first", null).run(AFTER_RETENTION);
+		cluster.publish(1, "last", null).leave(1).run(SECOND);
+		assertThat(this.received).as("%s", cluster).containsExactly("2 first", "2 last");
 	}
 
-	private SimulatedMesh mesh(int size) {
-		SimulatedMesh mesh = SimulatedMesh.builder()
+	private SimulatedMesh cluster(int size) {
+		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(size)
 			.seed(28)
 			.options(MembershipOptions.DEFAULTS)
 			.encryption(ENCRYPTION)
 			.build()
 			.allow(Invariant.NO_FALSE_DEATHS);
-		mesh.hear((hearer, event) -> this.heard.add(hearer + " " + event.name()));
-		mesh.wiretap((from, to, datagram) -> {
+		cluster.hear((receiver, event) -> this.received.add(receiver + " " + event.name()));
+		cluster.wiretap((from, to, packet) -> {
 			if (to == RECORDED) {
-				this.recording.add(() -> mesh.inject(from, to, datagram));
+				this.recording.add(() -> cluster.inject(from, to, packet));
 			}
 		});
-		mesh.startAll().run(Duration.ofSeconds(3));
-		return mesh;
+		cluster.startAll().run(Duration.ofSeconds(3));
+		return cluster;
 	}
 
 }

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(60)
 class RestartTests {
 
-	private static final Duration A_WHILE = Duration.ofSeconds(20);
+	private static final Duration SETTLE_TIME = Duration.ofSeconds(20);
 
 	private static final int MEMBERS = 8;
 
@@ -58,7 +58,7 @@ class RestartTests {
 	@ParameterizedTest
 	@CsvSource({ "10, 0", "300, 0", "2000, 0", "15000, 0", "10, 4", "300, 4", "2000, 4", "15000, 4" })
 	void everyMemberReportsARestartExactlyOnce(int millis, int withoutExtensions) {
-		begin(withoutExtensions);
+		startCluster(withoutExtensions);
 		Long before = Objects.requireNonNull(seenBy(1).bootId());
 		restart(Duration.ofMillis(millis));
 		run();
@@ -81,7 +81,7 @@ class RestartTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2, 3, 4 })
 	void restartWithinTheSameSecondIsDetected(int pause) {
-		begin(0);
+		startCluster(0);
 		restart(Duration.ofMillis(10));
 		this.network.run(Duration.ofMillis(200 + pause));
 		Long before = Objects.requireNonNull(seenBy(1).bootId());
@@ -94,7 +94,7 @@ class RestartTests {
 
 	@Test
 	void refutedSuspicionIsNotReportedAsARestart() {
-		begin(0);
+		startCluster(0);
 		Long before = seenBy(1).bootId();
 		this.network.isolate(List.of(this.hosts.get(RESTARTED)));
 		this.network.run(Duration.ofSeconds(10));
@@ -114,7 +114,7 @@ class RestartTests {
 		this.nodes.set(RESTARTED, start(RESTARTED, MembershipOptions.DEFAULTS));
 	}
 
-	private void begin(int withoutExtensions) {
+	private void startCluster(int withoutExtensions) {
 		for (int i = 0; i < MEMBERS; i++) {
 			boolean plain = i >= MEMBERS - withoutExtensions;
 			this.hosts.add(host(i));
@@ -126,12 +126,12 @@ class RestartTests {
 	}
 
 	private Membership start(int number, MembershipOptions options) {
-		List<MembershipEvent> heard = this.events.computeIfAbsent(number, (key) -> new CopyOnWriteArrayList<>());
+		List<MembershipEvent> received = this.events.computeIfAbsent(number, (key) -> new CopyOnWriteArrayList<>());
 		return Membership.builder()
 			.platform(this.hosts.get(number))
 			.options(options)
 			.seeds("10.0.0.0:3301")
-			.listener(heard::add)
+			.listener(received::add)
 			.start();
 	}
 
@@ -140,7 +140,7 @@ class RestartTests {
 	}
 
 	private void run() {
-		this.network.run(A_WHILE);
+		this.network.run(SETTLE_TIME);
 		this.hosts.forEach((host) -> host.awaitListeners(Duration.ofSeconds(5)));
 	}
 

@@ -29,7 +29,7 @@ class ReturningSeedTests {
 	private static final String NAME = "seed.example.com";
 
 	/** The maximum seed backoff plus the time to join. */
-	private static final Duration SOON = Duration.ofSeconds(45);
+	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(45);
 
 	private final VirtualNetwork network = new VirtualNetwork(5);
 
@@ -45,16 +45,16 @@ class ReturningSeedTests {
 	@ParameterizedTest
 	@EnumSource
 	void seedIsFoundAfterSwitchingFromAddressToName(MembershipCipher cipher) {
-		returns(cipher, ADDRESS, NAME, false);
+		assertSeedIsFoundAgain(cipher, ADDRESS, NAME, false);
 	}
 
 	@ParameterizedTest
 	@EnumSource
 	void seedIsFoundAfterSwitchingFromNameToAddress(MembershipCipher cipher) {
-		returns(cipher, NAME, ADDRESS, true);
+		assertSeedIsFoundAgain(cipher, NAME, ADDRESS, true);
 	}
 
-	private void returns(MembershipCipher cipher, String before, String after, boolean orderly) {
+	private void assertSeedIsFoundAgain(MembershipCipher cipher, String before, String after, boolean graceful) {
 		this.encryption = (cipher != MembershipCipher.NONE)
 				? Encryption.of(cipher, EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])) : Encryption.NONE;
 		Membership seed = startSeed(before);
@@ -63,7 +63,7 @@ class ReturningSeedTests {
 		}
 		awaitAll();
 		this.nodes.remove(seed);
-		if (orderly) {
+		if (graceful) {
 			seed.close();
 		}
 		else {
@@ -92,7 +92,7 @@ class ReturningSeedTests {
 
 	private void awaitAll() {
 		assertThat(this.network.runUntil(() -> this.nodes.stream().allMatch((node) -> alive(node) == this.nodes.size()),
-				SOON))
+				JOIN_TIMEOUT))
 			.as("%s", this.nodes.stream().map(Membership::members).toList())
 			.isTrue();
 	}

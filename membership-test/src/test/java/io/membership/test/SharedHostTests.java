@@ -97,7 +97,7 @@ class SharedHostTests {
 	@ValueSource(longs = { 4, 5, 6 })
 	void processesWithoutARefusalAreDeclaredDeadAfterTheSuspectTimeout(long seed) {
 		try (Hosts hosts = new Hosts(seed, 1, 6)) {
-			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(SUSPECT_TIMEOUT.plusSeconds(2));
+			assertThat(hosts.timeToDetect(hosts.kill(6))).isLessThan(SUSPECT_TIMEOUT.plusSeconds(2));
 		}
 	}
 
@@ -105,7 +105,7 @@ class SharedHostTests {
 		Map<Long, Duration> times = new TreeMap<>();
 		for (long seed = 1; seed <= SEEDS; seed++) {
 			try (Hosts hosts = new Hosts(seed, watching, sharing)) {
-				times.put(seed, hosts.untilKnown(hosts.kill(killed)));
+				times.put(seed, hosts.timeToDetect(hosts.kill(killed)));
 			}
 		}
 		return times;
@@ -177,12 +177,12 @@ class SharedHostTests {
 			return uris;
 		}
 
-		Duration untilKnown(List<MemberUri> killed) {
-			Duration begin = this.network.elapsed();
+		Duration timeToDetect(List<MemberUri> killed) {
+			Duration start = this.network.elapsed();
 			this.network.runUntil(
 					() -> this.nodes.stream().allMatch((node) -> killed.stream().allMatch((uri) -> isDead(uri, node))),
 					Duration.ofMinutes(1));
-			return this.network.elapsed().minus(begin);
+			return this.network.elapsed().minus(start);
 		}
 
 		static boolean isDead(MemberUri uri, Membership node) {

@@ -18,45 +18,45 @@ class SimulatedMeshBuilderTests {
 
 	@Test
 	void urisHaveTheConfiguredLength() {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(12).uriLength(43).seed(1).build();
-		assertThat(mesh.uri(7).toString()).hasSize(43);
-		assertThat(mesh.uri(12).toString()).hasSize(43).isNotEqualTo(mesh.uri(7).toString());
+		SimulatedMesh cluster = SimulatedMesh.builder().size(12).uriLength(43).seed(1).build();
+		assertThat(cluster.uri(7).toString()).hasSize(43);
+		assertThat(cluster.uri(12).toString()).hasSize(43).isNotEqualTo(cluster.uri(7).toString());
 	}
 
 	@Test
 	void longUrisProduceLargerPackets() {
-		assertThat(bytesPerDatagram(43)).isGreaterThan(bytesPerDatagram(14) + 29 * 4);
+		assertThat(bytesPerPacket(43)).isGreaterThan(bytesPerPacket(14) + 29 * 4);
 	}
 
-	private static double bytesPerDatagram(int uriLength) {
-		SimulatedMesh mesh = SimulatedMesh.builder()
+	private static double bytesPerPacket(int uriLength) {
+		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(5)
 			.uriLength(uriLength)
 			.seed(1)
 			.options(MembershipOptions.REFERENCE)
 			.build()
 			.startJoined();
-		Traffic traffic = mesh.run(Duration.ofSeconds(30)).traffic();
+		Traffic traffic = cluster.run(Duration.ofSeconds(30)).traffic();
 		return (double) traffic.totalBytes(0) / traffic.totalDatagrams();
 	}
 
 	@Test
 	void newcomersStartLater() {
-		SimulatedMesh mesh = SimulatedMesh.builder().size(4).newcomers(2).seed(1).build().startJoined();
-		assertThat(mesh.isRunning(5)).isFalse();
-		mesh.start(5, 1).runUntil(everyoneSees(5, ALIVE)).within(Duration.ofSeconds(10));
-		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
+		SimulatedMesh cluster = SimulatedMesh.builder().size(4).newcomers(2).seed(1).build().startJoined();
+		assertThat(cluster.isRunning(5)).isFalse();
+		cluster.start(5, 1).runUntil(everyoneSees(5, ALIVE)).within(Duration.ofSeconds(10));
+		cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
 	}
 
 	@Test
 	void rumorsAreCounted() {
-		SimulatedMesh mesh = SimulatedMesh.builder()
+		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(3)
 			.seed(1)
 			.options(MembershipOptions.REFERENCE)
 			.build()
 			.startJoined();
-		Traffic traffic = mesh.run(Duration.ofSeconds(30)).traffic();
+		Traffic traffic = cluster.run(Duration.ofSeconds(30)).traffic();
 		assertThat(traffic.rumors()).isGreaterThan(traffic.totalDatagrams());
 	}
 

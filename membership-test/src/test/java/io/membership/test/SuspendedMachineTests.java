@@ -22,37 +22,37 @@ class SuspendedMachineTests {
 
 	private static final int SIZE = 24;
 
-	private static final int FIRST_OF_THE_GONE = 17;
+	private static final int FIRST_STOPPED = 17;
 
 	@ParameterizedTest
 	@ValueSource(ints = { 130, 200, 250, 400 })
 	void resumedMembersDoNotResurrectMembersThatLeftOrCrashed(int seconds) {
-		SimulatedMesh mesh = SimulatedMesh.builder()
+		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(SIZE)
 			.seed(seconds)
 			.options(MembershipOptions.builder().forgetAfter(FORGET_AFTER).build())
 			.build()
 			.startAll();
-		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(30));
+		cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(30));
 		List<Integer> suspended = List.of(3, 4, 5);
-		suspended.forEach(mesh::freeze);
-		IntStream.rangeClosed(FIRST_OF_THE_GONE, SIZE).forEach((member) -> {
+		suspended.forEach(cluster::freeze);
+		IntStream.rangeClosed(FIRST_STOPPED, SIZE).forEach((member) -> {
 			if (member % 2 == 0) {
-				mesh.leave(member);
+				cluster.leave(member);
 			}
 			else {
-				mesh.crashHost(member);
+				cluster.crashHost(member);
 			}
 		});
-		mesh.allow(Invariant.NO_FALSE_DEATHS).run(Duration.ofSeconds(seconds));
-		suspended.forEach(mesh::thaw);
-		Outcome after = mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
-		assertThat(after.changes((change) -> !suspended.contains(change.observer())
-				&& change.subject() >= FIRST_OF_THE_GONE && change.status() != null))
-			.as("%s", mesh)
+		cluster.allow(Invariant.NO_FALSE_DEATHS).run(Duration.ofSeconds(seconds));
+		suspended.forEach(cluster::thaw);
+		Outcome after = cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
+		assertThat(after.changes((change) -> !suspended.contains(change.observer()) && change.subject() >= FIRST_STOPPED
+				&& change.status() != null))
+			.as("%s", cluster)
 			.isEmpty();
-		assertThat(IntStream.range(FIRST_OF_THE_GONE, SIZE + 1).mapToObj((member) -> mesh.views().status(3, member)))
-			.as("%s", mesh)
+		assertThat(IntStream.range(FIRST_STOPPED, SIZE + 1).mapToObj((member) -> cluster.views().status(3, member)))
+			.as("%s", cluster)
 			.doesNotContain(MemberStatus.ALIVE, MemberStatus.SUSPECT);
 	}
 

@@ -40,7 +40,7 @@ class SwarmTests {
 	}
 
 	@AfterAll
-	static void hearNodes() {
+	static void restoreLogging() {
 		NODES.setLevel(null);
 	}
 
@@ -55,37 +55,38 @@ class SwarmTests {
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void protocolRecoversFromRandomFaults(long seed) {
-		MeshScenario.random(seed).run();
+		ProtocolFaultScenario.random(seed).run();
 	}
 
 	@ParameterizedTest
 	@Tag("slow")
 	@MethodSource("seedsOfNodes")
 	void nodesConvergeInTimeAfterRandomFaults(long seed) {
-		NodeScenario.random(seed).run();
+		NodeFaultScenario.random(seed).run();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "half_cut:1+9000,deaf:2+9000", "stutter_and_cut:3+0", "stop:4+0" })
-	void eventOwnershipAndLifelineGuaranteesHoldAfterEachFault(String troubles) {
-		Scenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + troubles).run();
+	void eventOwnershipAndLifelineGuaranteesHoldAfterEachFault(String faults) {
+		FaultScenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + faults).run();
 	}
 
-	/** Each of these scenarios violates {@link AccuracyPromise} with release 3414fb0f. */
+	/** Each of these scenarios violates {@link AccuracyChecker} with release 3414fb0f. */
 	@ParameterizedTest
 	@ValueSource(strings = { "reject:1+0", "reject_and_reset:3+0", "reject_and_reset:7+0", "proxy_udp_dropped:2+0",
 			"proxy_udp_rejected:3+0" })
 	void membersThatReachEachOtherNeverSeeEachOtherDead(String fault) {
-		Scenario.parse("nodes/1/10/lifelines,shared_hosts/" + fault).run();
+		FaultScenario.parse("nodes/1/10/lifelines,shared_hosts/" + fault).run();
 	}
 
 	/**
-	 * Each of these scenarios violates {@link TarantoolPromise} with release 3414fb0f.
+	 * Each of these scenarios violates {@link TarantoolTimeoutChecker} with release
+	 * 3414fb0f.
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "freeze:1+0", "crash:1+0", "island:2+0", "island:3+0" })
 	void javaMembersDoNotShortenTheSuspectTimeoutOfTarantoolMembers(String fault) {
-		Scenario.parse("nodes/1/6/lifelines,tarantool/" + fault + ",heal:1+9000").run();
+		FaultScenario.parse("nodes/1/6/lifelines,tarantool/" + fault + ",heal:1+9000").run();
 	}
 
 	/** Scenarios that failed in earlier long runs. */
@@ -103,23 +104,24 @@ class SwarmTests {
 			"nodes/1000071/4/wan,forgetful,lifelines,one_by_one/blocked_all:56286+5780",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
 	void regressionScenariosPass(String scenario) {
-		Scenario.parse(scenario).run();
+		FaultScenario.parse(scenario).run();
 	}
 
-	static Stream<Scenario> scenarios() {
-		return Stream.of(MeshScenario.random(5), Scenario.parse("5/3/"), NodeScenario.random(5),
-				Scenario.parse("nodes/5/3//"), Scenario.parse("nodes/5/3/wan,gcm/"));
+	static Stream<FaultScenario> scenarios() {
+		return Stream.of(ProtocolFaultScenario.random(5), FaultScenario.parse("5/3/"), NodeFaultScenario.random(5),
+				FaultScenario.parse("nodes/5/3//"), FaultScenario.parse("nodes/5/3/wan,gcm/"));
 	}
 
 	@ParameterizedTest
 	@MethodSource("scenarios")
-	void scenarioRoundTripsThroughItsTextForm(Scenario scenario) {
-		assertThat(Scenario.parse(scenario.toString())).isEqualTo(scenario);
+	void scenarioRoundTripsThroughItsTextForm(FaultScenario scenario) {
+		assertThat(FaultScenario.parse(scenario.toString())).isEqualTo(scenario);
 	}
 
 	@Test
 	void scenarioIsDeterministic() {
-		Scenario scenario = Scenario.parse("nodes/1/6/gcm,some/loss:1+0,join:2+3000,restart:3+3000,payloads:4+0");
+		FaultScenario scenario = FaultScenario
+			.parse("nodes/1/6/gcm,some/loss:1+0,join:2+3000,restart:3+3000,payloads:4+0");
 		List<String> once = new ArrayList<>();
 		List<String> again = new ArrayList<>();
 		scenario.run(once::add);
@@ -129,17 +131,18 @@ class SwarmTests {
 
 	@Test
 	void protocolScenarioShrinksToTheFailingSteps() {
-		Scenario scenario = Scenario
+		FaultScenario scenario = FaultScenario
 			.parse("1/5/loss:1:9@1,crash:3:0@2,heal:1:0@3,freeze:2:50@4,payload:2:7@5,leave:4:0@6");
-		Scenario shortened = scenario
+		FaultScenario shortened = scenario
 			.shrink((shorter) -> shorter.toString().contains("crash:3") && shorter.toString().contains("payload"));
 		assertThat(shortened).hasToString("1/5/crash:3:0@2,payload:2:7@5");
 	}
 
 	@Test
 	void nodeScenarioShrinksToTheFailingFaultsAndSettings() {
-		Scenario scenario = Scenario.parse("nodes/1/37/wan,gcm,forgetful/crash:1+5,join:2+0,leave:3+9,swap:4+0");
-		Scenario simplified = scenario
+		FaultScenario scenario = FaultScenario
+			.parse("nodes/1/37/wan,gcm,forgetful/crash:1+5,join:2+0,leave:3+9,swap:4+0");
+		FaultScenario simplified = scenario
 			.shrink((simpler) -> simpler.toString().contains("gcm") && simpler.toString().contains("join"));
 		assertThat(simplified).hasToString("nodes/1/2/gcm/join:2+0");
 	}
@@ -148,7 +151,7 @@ class SwarmTests {
 	void failureIsReportedWithItsReplayCommand() {
 		ByteArrayOutputStream out = new ByteArrayOutputStream();
 		Swarm swarm = new Swarm(new PrintStream(out, true, StandardCharsets.UTF_8));
-		swarm.run(new Scenario() {
+		swarm.run(new FaultScenario() {
 
 			@Override
 			public Duration run(Consumer<String> log) {
@@ -156,8 +159,8 @@ class SwarmTests {
 			}
 
 			@Override
-			public Scenario shrink(Predicate<Scenario> goesWrong) {
-				assertThat(goesWrong.test(this)).isTrue();
+			public FaultScenario shrink(Predicate<FaultScenario> fails) {
+				assertThat(fails.test(this)).isTrue();
 				return this;
 			}
 
@@ -185,7 +188,7 @@ class SwarmTests {
 	@EnabledIfSystemProperty(named = "membership.swarm.replay", matches = ".+")
 	void replay() {
 		Swarm swarm = new Swarm(System.out);
-		swarm.replay(Scenario.parse(System.getProperty("membership.swarm.replay")));
+		swarm.replay(FaultScenario.parse(System.getProperty("membership.swarm.replay")));
 		assertThat(swarm.failures()).isEmpty();
 	}
 

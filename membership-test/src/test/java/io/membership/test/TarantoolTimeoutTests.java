@@ -37,33 +37,33 @@ class TarantoolTimeoutTests {
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void aPauseIsADeathOnlyForTheJavaMember(long seed) {
-		SimulatedMesh mesh = start(3, 1, CARTRIDGE_TIMEOUT, seed);
-		Outcome outcome = mesh.freeze(SUBJECT, Duration.ofSeconds(12)).run(Duration.ofSeconds(45));
-		assertThat(deathsAmong(3, outcome)).as("%s", mesh).isEmpty();
-		assertThat(seenBy(4, outcome)).as("%s", mesh).containsExactly(MemberStatus.SUSPECT, DEAD, ALIVE);
+		SimulatedMesh cluster = start(3, 1, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = cluster.freeze(SUBJECT, Duration.ofSeconds(12)).run(Duration.ofSeconds(45));
+		assertThat(deathsAmong(3, outcome)).as("%s", cluster).isEmpty();
+		assertThat(seenBy(4, outcome)).as("%s", cluster).containsExactly(MemberStatus.SUSPECT, DEAD, ALIVE);
 	}
 
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void aDeathThatOtherJavaMembersRelayDoesNotReachTheTarantoolNodes(long seed) {
-		SimulatedMesh mesh = start(3, 6, CARTRIDGE_TIMEOUT, seed);
-		Outcome outcome = mesh.freeze(SUBJECT, Duration.ofSeconds(15)).run(Duration.ofSeconds(45));
-		assertThat(deathsAmong(3, outcome)).as("%s", mesh).isEmpty();
-		assertThat(outcome.times(SUBJECT, DEAD)).as("%s", mesh).containsOnlyKeys(4, 5, 6, 7, 8, 9);
+		SimulatedMesh cluster = start(3, 6, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = cluster.freeze(SUBJECT, Duration.ofSeconds(15)).run(Duration.ofSeconds(45));
+		assertThat(deathsAmong(3, outcome)).as("%s", cluster).isEmpty();
+		assertThat(outcome.times(SUBJECT, DEAD)).as("%s", cluster).containsOnlyKeys(4, 5, 6, 7, 8, 9);
 	}
 
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void aCrashTakesTheFullTimeoutAndTheJavaSideDoesNotFlap(long seed) {
-		SimulatedMesh mesh = start(3, 2, CARTRIDGE_TIMEOUT, seed);
-		Outcome outcome = mesh.crash(SUBJECT).run(Duration.ofSeconds(60));
+		SimulatedMesh cluster = start(3, 2, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = cluster.crash(SUBJECT).run(Duration.ofSeconds(60));
 		for (int tarantool : List.of(1, 3)) {
-			assertThat(outcome.times(SUBJECT, DEAD).get(tarantool)).as("%s", mesh)
+			assertThat(outcome.times(SUBJECT, DEAD).get(tarantool)).as("%s", cluster)
 				.isBetween(CARTRIDGE_TIMEOUT, CARTRIDGE_TIMEOUT.plusSeconds(6));
 		}
 		for (int java : List.of(4, 5)) {
-			assertThat(outcome.times(SUBJECT, DEAD).get(java)).as("%s", mesh).isLessThan(Duration.ofSeconds(6));
-			assertThat(seenBy(java, outcome)).as("%s", mesh)
+			assertThat(outcome.times(SUBJECT, DEAD).get(java)).as("%s", cluster).isLessThan(Duration.ofSeconds(6));
+			assertThat(seenBy(java, outcome)).as("%s", cluster)
 				.containsOnlyOnce(DEAD)
 				.endsWith(DEAD)
 				.doesNotContain(ALIVE);
@@ -74,29 +74,29 @@ class TarantoolTimeoutTests {
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void tarantoolNodesInALargeJavaClusterLearnOfACrashPromptly(long seed) {
-		SimulatedMesh mesh = start(3, 37, CARTRIDGE_TIMEOUT, seed);
-		Outcome outcome = mesh.crash(SUBJECT).run(Duration.ofSeconds(5));
-		assertThat(outcome.times(SUBJECT, MemberStatus.SUSPECT)).as("%s", mesh).containsKeys(1, 3);
+		SimulatedMesh cluster = start(3, 37, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = cluster.crash(SUBJECT).run(Duration.ofSeconds(5));
+		assertThat(outcome.times(SUBJECT, MemberStatus.SUSPECT)).as("%s", cluster).containsKeys(1, 3);
 	}
 
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void aCrashedJavaMemberIsReportedDeadToTheTarantoolNodes(long seed) {
-		SimulatedMesh mesh = start(3, 3, CARTRIDGE_TIMEOUT, seed);
-		Outcome outcome = mesh.crash(6).run(Duration.ofSeconds(10));
-		assertThat(outcome.times(6, DEAD)).as("%s", mesh).containsKeys(1, 2, 3);
+		SimulatedMesh cluster = start(3, 3, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = cluster.crash(6).run(Duration.ofSeconds(10));
+		assertThat(outcome.times(6, DEAD)).as("%s", cluster).containsKeys(1, 2, 3);
 	}
 
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void pushPullNeitherCarriesTheDeathNorRepeatsWhileTheSidesDisagree(long seed) {
-		SimulatedMesh mesh = start(3, 2, Duration.ofHours(1), seed);
-		mesh.crash(SUBJECT).run(Duration.ofSeconds(60));
-		Outcome outcome = mesh.run(Duration.ofSeconds(100));
-		assertThat(outcome.changes((change) -> true)).as("%s", mesh).isEmpty();
-		assertThat(mesh.views().status(1, SUBJECT)).as("%s", mesh).isEqualTo(MemberStatus.SUSPECT);
+		SimulatedMesh cluster = start(3, 2, Duration.ofHours(1), seed);
+		cluster.crash(SUBJECT).run(Duration.ofSeconds(60));
+		Outcome outcome = cluster.run(Duration.ofSeconds(100));
+		assertThat(outcome.changes((change) -> true)).as("%s", cluster).isEmpty();
+		assertThat(cluster.views().status(1, SUBJECT)).as("%s", cluster).isEqualTo(MemberStatus.SUSPECT);
 		// Four members send one request in each anti-entropy period of 10 s
-		assertThat(outcome.traffic().datagrams().get(MessageType.SYNC_REQ)).as("%s", mesh).isBetween(20L, 44L);
+		assertThat(outcome.traffic().datagrams().get(MessageType.SYNC_REQ)).as("%s", cluster).isBetween(20L, 44L);
 	}
 
 	@ParameterizedTest
@@ -125,15 +125,15 @@ class TarantoolTimeoutTests {
 	}
 
 	/** Asserts that no Tarantool node even suspects another one. */
-	private static void assertThatHealingIsSilent(SimulatedMesh mesh, int tarantools, List<Integer> isolated,
+	private static void assertThatHealingIsSilent(SimulatedMesh cluster, int tarantools, List<Integer> isolated,
 			Duration duration) {
-		mesh.network().isolate(isolated);
-		mesh.after(duration, (healing) -> healing.network().heal());
-		Outcome outcome = mesh.run(duration.plusSeconds(25));
+		cluster.network().isolate(isolated);
+		cluster.after(duration, (healing) -> healing.network().heal());
+		Outcome outcome = cluster.run(duration.plusSeconds(25));
 		assertThat(outcome.changes((change) -> change.observer() <= tarantools && change.subject() <= tarantools))
-			.as("%s", mesh)
+			.as("%s", cluster)
 			.isEmpty();
-		assertThat(allSeeAll().holds(mesh)).as("%s", mesh).isTrue();
+		assertThat(allSeeAll().holds(cluster)).as("%s", cluster).isTrue();
 	}
 
 	private static List<Change> deathsAmong(int tarantools, Outcome outcome) {
@@ -155,11 +155,11 @@ class TarantoolTimeoutTests {
 			.options(MembershipOptions.DEFAULTS);
 		MembershipOptions tarantool = MembershipOptions.REFERENCE.toBuilder().suspectTimeout(timeout).build();
 		IntStream.rangeClosed(1, tarantools).forEach((member) -> builder.options(member, tarantool));
-		SimulatedMesh mesh = builder.build().startAll();
-		IntStream.rangeClosed(1, tarantools).forEach((member) -> mesh.setPayload(member, "state", "x".repeat(120)));
-		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(60));
-		mesh.run(Duration.ofSeconds(15));
-		return mesh;
+		SimulatedMesh cluster = builder.build().startAll();
+		IntStream.rangeClosed(1, tarantools).forEach((member) -> cluster.setPayload(member, "state", "x".repeat(120)));
+		cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(60));
+		cluster.run(Duration.ofSeconds(15));
+		return cluster;
 	}
 
 }

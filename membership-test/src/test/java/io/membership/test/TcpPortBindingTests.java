@@ -173,7 +173,7 @@ class TcpPortBindingTests {
 
 	private VirtualHost host(String address) {
 		VirtualHost host = this.network.host(address);
-		host.callListenersInTurn();
+		host.useDeterministicListeners();
 		return host;
 	}
 

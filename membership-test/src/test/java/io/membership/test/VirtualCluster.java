@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class VirtualCluster implements AutoCloseable {
 
-	private static final Duration PATIENCE = Duration.ofMinutes(1);
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	final VirtualNetwork network;
 
@@ -58,7 +58,7 @@ final class VirtualCluster implements AutoCloseable {
 		int first = this.hosts.size();
 		for (int i = 0; i < members; i++) {
 			VirtualHost host = this.network.host(addresses.apply(i));
-			host.callListenersInTurn();
+			host.useDeterministicListeners();
 			this.uris.add(MemberUri.of(addresses.apply(i), 3301 + this.hosts.size()));
 			this.hosts.add(host);
 		}
@@ -117,7 +117,7 @@ final class VirtualCluster implements AutoCloseable {
 		boolean isSeenByAll = this.network.runUntil(
 				() -> others.stream()
 					.allMatch((node) -> node.member(member).filter((known) -> known.status() == status).isPresent()),
-				PATIENCE);
+				TIMEOUT);
 		assertThat(isSeenByAll).as("all members see %s as %s", member, status).isTrue();
 		return this.network.elapsed().minus(begin);
 	}

@@ -48,7 +48,7 @@ class VirtualNetworkTests {
 	void nodesFindEachOther() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
-		awaitCompany(a, b);
+		awaitJoined(a, b);
 		assertThat(a.state().boundAddress()).hasToString("a/127.18.0.1:3301");
 	}
 
@@ -91,7 +91,7 @@ class VirtualNetworkTests {
 	void leaveAndRejoinAreAnnounced() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
-		awaitCompany(a, b);
+		awaitJoined(a, b);
 		b.leave();
 		await(() -> sees(a, "b:3301", MemberStatus.LEFT));
 		b.rejoin();
@@ -115,11 +115,11 @@ class VirtualNetworkTests {
 		Membership a = start("a");
 		VirtualHost host = this.network.host("b");
 		Membership b = start(host, "a:3301");
-		awaitCompany(a, b);
+		awaitJoined(a, b);
 		this.network.isolate(List.of(host));
 		await(() -> sees(a, "b:3301", MemberStatus.DEAD) && sees(b, "a:3301", MemberStatus.DEAD));
 		this.network.heal();
-		awaitCompany(a, b);
+		awaitJoined(a, b);
 	}
 
 	@Test
@@ -130,7 +130,7 @@ class VirtualNetworkTests {
 		this.network.loseDatagrams();
 		this.network.run(Duration.ofMillis(1));
 		assertThat(a.members()).hasSize(1);
-		awaitCompany(a, b);
+		awaitJoined(a, b);
 	}
 
 	@Test
@@ -266,7 +266,7 @@ class VirtualNetworkTests {
 		Membership a = start(builder(this.network.host("a")).encryptionKey(key));
 		Membership b = start(builder(this.network.host("b"), "a:3301").encryptionKey(key));
 		Membership c = start("c", "a:3301");
-		awaitCompany(a, b);
+		awaitJoined(a, b);
 		this.network.run(MINUTE);
 		assertThat(c.members()).hasSize(1);
 	}
@@ -308,7 +308,7 @@ class VirtualNetworkTests {
 		return node;
 	}
 
-	private void awaitCompany(Membership a, Membership b) {
+	private void awaitJoined(Membership a, Membership b) {
 		await(() -> sees(a, "b:3301", MemberStatus.ALIVE) && sees(b, "a:3301", MemberStatus.ALIVE));
 	}
 

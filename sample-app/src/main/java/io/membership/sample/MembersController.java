@@ -31,12 +31,12 @@ class MembersController {
 	}
 
 	@GetMapping("/members")
-	List<MemberLine> members() {
+	List<MemberResponse> members() {
 		return this.membership.members()
 			.values()
 			.stream()
 			.sorted((one, other) -> one.uri().compareTo(other.uri()))
-			.map(MemberLine::of)
+			.map(MemberResponse::of)
 			.toList();
 	}
 
@@ -71,10 +71,10 @@ class MembersController {
 	 * @param incarnation the member's incarnation
 	 * @param payload the member's metadata
 	 */
-	record MemberLine(String uri, String status, long incarnation, Map<String, @Nullable Object> payload) {
+	record MemberResponse(String uri, String status, long incarnation, Map<String, @Nullable Object> payload) {
 
-		static MemberLine of(Member member) {
-			return new MemberLine(member.uri().toString(), member.status().displayName(), member.incarnation(),
+		static MemberResponse of(Member member) {
+			return new MemberResponse(member.uri().toString(), member.status().displayName(), member.incarnation(),
 					member.payload());
 		}
 

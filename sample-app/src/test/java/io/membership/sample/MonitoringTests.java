@@ -47,7 +47,7 @@ class MonitoringTests {
 	private static final Pattern MATCHER = Pattern.compile("(\\w+)(?:=~|!=|=)\"([^\"]*)\"");
 
 	/** Labels that Prometheus adds when it scrapes. */
-	private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
+	private static final Set<String> SCRAPE_LABELS = Set.of("job", "instance");
 
 	@LocalServerPort
 	private int port;
@@ -57,7 +57,7 @@ class MonitoringTests {
 	 * for unhealthy members.
 	 */
 	@BeforeAll
-	static void giveTrouble(@Autowired Membership node) {
+	static void injectFaults(@Autowired Membership node) {
 		Membership peer = Membership.builder().advertise("127.0.0.1", 0).seeds(node.myself().uri()).start();
 		MemberUri uri = peer.myself().uri();
 		awaitStatus(node, uri, MemberStatus.ALIVE);
@@ -133,7 +133,7 @@ class MonitoringTests {
 		Matcher matcher = MATCHER.matcher((matchers != null) ? matchers : "");
 		while (matcher.find()) {
 			String label = matcher.group(1);
-			if (!OF_PROMETHEUS.contains(label)) {
+			if (!SCRAPE_LABELS.contains(label)) {
 				for (String value : matcher.group(2).split("\\|", -1)) {
 					assertThat(exported)
 						.containsPattern("(?m)^" + metric + "\\{[^}]*" + label + "=\"" + Pattern.quote(value) + "\"");

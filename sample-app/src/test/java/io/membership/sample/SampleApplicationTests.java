@@ -41,7 +41,7 @@ class SampleApplicationTests {
 	@Order(1)
 	void showsFiveAliveMembers() {
 		await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
-			assertThat(MemberList.of(get("/members")).withStatus("alive")).hasSize(5);
+			assertThat(MembersResponse.of(get("/members")).withStatus("alive")).hasSize(5);
 			assertThat(get("/actuator/membership")).contains("\"alive\":5");
 			assertThat(get("/actuator/prometheus")).contains("membership_members{status=\"alive\"} 5.0");
 			assertThat(get("/actuator/health")).contains("\"membership\":{").contains("\"status\":\"UP\"");
@@ -62,7 +62,7 @@ class SampleApplicationTests {
 	@Test
 	@Order(3)
 	void aMemberThatStopsIsLeft() {
-		String uri = MemberList.of(get("/members")).named("demo-1");
+		String uri = MembersResponse.of(get("/members")).named("demo-1");
 		assertThat(post("/demo/members/" + uri + "/stop")).isEqualTo(204);
 		awaitStatus(uri, "left");
 	}
@@ -70,7 +70,7 @@ class SampleApplicationTests {
 	@Test
 	@Order(4)
 	void aMemberThatCrashesIsDead() {
-		String uri = MemberList.of(get("/members")).named("demo-2");
+		String uri = MembersResponse.of(get("/members")).named("demo-2");
 		assertThat(post("/demo/members/" + uri + "/crash")).isEqualTo(204);
 		awaitStatus(uri, "dead");
 		await().untilAsserted(() -> assertThat(get("/actuator/membershiphistory?uri=" + uri))
@@ -81,7 +81,7 @@ class SampleApplicationTests {
 	@Order(5)
 	void stoppedAndCrashedMembersRestart() {
 		for (String name : List.of("demo-1", "demo-2")) {
-			String uri = MemberList.of(get("/members")).named(name);
+			String uri = MembersResponse.of(get("/members")).named(name);
 			assertThat(post("/demo/members/" + uri + "/start")).isEqualTo(204);
 			awaitStatus(uri, "alive");
 		}
@@ -95,7 +95,7 @@ class SampleApplicationTests {
 
 	private void awaitStatus(String uri, String status) {
 		await().atMost(Duration.ofSeconds(20))
-			.untilAsserted(() -> assertThat(MemberList.of(get("/members")).withStatus(status)).contains(uri));
+			.untilAsserted(() -> assertThat(MembersResponse.of(get("/members")).withStatus(status)).contains(uri));
 	}
 
 	private String get(String path) {

@@ -32,7 +32,7 @@ class SampleJarIT {
 
 	private static final Path JAR = Path.of("target", "sample-app.jar");
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	@TempDir
 	private Path logs;
@@ -55,8 +55,8 @@ class SampleJarIT {
 				"--logging.level.io.membership.swim=info");
 		Node second = start("second", "-Dspring.aot.enabled=true", "--membership.seeds=" + first.uri());
 		for (Node node : List.of(first, second)) {
-			await().atMost(PATIENCE).untilAsserted(() -> {
-				assertThat(MemberList.of(node.get("/members")).withStatus("alive"))
+			await().atMost(TIMEOUT).untilAsserted(() -> {
+				assertThat(MembersResponse.of(node.get("/members")).withStatus("alive"))
 					.containsExactlyInAnyOrder(first.uri(), second.uri());
 				assertThat(node.get("/actuator/membership/" + second.uri())).contains("\"status\":\"alive\"");
 				assertThat(node.get("/actuator/prometheus")).contains("membership_members{status=\"alive\"} 2.0");
@@ -68,15 +68,15 @@ class SampleJarIT {
 		assertThat(second.log()).contains("Starting AOT-processed SampleApplication");
 
 		String secondUri = second.uri();
-		try (InputStream page = second.openPage()) {
+		try (InputStream page = second.openEventStream()) {
 			second.process.destroy();
 			assertThat(second.process.waitFor(20, TimeUnit.SECONDS)).as("An open dashboard does not delay shutdown")
 				.isTrue();
 			assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).contains("event: state", "event: end");
 		}
-		await().atMost(PATIENCE)
+		await().atMost(TIMEOUT)
 			.untilAsserted(
-					() -> assertThat(MemberList.of(first.get("/members")).withStatus("left")).contains(secondUri));
+					() -> assertThat(MembersResponse.of(first.get("/members")).withStatus("left")).contains(secondUri));
 		assertThat(first.log()).contains("\"membership.uri\":\"" + secondUri + "\"", "\"membership.status\":\"left\"",
 				"\"membership.cause\":\"leave\"");
 	}
@@ -125,14 +125,14 @@ class SampleJarIT {
 			return SampleJarIT.this.client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body();
 		}
 
-		InputStream openPage() {
+		InputStream openEventStream() {
 			URI uri = URI.create("http://localhost:" + find(PORT_LINE) + "/membership/events");
 			HttpRequest request = HttpRequest.newBuilder(uri).build();
 			return SampleJarIT.this.client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream()).join().body();
 		}
 
 		private String find(Pattern pattern) {
-			await().atMost(PATIENCE).until(() -> pattern.matcher(log()).find() || !this.process.isAlive());
+			await().atMost(TIMEOUT).until(() -> pattern.matcher(log()).find() || !this.process.isAlive());
 			Matcher matcher = pattern.matcher(log());
 			assertThat(matcher.find()).as(log()).isTrue();
 			return matcher.group(1);

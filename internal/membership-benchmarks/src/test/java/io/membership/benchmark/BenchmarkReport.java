@@ -17,13 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.membership.benchmark.engine.Engine;
-import io.membership.benchmark.engine.Engines;
+import io.membership.benchmark.engine.BenchmarkedEngine;
+import io.membership.benchmark.engine.BenchmarkedEngines;
 import io.membership.test.report.Distribution;
+import io.membership.test.report.ExperimentResults;
 import io.membership.test.report.LinePlot;
-import io.membership.test.report.Numbers;
-import io.membership.test.report.Results;
-import io.membership.test.report.Section;
+import io.membership.test.report.MarkdownPageBuilder;
+import io.membership.test.report.ReportNumberFormat;
 
 /**
  * Writes the Markdown benchmark report and its plots from the saved results.
@@ -65,24 +65,26 @@ final class BenchmarkReport {
 			+ ":membership-benchmarks \\\n\t-Dsurefire.failIfNoSpecifiedTests=false";
 
 	/** The CPU limits, in percent of one CPU. */
-	private static final List<String> STARVATION = List.of("20", "10", "5", "3");
+	private static final List<String> CPU_LIMITS = List.of("20", "10", "5", "3");
 
 	private static final List<Table> TABLES = List.of(new Table("Start", "from the last start, seconds",
 			"Seconds from the start of the last node until the cluster converges. The nodes of a process start one after the other.",
-			Measures.ALL_FROM_LAST),
+			BenchmarkScenarios.ALL_FROM_LAST),
 			new Table("Idle", "bytes",
-					"Bytes that each member sends in a second while nothing happens, with IP headers.", Measures.BYTES),
+					"Bytes that each member sends in a second while nothing happens, with IP headers.",
+					BenchmarkScenarios.BYTES),
 			new Table("Idle, side by side", "CPU ms",
 					"CPU milliseconds per member and second, with all engines running simultaneously, after 15 minutes or more.",
-					SideBySide.CPU),
+					IdleCpuComparison.CPU),
 			new Table("Memory", "kB",
 					"Kilobytes for each node of a process: the heap after a garbage collection, or the resident memory of an"
 							+ " engine that is not written in Java.",
-					Measures.MEMORY),
-			event("A member is killed", Measures.KILL), event("A member is stopped (SIGSTOP)", Measures.STOP),
-			event("A member leaves", Measures.LEAVE),
-			event("A member says something new about itself", Measures.PAYLOAD),
-			event("One in ten is killed together", Measures.TENTH));
+					BenchmarkScenarios.MEMORY),
+			event("A member is killed", BenchmarkScenarios.KILL),
+			event("A member is stopped (SIGSTOP)", BenchmarkScenarios.STOP),
+			event("A member leaves", BenchmarkScenarios.LEAVE),
+			event("A member says something new about itself", BenchmarkScenarios.PAYLOAD),
+			event("One in ten is killed together", BenchmarkScenarios.TENTH));
 
 	/**
 	 * The cluster sizes to show when a table has too many columns. The plot shows all
@@ -92,15 +94,16 @@ final class BenchmarkReport {
 
 	private final Path directory;
 
-	private final Explanations explanations;
+	private final MissedGoalExplanations explanations;
 
-	BenchmarkReport(Path directory, Explanations explanations) {
+	BenchmarkReport(Path directory, MissedGoalExplanations explanations) {
 		this.directory = directory;
 		this.explanations = explanations;
 	}
 
 	private static Table event(String title, String metric) {
-		return new Table(title, "last, seconds", "Seconds until the last member knows.", metric + Measures.LAST);
+		return new Table(title, "last, seconds", "Seconds until the last member knows.",
+				metric + BenchmarkScenarios.LAST);
 	}
 
 	/** Returns the name of the result file for an engine and cluster size. */
@@ -109,21 +112,21 @@ final class BenchmarkReport {
 	}
 
 	void write(Path output) throws IOException {
-		Map<String, Map<Integer, Results>> results = load();
-		Results single = Results.load(this.directory.resolve(Microbenchmarks.FILE));
-		Results remote = Results.load(this.directory.resolve(RemoteMembers.FILE));
-		Section section = new Section(PAGE).paragraph(introduction());
-		new Goals(results, single, remote).write(this.explanations, section);
+		Map<String, Map<Integer, ExperimentResults>> results = load();
+		ExperimentResults single = ExperimentResults.load(this.directory.resolve(Microbenchmarks.FILE));
+		ExperimentResults remote = ExperimentResults.load(this.directory.resolve(NodeFootprintScenario.FILE));
+		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE).paragraph(introduction());
+		new PerformanceGoals(results, single, remote).write(this.explanations, section);
 		TABLES.forEach((table) -> table.write(results, section));
-		writeStarvation(results, section);
+		writeCpuLimitTable(results, section);
 		section.heading(2, "Appendix").heading(3, "How it is measured").paragraph(METHOD);
 		section.heading(3, "How to repeat it").paragraph(REPETITION.formatted(COMMAND));
 		writeEngines(results, section);
-		RemoteMembers.write(remote, section);
+		NodeFootprintScenario.write(remote, section);
 		Microbenchmarks.write(single, section);
 		section.heading(3, "Profiles").paragraph(this.explanations.of("profiles"));
 		section.save(output);
-		Files.write(output.resolve(FIGURES), figures(results));
+		Files.write(output.resolve(FIGURES), tsvLines(results));
 		System.out.println("The report is " + output.resolve(PAGE + ".md").toAbsolutePath().normalize());
 	}
 
@@ -132,27 +135,28 @@ final class BenchmarkReport {
 				System.getProperty("os.name"));
 	}
 
-	private Map<String, Map<Integer, Results>> load() throws IOException {
-		Map<String, Map<Integer, Results>> results = new LinkedHashMap<>();
-		Engines.all().forEach((engine) -> results.put(engine.id(), new TreeMap<>()));
+	private Map<String, Map<Integer, ExperimentResults>> load() throws IOException {
+		Map<String, Map<Integer, ExperimentResults>> results = new LinkedHashMap<>();
+		BenchmarkedEngines.all().forEach((engine) -> results.put(engine.id(), new TreeMap<>()));
 		try (Stream<Path> files = Files.list(this.directory)) {
 			for (Path file : files.sorted().toList()) {
 				Matcher name = NAME.matcher(file.getFileName().toString());
 				if (name.matches() && results.containsKey(name.group(1))) {
 					results.get(name.group(1))
-						.computeIfAbsent(Integer.valueOf(name.group(2)), (nodes) -> new Results())
-						.addAll(Results.load(file));
+						.computeIfAbsent(Integer.valueOf(name.group(2)), (nodes) -> new ExperimentResults())
+						.addAll(ExperimentResults.load(file));
 				}
 			}
 		}
 		return results;
 	}
 
-	private static void writeEngines(Map<String, Map<Integer, Results>> results, Section section) {
+	private static void writeEngines(Map<String, Map<Integer, ExperimentResults>> results,
+			MarkdownPageBuilder section) {
 		List<List<String>> rows = new ArrayList<>();
 		Map<String, List<String>> commands = new TreeMap<>();
-		for (Engine engine : Engines.all()) {
-			Map<Integer, Results> measured = results.getOrDefault(engine.id(), Map.of());
+		for (BenchmarkedEngine engine : BenchmarkedEngines.all()) {
+			Map<Integer, ExperimentResults> measured = results.getOrDefault(engine.id(), Map.of());
 			rows.add(List.of("`" + engine.id() + "`", engine.title(), engine.setup(), remark(engine, measured)));
 			sizes(measured).forEach((command, sizes) -> commands.computeIfAbsent(command, (key) -> new ArrayList<>())
 				.add("`" + engine.id() + "` " + String.join(", ", sizes)));
@@ -167,22 +171,22 @@ final class BenchmarkReport {
 	}
 
 	/** Returns the cluster sizes that each command measured. */
-	private static Map<String, List<String>> sizes(Map<Integer, Results> measured) {
+	private static Map<String, List<String>> sizes(Map<Integer, ExperimentResults> measured) {
 		Map<String, List<String>> sizes = new LinkedHashMap<>();
 		measured.forEach((nodes, results) -> results.commands()
 			.forEach((command) -> sizes.computeIfAbsent(command, (key) -> new ArrayList<>()).add(nodes.toString())));
 		return sizes;
 	}
 
-	private static String remark(Engine engine, Map<Integer, Results> measured) {
-		String obstacle = engine.obstacle();
+	private static String remark(BenchmarkedEngine engine, Map<Integer, ExperimentResults> measured) {
+		String obstacle = engine.unavailableReason();
 		if (measured.isEmpty()) {
 			return (obstacle != null) ? "not run: " + obstacle : "not run";
 		}
 		List<String> remarks = new ArrayList<>();
 		measured.forEach((nodes, results) -> {
-			Distribution idle = results.sample(nodes + " nodes", Measures.IDLE);
-			if (!idle.isEmpty() && idle.median() < QuietMachine.ENOUGH) {
+			Distribution idle = results.sample(nodes + " nodes", BenchmarkScenarios.IDLE);
+			if (!idle.isEmpty() && idle.median() < IdleMachineWaiter.MIN_IDLE_FRACTION) {
 				remarks.add("the machine was busy before it ran " + nodes + " nodes (" + Math.round(idle.median() * 100)
 						+ " % idle)");
 			}
@@ -192,7 +196,7 @@ final class BenchmarkReport {
 	}
 
 	/** Returns all cluster results as TSV lines, one per metric. */
-	private static List<String> figures(Map<String, Map<Integer, Results>> results) {
+	private static List<String> tsvLines(Map<String, Map<Integer, ExperimentResults>> results) {
 		List<String> lines = new ArrayList<>(
 				List.of(String.join("\t", "engine", "N", "measure", "median", "smallest", "largest", "measurements")));
 		results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
@@ -214,19 +218,22 @@ final class BenchmarkReport {
 
 	/** Formats a table cell, keeping millisecond precision for values below 1. */
 	private static String cell(double median) {
-		return Numbers.count((Math.abs(median) < 1) ? Math.rint(median * 1000) / 1000 : median);
+		return ReportNumberFormat.count((Math.abs(median) < 1) ? Math.rint(median * 1000) / 1000 : median);
 	}
 
 	/** Writes the table of results under a CPU limit, with one row per engine. */
-	private static void writeStarvation(Map<String, Map<Integer, Results>> results, Section section) {
+	private static void writeCpuLimitTable(Map<String, Map<Integer, ExperimentResults>> results,
+			MarkdownPageBuilder section) {
 		Map<String, String> columns = new LinkedHashMap<>();
-		STARVATION.forEach((share) -> columns.put(Measures.starved(share), "false positives at " + share + " %"));
-		STARVATION.forEach((share) -> columns.put(Measures.killed(share) + Measures.LAST,
+		CPU_LIMITS
+			.forEach((share) -> columns.put(BenchmarkScenarios.starved(share), "false positives at " + share + " %"));
+		CPU_LIMITS.forEach((share) -> columns.put(BenchmarkScenarios.killed(share) + BenchmarkScenarios.LAST,
 				"a death is known to all at " + share + " %, seconds"));
-		String group = Measures.STARVED + " nodes";
-		Map<String, Results> starved = new LinkedHashMap<>();
+		String group = BenchmarkScenarios.STARVATION_CLUSTER_SIZE + " nodes";
+		Map<String, ExperimentResults> starved = new LinkedHashMap<>();
 		results.forEach((id, sizes) -> {
-			Results measured = sizes.getOrDefault(Measures.STARVED, new Results());
+			ExperimentResults measured = sizes.getOrDefault(BenchmarkScenarios.STARVATION_CLUSTER_SIZE,
+					new ExperimentResults());
 			if (measured.metrics(group).stream().anyMatch(columns::containsKey)) {
 				starved.put(id, measured);
 			}
@@ -242,12 +249,12 @@ final class BenchmarkReport {
 		header.addAll(columns.values());
 		List<List<String>> rows = new ArrayList<>();
 		starved.forEach((id, measured) -> {
-			List<String> row = new ArrayList<>(List.of(Engines.of(id).product()));
+			List<String> row = new ArrayList<>(List.of(BenchmarkedEngines.of(id).product()));
 			columns.keySet().forEach((metric) -> row.add(cell(measured.sample(group, metric).median())));
 			rows.add(row);
 		});
 		section.heading(2, "Under a CPU limit")
-			.paragraph("All processes of a cluster of " + Measures.STARVED
+			.paragraph("All processes of a cluster of " + BenchmarkScenarios.STARVATION_CLUSTER_SIZE
 					+ " share a CPU limit, as in a pod. Each column gives the limit in percent"
 					+ " of one CPU. A false positive is a running member that another member declares dead."
 					+ " A member is then killed under the same limit.")
@@ -265,7 +272,7 @@ final class BenchmarkReport {
 	 */
 	private record Table(String title, String label, String explanation, String metric) {
 
-		void write(Map<String, Map<Integer, Results>> results, Section section) {
+		void write(Map<String, Map<Integer, ExperimentResults>> results, MarkdownPageBuilder section) {
 			Map<String, Map<Integer, Double>> medians = new LinkedHashMap<>();
 			Set<Integer> columns = new TreeSet<>();
 			results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
@@ -286,7 +293,7 @@ final class BenchmarkReport {
 			List<List<String>> rows = new ArrayList<>();
 			LinePlot plot = new LinePlot(this.title, "nodes", this.label).logarithmicX().logarithmicY();
 			medians.forEach((id, sizes) -> {
-				List<String> row = new ArrayList<>(List.of(Engines.of(id).product()));
+				List<String> row = new ArrayList<>(List.of(BenchmarkedEngines.of(id).product()));
 				columns.forEach((nodes) -> row.add(cell(sizes.getOrDefault(nodes, Double.NaN))));
 				if (!id.startsWith("membership-")) {
 					rows.add(row);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.membership.test.report.Results;
+import io.membership.test.report.ExperimentResults;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,20 +23,20 @@ class BenchmarkReportTests {
 
 	@BeforeEach
 	void write() throws IOException {
-		save("membership", 20, Measures.KILL + Measures.LAST, 0.25, 0.1, 1);
-		save("membership", 200, Measures.KILL + Measures.LAST, 0.5);
-		save("jgroups", 20, Measures.KILL + Measures.LAST, Double.POSITIVE_INFINITY);
-		Results failed = new Results();
+		save("membership", 20, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 0.25, 0.1, 1);
+		save("membership", 200, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 0.5);
+		save("jgroups", 20, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, Double.POSITIVE_INFINITY);
+		ExperimentResults failed = new ExperimentResults();
 		failed.addFailure("all see all 1000");
 		failed.addCommand("full engines=jgroups nodes=1000");
 		failed.save(this.directory.resolve(BenchmarkReport.file("jgroups", "1000")));
-		new BenchmarkReport(this.directory, Explanations.parse("## kill-20\n\nThe cause is unknown."))
+		new BenchmarkReport(this.directory, MissedGoalExplanations.parse("## kill-20\n\nThe cause is unknown."))
 			.write(this.directory.resolve("docs"));
 		this.report = Files.readString(this.directory.resolve("docs/benchmarks.md"));
 	}
 
 	private void save(String engine, int nodes, String metric, double... values) throws IOException {
-		Results results = new Results();
+		ExperimentResults results = new ExperimentResults();
 		results.addCommand("full nodes=" + nodes);
 		for (double value : values) {
 			results.add(nodes + " nodes", metric, value);
@@ -82,9 +82,9 @@ class BenchmarkReportTests {
 
 	@Test
 	void thePageHasFewSizesAndOnlyDefaultOptions() throws IOException {
-		save("membership", 5, Measures.KILL + Measures.LAST, 1);
-		save("membership", 50, Measures.KILL + Measures.LAST, 1);
-		save("membership-gcm", 1000, Measures.KILL + Measures.LAST, 1);
+		save("membership", 5, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 1);
+		save("membership", 50, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 1);
+		save("membership-gcm", 1000, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 1);
 		write();
 		assertThat(this.report).contains("| engine | N = 20 | N = 200 | N = 1000 |")
 			.doesNotContain("| membership, encrypted");
@@ -99,18 +99,18 @@ class BenchmarkReportTests {
 	@Test
 	void includesSingleNodeSection() throws IOException {
 		assertThat(this.report).doesNotContain("## One node");
-		Results remote = new Results();
-		remote.add(RemoteMembers.GROUP, RemoteMembers.MEMBERS, 10_000);
-		remote.add(RemoteMembers.GROUP, RemoteMembers.KNOWN, 150.4);
-		remote.add(RemoteMembers.GROUP, "known: class A", 100);
-		remote.add(RemoteMembers.GROUP, RemoteMembers.CONTACTED, 250);
-		remote.add(RemoteMembers.GROUP, "talked to: class A", 101);
-		remote.add(RemoteMembers.GROUP, "talked to: class B", 102);
-		remote.add(RemoteMembers.GROUP, RemoteMembers.QUIET, 5);
-		remote.add(RemoteMembers.GROUP, RemoteMembers.QUIET_RATE, 1);
-		remote.add(RemoteMembers.GROUP, RemoteMembers.BUSY, 55);
-		remote.add(RemoteMembers.GROUP, RemoteMembers.BUSY_RATE, 1001);
-		remote.save(this.directory.resolve(RemoteMembers.FILE));
+		ExperimentResults remote = new ExperimentResults();
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.MEMBERS, 10_000);
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.KNOWN, 150.4);
+		remote.add(NodeFootprintScenario.GROUP, "known: class A", 100);
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.CONTACTED, 250);
+		remote.add(NodeFootprintScenario.GROUP, "talked to: class A", 101);
+		remote.add(NodeFootprintScenario.GROUP, "talked to: class B", 102);
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.QUIET, 5);
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.QUIET_RATE, 1);
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.BUSY, 55);
+		remote.add(NodeFootprintScenario.GROUP, NodeFootprintScenario.BUSY_RATE, 1001);
+		remote.save(this.directory.resolve(NodeFootprintScenario.FILE));
 		write();
 		assertThat(this.report).containsSubsequence("| 10,000 | 150 | 250 |", "takes 50.0 µs");
 		assertThat(table("heap")).containsSubsequence("B\t–\t102.0", "A\t100.0\t101.0");
@@ -119,9 +119,10 @@ class BenchmarkReportTests {
 
 	@Test
 	void falsePositivesAreListedByCpuLimit() throws IOException {
-		save("membership", 50, Measures.starved("3"), 0);
-		Results scarce = Results.load(this.directory.resolve(BenchmarkReport.file("membership", "50")));
-		scarce.add("50 nodes", Measures.IDLE, 0.75);
+		save("membership", 50, BenchmarkScenarios.starved("3"), 0);
+		ExperimentResults scarce = ExperimentResults
+			.load(this.directory.resolve(BenchmarkReport.file("membership", "50")));
+		scarce.add("50 nodes", BenchmarkScenarios.IDLE, 0.75);
 		scarce.save(this.directory.resolve(BenchmarkReport.file("membership", "50")));
 		write();
 		assertThat(this.report).contains("| engine | false positives at 3 % |", "| membership | 0 |");
@@ -130,10 +131,10 @@ class BenchmarkReportTests {
 
 	@Test
 	void includesSideBySideResults() throws IOException {
-		Results beside = new Results();
-		beside.add("20 nodes", SideBySide.CPU, 4);
+		ExperimentResults beside = new ExperimentResults();
+		beside.add("20 nodes", IdleCpuComparison.CPU, 4);
 		beside.addCommand("full parts=beside");
-		beside.save(this.directory.resolve(SideBySide.file("membership", 20)));
+		beside.save(this.directory.resolve(IdleCpuComparison.file("membership", 20)));
 		write();
 		assertThat(this.report).contains("| membership | 4 |", "| membership | 0.25 | 0.50 |");
 		assertThat(table("commands")).contains("full parts=beside\tmembership 20\n");

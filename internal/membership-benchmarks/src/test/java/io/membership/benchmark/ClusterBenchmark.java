@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-import io.membership.benchmark.engine.Engine;
-import io.membership.benchmark.engine.Engines;
-import io.membership.process.Child;
+import io.membership.benchmark.engine.BenchmarkedEngine;
+import io.membership.benchmark.engine.BenchmarkedEngines;
+import io.membership.process.ChildProcess;
+import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
-import io.membership.process.Words;
-import io.membership.test.report.Results;
+import io.membership.test.report.ExperimentResults;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -56,7 +56,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <li>{@code reference=DIRECTORY}: the location of Tarantool's Lua module
  * <li>{@code output=DIRECTORY}: the location of the report
  * </ul>
- * As root on Linux, each cluster spans three {@link Hosts hosts}, and traffic is counted.
+ * As root on Linux, each cluster spans three {@link BenchmarkHosts hosts}, and traffic is
+ * counted.
  * <p>
  * Maven downloads the Java engines, which run with a 2 GB heap and the serial collector.
  * memberlist needs the Debian packages {@code golang-go} and {@code
@@ -67,7 +68,7 @@ public final class ClusterBenchmark {
 
 	private static final Path RESULTS = Path.of("target", "benchmarks");
 
-	private static final Map<String, String> FULL = Map.ofEntries(Map.entry("engines", Engines.ids()),
+	private static final Map<String, String> FULL = Map.ofEntries(Map.entry("engines", BenchmarkedEngines.ids()),
 			Map.entry("nodes", "5,20,50,100,200,500,1000"),
 			Map.entry("parts", "idle,watch,payload,leave,kill,stop,starve,tenth,beside,remote"),
 			Map.entry("beside", "5,20,50,100"), Map.entry("warm", "900"), Map.entry("repetitions", "10"),
@@ -80,25 +81,25 @@ public final class ClusterBenchmark {
 			"parts=idle,payload,leave,kill", "repetitions=3", "budget=20", "patience=40", "settle=5", "idle=10",
 			"output=target/benchmarks");
 
-	private final Words words = new Words(FULL);
+	private final CommandLineSettings settings = new CommandLineSettings(FULL);
 
 	private String command = "";
 
 	private void read(String given) {
 		this.command = given;
-		String[] settings = given.split(" ", -1);
-		if (settings[0].equals("light")) {
-			this.words.read(LIGHT.toArray(String[]::new));
+		String[] arguments = given.split(" ", -1);
+		if (arguments[0].equals("light")) {
+			this.settings.read(LIGHT.toArray(String[]::new));
 		}
-		this.words.read(settings);
+		this.settings.read(arguments);
 	}
 
 	@Test
 	@EnabledIfSystemProperty(named = "membership.benchmark", matches = ".*")
 	void measure() throws Exception {
 		JavaCommand java = JavaCommand.of(ClusterBenchmark.class, System.getProperty("membership.benchmark"))
-			.with("-Xmx1g");
-		try (Child child = java.start((line) -> System.out.println(line))) {
+			.withOptions("-Xmx1g");
+		try (ChildProcess child = java.start((line) -> System.out.println(line))) {
 			child.await();
 			assertThat(child.exitValue()).isZero();
 		}
@@ -111,22 +112,22 @@ public final class ClusterBenchmark {
 	public static void main(String[] arguments) throws Exception {
 		ClusterBenchmark benchmark = new ClusterBenchmark();
 		benchmark.read(String.join(" ", arguments));
-		System.setProperty(Engines.REFERENCE, benchmark.words.text("reference"));
+		System.setProperty(BenchmarkedEngines.TARANTOOL_DIRECTORY_PROPERTY, benchmark.settings.text("reference"));
 		Files.createDirectories(RESULTS);
-		for (String id : benchmark.words.list("engines")) {
-			Engine engine = Engines.of(id);
-			if (engine.obstacle() == null) {
+		for (String id : benchmark.settings.list("engines")) {
+			BenchmarkedEngine engine = BenchmarkedEngines.of(id);
+			if (engine.unavailableReason() == null) {
 				benchmark.run(engine);
 			}
 		}
-		if (benchmark.words.list("parts").contains("beside")) {
+		if (benchmark.settings.list("parts").contains("beside")) {
 			benchmark.runSideBySide();
 		}
-		if (benchmark.words.list("parts").contains("remote")
-				&& benchmark.words.list("engines").contains(Goals.SUBJECT)) {
+		if (benchmark.settings.list("parts").contains("remote")
+				&& benchmark.settings.list("engines").contains(PerformanceGoals.SUBJECT)) {
 			benchmark.runRemoteMembers();
 		}
-		new BenchmarkReport(RESULTS, Explanations.load()).write(Path.of(benchmark.words.text("output")));
+		new BenchmarkReport(RESULTS, MissedGoalExplanations.load()).write(Path.of(benchmark.settings.text("output")));
 		Runtime.getRuntime().halt(0);
 	}
 
@@ -134,16 +135,17 @@ public final class ClusterBenchmark {
 	 * Measures this engine concurrently with the engines that the CPU goals refer to.
 	 */
 	private void runSideBySide() throws IOException, InterruptedException {
-		List<Engine> engines = Stream.of(Goals.SUBJECT, Goals.MEMBERLIST, Goals.SCALECUBE)
-			.filter(this.words.list("engines")::contains)
-			.map(Engines::of)
-			.filter((engine) -> engine.obstacle() == null)
+		List<BenchmarkedEngine> engines = Stream
+			.of(PerformanceGoals.SUBJECT, PerformanceGoals.MEMBERLIST, PerformanceGoals.SCALECUBE)
+			.filter(this.settings.list("engines")::contains)
+			.map(BenchmarkedEngines::of)
+			.filter((engine) -> engine.unavailableReason() == null)
 			.toList();
-		for (int nodes : this.words.list("beside").stream().map(Integer::valueOf).toList()) {
-			awaitQuiet("side by side", nodes);
-			try (SideBySide meshes = new SideBySide(engines, nodes, this.words, this::results)) {
-				meshes.take();
-				meshes.save(RESULTS);
+		for (int nodes : this.settings.list("beside").stream().map(Integer::valueOf).toList()) {
+			awaitIdleMachine("side by side", nodes);
+			try (IdleCpuComparison benchmark = new IdleCpuComparison(engines, nodes, this.settings, this::results)) {
+				benchmark.run();
+				benchmark.save(RESULTS);
 			}
 			catch (TimeoutException ex) {
 				System.out.println("side by side, " + nodes + " nodes: " + ex.getMessage());
@@ -153,23 +155,23 @@ public final class ClusterBenchmark {
 	}
 
 	private void runRemoteMembers() throws IOException, InterruptedException {
-		Results results = new Results();
+		ExperimentResults results = new ExperimentResults();
 		try {
-			new RemoteMembers(this.words, results).take();
+			new NodeFootprintScenario(this.settings, results).run();
 		}
 		catch (TimeoutException | IOException ex) {
 			results.addFailure(String.valueOf(ex.getMessage()));
 		}
-		results.save(RESULTS.resolve(RemoteMembers.FILE));
+		results.save(RESULTS.resolve(NodeFootprintScenario.FILE));
 	}
 
 	/** Measures each cluster size in order, and stops at the first failure. */
-	private void run(Engine engine) throws IOException, InterruptedException {
-		for (String nodes : this.words.list("nodes")) {
-			Results results = results();
+	private void run(BenchmarkedEngine engine) throws IOException, InterruptedException {
+		for (String nodes : this.settings.list("nodes")) {
+			ExperimentResults results = results();
 			long begin = System.nanoTime();
-			int processes = Mesh.processes(engine, Integer.parseInt(nodes));
-			String failure = (processes <= this.words.number("processes"))
+			int processes = BenchmarkCluster.processes(engine, Integer.parseInt(nodes));
+			String failure = (processes <= this.settings.number("processes"))
 					? attempt(engine, Integer.parseInt(nodes), results) : "it would take " + processes + " processes";
 			if (failure != null) {
 				System.out.println(engine.id() + " " + nodes + ": " + failure);
@@ -184,11 +186,12 @@ public final class ClusterBenchmark {
 		}
 	}
 
-	private @Nullable String attempt(Engine engine, int nodes, Results results)
+	private @Nullable String attempt(BenchmarkedEngine engine, int nodes, ExperimentResults results)
 			throws IOException, InterruptedException {
-		results.add(nodes + " nodes", Measures.IDLE, awaitQuiet(engine.id(), nodes));
-		try (Mesh mesh = new Mesh(engine, Duration.ofSeconds(this.words.number("patience")))) {
-			new Measures(mesh, this.words, results, nodes + " nodes").take(nodes);
+		results.add(nodes + " nodes", BenchmarkScenarios.IDLE, awaitIdleMachine(engine.id(), nodes));
+		try (BenchmarkCluster cluster = new BenchmarkCluster(engine,
+				Duration.ofSeconds(this.settings.number("patience")))) {
+			new BenchmarkScenarios(cluster, this.settings, results, nodes + " nodes").run(nodes);
 			return null;
 		}
 		catch (TimeoutException ex) {
@@ -196,16 +199,17 @@ public final class ClusterBenchmark {
 		}
 	}
 
-	private double awaitQuiet(String what, int nodes) throws IOException, InterruptedException {
-		double idle = QuietMachine.await(ProcessHandle.current().descendants().toList(),
-				Duration.ofSeconds(this.words.number("wait")));
-		System.out.printf("%s: %d nodes start when %.0f %% of the processors are idle%n", what, nodes, idle * 100);
+	private double awaitIdleMachine(String description, int nodes) throws IOException, InterruptedException {
+		double idle = IdleMachineWaiter.await(ProcessHandle.current().descendants().toList(),
+				Duration.ofSeconds(this.settings.number("wait")));
+		System.out.printf("%s: %d nodes start when %.0f %% of the processors are idle%n", description, nodes,
+				idle * 100);
 		return idle;
 	}
 
 	/** Returns empty results that record the benchmark's command line. */
-	private Results results() {
-		Results results = new Results();
+	private ExperimentResults results() {
+		ExperimentResults results = new ExperimentResults();
 		// Keep local paths out of the published report
 		results.addCommand(this.command.replaceAll(" output=\\S*", "").replaceAll("reference=\\S*", "reference=…"));
 		return results;

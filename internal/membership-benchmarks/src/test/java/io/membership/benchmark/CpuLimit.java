@@ -43,7 +43,7 @@ final class CpuLimit implements AutoCloseable {
 	static CpuLimit of(List<Long> pids, int percent) throws IOException {
 		Path hierarchy = hierarchy(CONTROL_GROUPS).orElseThrow(() -> new IOException("Processors cannot be limited"));
 		CpuLimit limit = new CpuLimit(hierarchy.resolve(NAME + ProcessHandle.current().pid()), hierarchy
-			.resolve(own(hierarchy.equals(CONTROL_GROUPS), Files.readString(Path.of("/proc/self/cgroup")))));
+			.resolve(groupOf(hierarchy.equals(CONTROL_GROUPS), Files.readString(Path.of("/proc/self/cgroup")))));
 		Files.createDirectories(limit.group);
 		limit.set(percent);
 		for (long pid : pids) {
@@ -72,7 +72,7 @@ final class CpuLimit implements AutoCloseable {
 	 * @param unified whether the hierarchy is cgroup v2
 	 * @param groups the content of {@code /proc/self/cgroup}
 	 */
-	static String own(boolean unified, String groups) {
+	static String groupOf(boolean unified, String groups) {
 		return groups.lines()
 			.map((line) -> line.split(":", 3))
 			.filter((fields) -> unified ? fields[1].isEmpty()
@@ -97,7 +97,7 @@ final class CpuLimit implements AutoCloseable {
 	/**
 	 * Returns the fraction of active periods in which the processes were throttled.
 	 */
-	double haltedShare() throws IOException {
+	double throttledFraction() throws IOException {
 		List<String> lines = Files.readAllLines(this.group.resolve("cpu.stat"));
 		double periods = count(lines, "nr_periods ");
 		return (periods > 0) ? count(lines, "nr_throttled ") / periods : 0;

@@ -49,9 +49,9 @@ class CpuLimitTests {
 
 	@Test
 	void parsesOriginalCgroup() {
-		assertThat(CpuLimit.own(false, GROUPS)).isEqualTo("one");
-		assertThat(CpuLimit.own(true, GROUPS)).isEqualTo("two");
-		assertThat(CpuLimit.own(false, "0::/two")).isEmpty();
+		assertThat(CpuLimit.groupOf(false, GROUPS)).isEqualTo("one");
+		assertThat(CpuLimit.groupOf(true, GROUPS)).isEqualTo("two");
+		assertThat(CpuLimit.groupOf(false, "0::/two")).isEmpty();
 	}
 
 	/** The busy loop is finite, so a leaked process cannot occupy a CPU for long. */
@@ -65,10 +65,10 @@ class CpuLimitTests {
 			try (CpuLimit limit = CpuLimit.of(List.of(busy.pid()), 5)) {
 				assertThat(Files.readString(groups)).isNotEqualTo(before);
 				long deadline = System.nanoTime() + 30_000_000_000L;
-				while (limit.haltedShare() == 0 && System.nanoTime() < deadline) {
+				while (limit.throttledFraction() == 0 && System.nanoTime() < deadline) {
 					Thread.onSpinWait();
 				}
-				assertThat(limit.haltedShare()).isPositive().isLessThanOrEqualTo(1);
+				assertThat(limit.throttledFraction()).isPositive().isLessThanOrEqualTo(1);
 			}
 			assertThat(Files.readString(groups)).isEqualTo(before);
 		}

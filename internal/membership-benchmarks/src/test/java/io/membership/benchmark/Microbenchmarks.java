@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.membership.process.Words;
-import io.membership.test.report.Numbers;
-import io.membership.test.report.Results;
-import io.membership.test.report.Section;
+import io.membership.process.CommandLineSettings;
+import io.membership.test.report.ExperimentResults;
+import io.membership.test.report.MarkdownPageBuilder;
+import io.membership.test.report.ReportNumberFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.openjdk.jmh.profile.GCProfiler;
@@ -52,27 +52,27 @@ public final class Microbenchmarks {
 	@Test
 	@EnabledIfSystemProperty(named = "membership.micro", matches = ".*")
 	void measure() throws RunnerException, IOException {
-		Words words = new Words(
+		CommandLineSettings settings = new CommandLineSettings(
 				Map.of("include", ".*", "forks", "2", "warmups", "5", "iterations", "5", "seconds", "1"))
 			.read(System.getProperty("membership.micro").split(" ", -1));
-		Results results = run(words);
+		ExperimentResults results = run(settings);
 		results.save(RESULTS);
-		Section section = new Section("");
+		MarkdownPageBuilder section = new MarkdownPageBuilder("");
 		write(results, section);
 		System.out.println(section);
 	}
 
-	private static Results run(Words words) throws RunnerException {
-		TimeValue time = TimeValue.seconds(words.number("seconds"));
-		ChainedOptionsBuilder options = new OptionsBuilder().include(words.text("include"))
-			.forks(words.number("forks"))
-			.warmupIterations(words.number("warmups"))
+	private static ExperimentResults run(CommandLineSettings settings) throws RunnerException {
+		TimeValue time = TimeValue.seconds(settings.number("seconds"));
+		ChainedOptionsBuilder options = new OptionsBuilder().include(settings.text("include"))
+			.forks(settings.number("forks"))
+			.warmupIterations(settings.number("warmups"))
 			.warmupTime(time)
-			.measurementIterations(words.number("iterations"))
+			.measurementIterations(settings.number("iterations"))
 			.measurementTime(time)
 			.jvmArgs("-Xmx1g")
 			.addProfiler(GCProfiler.class);
-		Results results = new Results();
+		ExperimentResults results = new ExperimentResults();
 		for (RunResult run : new Runner(options.build()).run()) {
 			String name = nameOf(run);
 			results.add(name, NANOS, run.getPrimaryResult().getScore());
@@ -97,12 +97,12 @@ public final class Microbenchmarks {
 	}
 
 	/** Writes the table, unless there are no results. */
-	static void write(Results results, Section section) {
+	static void write(ExperimentResults results, MarkdownPageBuilder section) {
 		Map<String, String> names = new LinkedHashMap<>();
 		List<String> groups = results.groups();
 		groups.stream().filter((name) -> !name.startsWith(FLOOR)).forEach((name) -> names.put(name, floorOf(name)));
 		List<List<String>> rows = new ArrayList<>();
-		new TreeMap<>(names).forEach((name, floor) -> rows.add(List.of(words(name), number(results, name, NANOS),
+		new TreeMap<>(names).forEach((name, floor) -> rows.add(List.of(displayName(name), number(results, name, NANOS),
 				number(results, floor, NANOS), number(results, name, ALLOCATED), number(results, floor, ALLOCATED))));
 		if (!rows.isEmpty()) {
 			section.heading(3, "Single operations")
@@ -116,12 +116,12 @@ public final class Microbenchmarks {
 		return FLOOR + name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
 	}
 
-	private static String number(Results results, String name, String metric) {
-		return Numbers.fixed(results.sample(name, metric).median(), 0);
+	private static String number(ExperimentResults results, String name, String metric) {
+		return ReportNumberFormat.fixed(results.sample(name, metric).median(), 0);
 	}
 
 	/** Converts a camel-case name to lowercase words. */
-	private static String words(String name) {
+	private static String displayName(String name) {
 		String[] parts = name.split(" ", 2);
 		String text = parts[0].replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);
 		return (parts.length > 1) ? text + ", " + parts[1] : text;

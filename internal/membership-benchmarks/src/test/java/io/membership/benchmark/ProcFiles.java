@@ -33,8 +33,8 @@ final class ProcFiles {
 	}
 
 	/** Returns the machine's CPU time since boot. */
-	static Processors processors() throws IOException {
-		return Processors.of(Files.readString(Path.of("/proc/stat")));
+	static CpuTimes cpuTimes() throws IOException {
+		return CpuTimes.of(Files.readString(Path.of("/proc/stat")));
 	}
 
 	/** Returns the total CPU time of the processes in seconds. */
@@ -50,14 +50,14 @@ final class ProcFiles {
 	}
 
 	/** Returns the outgoing IPv4 traffic of the processes' network namespaces. */
-	static Sent sent(List<Long> pids) throws IOException {
+	static Traffic sent(List<Long> pids) throws IOException {
 		long packets = 0;
 		long bytes = 0;
 		for (long pid : pids) {
 			packets += counter(Path.of("/proc/" + pid + "/net/snmp"), "Ip:", "OutRequests");
 			bytes += counter(Path.of("/proc/" + pid + "/net/netstat"), "IpExt:", "OutOctets");
 		}
-		return new Sent(packets, bytes);
+		return new Traffic(packets, bytes);
 	}
 
 	/**
@@ -78,7 +78,7 @@ final class ProcFiles {
 	 * @param packets the number of IP packets
 	 * @param bytes their size, including IP headers
 	 */
-	record Sent(long packets, long bytes) {
+	record Traffic(long packets, long bytes) {
 
 	}
 
@@ -88,19 +88,19 @@ final class ProcFiles {
 	 * @param idle the idle ticks
 	 * @param total all ticks
 	 */
-	record Processors(long idle, long total) {
+	record CpuTimes(long idle, long total) {
 
-		static Processors of(String stat) {
+		static CpuTimes of(String stat) {
 			long[] times = Arrays.stream(stat.lines().findFirst().orElse("").split(" +", -1))
 				.skip(1)
 				.limit(TIMES)
 				.mapToLong(Long::parseLong)
 				.toArray();
-			return new Processors(times[IDLE_TIME] + times[DISK_TIME], Arrays.stream(times).sum());
+			return new CpuTimes(times[IDLE_TIME] + times[DISK_TIME], Arrays.stream(times).sum());
 		}
 
 		/** Returns the idle fraction since an earlier sample. */
-		double idleSince(Processors before) {
+		double idleSince(CpuTimes before) {
 			long passed = this.total - before.total;
 			return (passed > 0) ? (double) (this.idle - before.idle) / passed : 0;
 		}

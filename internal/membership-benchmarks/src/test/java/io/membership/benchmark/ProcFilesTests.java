@@ -11,9 +11,9 @@ class ProcFilesTests {
 
 	@Test
 	void waitingForADiskIsIdleAndGuestsCountOnce() {
-		ProcFiles.Processors before = ProcFiles.Processors.of("cpu  10 1 10 70 5 1 1 2 3 4\ncpu0 1 1 1 1 1 1 1 1 1 1");
-		assertThat(before).isEqualTo(new ProcFiles.Processors(75, 100));
-		ProcFiles.Processors after = ProcFiles.Processors.of("cpu  30 1 10 140 15 1 1 2 9 9");
+		ProcFiles.CpuTimes before = ProcFiles.CpuTimes.of("cpu  10 1 10 70 5 1 1 2 3 4\ncpu0 1 1 1 1 1 1 1 1 1 1");
+		assertThat(before).isEqualTo(new ProcFiles.CpuTimes(75, 100));
+		ProcFiles.CpuTimes after = ProcFiles.CpuTimes.of("cpu  30 1 10 140 15 1 1 2 9 9");
 		assertThat(after.idleSince(before)).isEqualTo(0.8);
 		assertThat(after.idleSince(after)).isZero();
 	}

@@ -24,10 +24,10 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Decoded;
-import io.membership.wire.Sealing;
+import io.membership.message.RumorSupplement;
+import io.membership.wire.DecodeResult;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedPeers implements AutoCloseable {
 
 	/** The capability bits that the simulated members announce. */
-	private static final int ABILITIES = 7;
+	private static final int CAPABILITIES = 7;
 
 	private static final int PORT = 3301;
 
@@ -55,15 +55,15 @@ final class SimulatedPeers implements AutoCloseable {
 
 	private final Selector selector = Selector.open();
 
-	private final DatagramCodec reading = new DatagramCodec(Sealing.none());
+	private final PacketCodec decoder = new PacketCodec(PacketCipher.none());
 
-	private final DatagramCodec answering = new DatagramCodec(Sealing.none());
+	private final PacketCodec ackEncoder = new PacketCodec(PacketCipher.none());
 
-	private final DatagramCodec asking = new DatagramCodec(Sealing.none());
+	private final PacketCodec pingEncoder = new PacketCodec(PacketCipher.none());
 
 	private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
 
-	private final AtomicLong answers = new AtomicLong();
+	private final AtomicLong acks = new AtomicLong();
 
 	private final Thread thread = new Thread(this::serve, "peers");
 
@@ -102,19 +102,20 @@ final class SimulatedPeers implements AutoCloseable {
 	}
 
 	/** Returns the number of ACKs received from the node. */
-	long answers() {
-		return this.answers.get();
+	long acks() {
+		return this.acks.get();
 	}
 
 	/** Gossips all simulated members to the node. */
-	void introduce() throws IOException, InterruptedException {
+	void announce() throws IOException, InterruptedException {
 		for (int from = 0; from < this.uris.size(); from += RUMORS) {
 			List<Rumor> rumors = this.uris.subList(from, Math.min(from + RUMORS, this.uris.size()))
 				.stream()
 				.map(this::alive)
 				.toList();
 			this.channels.get(0)
-				.send(ByteBuffer.wrap(this.asking.encode(new Message.Gossip(this.uris.get(0), rumors), this.nodeUri)),
+				.send(ByteBuffer
+					.wrap(this.pingEncoder.encode(new Message.Gossip(this.uris.get(0), rumors), this.nodeUri)),
 						this.node);
 			// Pause so that the node's socket buffer does not overflow
 			TimeUnit.MILLISECONDS.sleep(2);
@@ -122,8 +123,8 @@ final class SimulatedPeers implements AutoCloseable {
 	}
 
 	private Rumor alive(MemberUri uri) {
-		return new Rumor(uri, MemberStatus.ALIVE, 1, this.asking.emptyPayload(), 0,
-				Supplement.ofSelf(ABILITIES, uri.hashCode() & 0xffff_ffffL));
+		return new Rumor(uri, MemberStatus.ALIVE, 1, this.pingEncoder.emptyPayload(), 0,
+				RumorSupplement.ofSelf(CAPABILITIES, uri.hashCode() & 0xffff_ffffL));
 	}
 
 	/**
@@ -147,18 +148,19 @@ final class SimulatedPeers implements AutoCloseable {
 				MemberUri from = this.uris.get(this.next);
 				Message ping = full ? fullPing(from)
 						: new Message.ShortPing(from, sent & 0xffff_ffffL, this.digest, List.of());
-				this.channels.get(this.next).send(ByteBuffer.wrap(this.asking.encode(ping, this.nodeUri)), this.node);
+				this.channels.get(this.next)
+					.send(ByteBuffer.wrap(this.pingEncoder.encode(ping, this.nodeUri)), this.node);
 			}
 		}
 	}
 
 	private Message fullPing(MemberUri from) {
 		return new Message.Ping(from, new ProbeData(from, this.nodeUri, now(), ProbeData.UNKNOWN,
-				Map.of(ProbeData.SOURCE_INTRODUCTION, introduction())), List.of(alive(from)));
+				Map.of(ProbeData.SOURCE_ANNOUNCEMENT, introduction())), List.of(alive(from)));
 	}
 
 	private List<Object> introduction() {
-		return List.of((long) ABILITIES, this.digest);
+		return List.of((long) CAPABILITIES, this.digest);
 	}
 
 	private static long now() {
@@ -187,11 +189,11 @@ final class SimulatedPeers implements AutoCloseable {
 		this.buffer.clear();
 		SocketAddress from = channel.receive(this.buffer);
 		while (from != null) {
-			if (this.reading.decode(this.buffer.array(),
-					this.buffer.position()) instanceof Decoded.Understood understood) {
+			if (this.decoder.decode(this.buffer.array(),
+					this.buffer.position()) instanceof DecodeResult.Success understood) {
 				Message answer = answer(understood.message(), self);
 				if (answer != null) {
-					channel.send(ByteBuffer.wrap(this.answering.encode(answer, this.nodeUri)), from);
+					channel.send(ByteBuffer.wrap(this.ackEncoder.encode(answer, this.nodeUri)), from);
 				}
 			}
 			this.buffer.clear();
@@ -206,21 +208,21 @@ final class SimulatedPeers implements AutoCloseable {
 		}
 		if (message instanceof Message.Ping ping) {
 			Map<Object, Object> extra = new LinkedHashMap<>(ping.data().extra());
-			if (extra.get(ProbeData.SOURCE_INTRODUCTION) instanceof List<?> introduction && introduction.size() > 1
+			if (extra.get(ProbeData.SOURCE_ANNOUNCEMENT) instanceof List<?> introduction && introduction.size() > 1
 					&& introduction.get(1) instanceof Number number) {
 				this.digest = number.longValue();
 			}
-			extra.put(ProbeData.TARGET_INTRODUCTION, introduction());
+			extra.put(ProbeData.TARGET_ANNOUNCEMENT, introduction());
 			ProbeData data = new ProbeData(ping.data().source(), ping.data().target(), ping.data().sentAt(), now(),
 					extra);
 			return new Message.Ack(self, data, List.of(alive(self)));
 		}
 		if (message instanceof Message.ShortAck ack) {
 			this.digest = ack.digest();
-			this.answers.incrementAndGet();
+			this.acks.incrementAndGet();
 		}
 		else if (message instanceof Message.Ack) {
-			this.answers.incrementAndGet();
+			this.acks.incrementAndGet();
 		}
 		return null;
 	}

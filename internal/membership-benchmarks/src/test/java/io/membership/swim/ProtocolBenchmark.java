@@ -10,9 +10,8 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.publication.Publications;
-import io.membership.swim.SwimProtocol;
-import io.membership.wire.Decoded;
+import io.membership.publication.EventBroadcaster;
+import io.membership.wire.DecodeResult;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -30,16 +29,16 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ProtocolBenchmark {
 
-	private static final MemberUri SELF = Crowd.uri(0);
+	private static final MemberUri SELF = RumorFixtures.uri(0);
 
 	@Param({ "10", "1000", "10000" })
 	int members;
 
-	private final QuietEnvironment environment = new QuietEnvironment();
+	private final StubEnvironment environment = new StubEnvironment();
 
 	private SwimProtocol extended;
 
-	private SwimProtocol reference;
+	private SwimProtocol tarantoolMode;
 
 	private byte[] fullPing;
 
@@ -55,20 +54,20 @@ public class ProtocolBenchmark {
 
 	@Setup
 	public void begin() {
-		List<Rumor> all = Crowd.of(this.members);
+		List<Rumor> all = RumorFixtures.of(this.members);
 		this.extended = protocol(MembershipOptions.DEFAULTS, all);
-		this.reference = protocol(MembershipOptions.REFERENCE, all);
-		List<Rumor> some = Crowd.some(this.members, Crowd.RUMORS, 1);
-		ProbeData data = ProbeData.of(Crowd.uri(1), SELF, this.environment.nowMicros());
-		this.fullPing = this.environment.codec().encode(new Message.Ping(Crowd.uri(1), data, some));
-		this.shortPing = this.environment.codec().encode(new Message.ShortPing(Crowd.uri(1), 1, 2, List.of()));
-		this.known = new Message.Gossip(Crowd.uri(1), some);
+		this.tarantoolMode = protocol(MembershipOptions.REFERENCE, all);
+		List<Rumor> some = RumorFixtures.some(this.members, RumorFixtures.RUMORS, 1);
+		ProbeData data = ProbeData.of(RumorFixtures.uri(1), SELF, this.environment.nowMicros());
+		this.fullPing = this.environment.codec().encode(new Message.Ping(RumorFixtures.uri(1), data, some));
+		this.shortPing = this.environment.codec().encode(new Message.ShortPing(RumorFixtures.uri(1), 1, 2, List.of()));
+		this.known = new Message.Gossip(RumorFixtures.uri(1), some);
 		this.mentioned = some.stream().map(Rumor::uri).toList();
 		all.forEach((member) -> this.map.put(member.uri(), member));
 	}
 
 	private SwimProtocol protocol(MembershipOptions options, List<Rumor> members) {
-		SwimProtocol protocol = new SwimProtocol(this.environment, options, SELF, Publications::new);
+		SwimProtocol protocol = new SwimProtocol(this.environment, options, SELF, EventBroadcaster::new);
 		protocol.remember(members);
 		protocol.appear(1, this.environment.format().emptyPayload());
 		return protocol;
@@ -77,7 +76,7 @@ public class ProtocolBenchmark {
 	/** Decodes and merges a full PING, then builds and encodes a full ACK. */
 	@Benchmark
 	public byte[] answerAFullPing() {
-		return answer(this.reference, this.fullPing);
+		return answer(this.tarantoolMode, this.fullPing);
 	}
 
 	/** Responds to a short PING, which members use when they compare digests. */
@@ -86,8 +85,8 @@ public class ProtocolBenchmark {
 		return answer(this.extended, this.shortPing);
 	}
 
-	private byte[] answer(SwimProtocol protocol, byte[] datagram) {
-		Decoded.Understood decoded = (Decoded.Understood) this.environment.codec().decode(datagram, datagram.length);
+	private byte[] answer(SwimProtocol protocol, byte[] packet) {
+		DecodeResult.Success decoded = (DecodeResult.Success) this.environment.codec().decode(packet, packet.length);
 		protocol.inbox().receive(decoded.message());
 		return this.environment.lastSent();
 	}
@@ -102,14 +101,15 @@ public class ProtocolBenchmark {
 	public void mergeNews() {
 		this.incarnation++;
 		this.extended.inbox()
-			.receive(new Message.Gossip(Crowd.uri(1), Crowd.some(this.members, Crowd.RUMORS, this.incarnation)));
+			.receive(new Message.Gossip(RumorFixtures.uri(1),
+					RumorFixtures.some(this.members, RumorFixtures.RUMORS, this.incarnation)));
 	}
 
 	/** Only creates the rumors, as the baseline for {@link #mergeNews()}. */
 	@Benchmark
 	public List<Rumor> floorOfMergeNews() {
 		this.incarnation++;
-		return Crowd.some(this.members, Crowd.RUMORS, this.incarnation);
+		return RumorFixtures.some(this.members, RumorFixtures.RUMORS, this.incarnation);
 	}
 
 	/**

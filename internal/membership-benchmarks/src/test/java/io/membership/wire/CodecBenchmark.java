@@ -29,11 +29,11 @@ public class CodecBenchmark {
 
 	private static final int FULL = 1472;
 
-	private final DatagramCodec codec = new DatagramCodec(Sealing.none());
+	private final PacketCodec codec = new PacketCodec(PacketCipher.none());
 
 	private Message message;
 
-	private byte[] datagram;
+	private byte[] packet;
 
 	@Setup
 	public void fill() {
@@ -42,7 +42,7 @@ public class CodecBenchmark {
 			rumors++;
 		}
 		this.message = ping(rumors);
-		this.datagram = encoded(rumors);
+		this.packet = encoded(rumors);
 	}
 
 	private byte[] encoded(int rumors) {
@@ -62,8 +62,8 @@ public class CodecBenchmark {
 	}
 
 	@Benchmark
-	public Decoded decode() {
-		return this.codec.decode(this.datagram, this.datagram.length);
+	public DecodeResult decode() {
+		return this.codec.decode(this.packet, this.packet.length);
 	}
 
 	@Benchmark
@@ -74,7 +74,7 @@ public class CodecBenchmark {
 	/** Copies the packet, as a baseline. */
 	@Benchmark
 	public byte[] floorOfDecode() {
-		return Arrays.copyOf(this.datagram, this.datagram.length);
+		return Arrays.copyOf(this.packet, this.packet.length);
 	}
 
 	/** Copies the packet, as a baseline. */

@@ -25,18 +25,18 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DocumentationTests {
 
-	private static Examples examples;
+	private static DocExampleChecker examples;
 
 	@BeforeAll
 	static void prepare(@TempDir Path output) throws IOException {
-		examples = new Examples(output);
+		examples = new DocExampleChecker(output);
 	}
 
 	@TestFactory
 	Stream<DynamicTest> examplesWork() {
-		return Documents.all()
+		return DocumentationFiles.all()
 			.stream()
-			.flatMap((file) -> Example.in(file, Documents.read(file)).stream())
+			.flatMap((file) -> MarkdownCodeBlock.parseAll(file, DocumentationFiles.read(file)).stream())
 			.map((example) -> DynamicTest.dynamicTest(example.toString(),
 					() -> assertThat(examples.problems(example)).as(example.toString()).isEmpty()));
 	}
@@ -46,31 +46,34 @@ class DocumentationTests {
 			"example/src/main/java/com/example/orders/OrdersApplication.java, java",
 			"example/src/main/resources/application.yaml, yaml", "monitoring/prometheus.yml, yaml" })
 	void filesToCopyWork(String name, String language) throws Exception {
-		Path file = Documents.ROOT.resolve("docs").resolve(name);
+		Path file = DocumentationFiles.ROOT.resolve("docs").resolve(name);
 
-		assertThat(examples.problems(new Example(file, 1, language, "", "", Documents.read(file)))).isEmpty();
+		assertThat(examples.problems(new MarkdownCodeBlock(file, 1, language, "", "", DocumentationFiles.read(file))))
+			.isEmpty();
 	}
 
 	@Test
 	void referencedTestsExist() {
 		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement))(?:#(\\w+))?");
-		String page = Documents.read(Documents.ROOT.resolve("docs/measuring.md"));
+		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/measuring.md"));
 
 		assertThat(test.matcher(page).results()).isNotEmpty()
-			.allSatisfy((found) -> assertThat(Sources.haveTest(found.group(1), Objects.toString(found.group(2), "")))
+			.allSatisfy((found) -> assertThat(
+					SourceCodeSearch.containsTest(found.group(1), Objects.toString(found.group(2), "")))
 				.as(found.group())
 				.isTrue());
 	}
 
 	@Test
 	void linkTargetsExist() {
-		assertThat(Documents.all()).allSatisfy((file) -> assertThat(Links.broken(file)).as(file.toString()).isEmpty());
+		assertThat(DocumentationFiles.all())
+			.allSatisfy((file) -> assertThat(MarkdownLinkChecker.broken(file)).as(file.toString()).isEmpty());
 	}
 
 	/** Checks the table whose first column quotes fragments of log messages. */
 	@Test
 	void quotedLogMessagesExistInSources() {
-		String guide = Documents.read(Documents.ROOT.resolve("docs/guide.md"));
+		String guide = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/guide.md"));
 		int begin = guide.indexOf("| line |");
 		String table = guide.substring(begin, guide.indexOf("\n\n", begin));
 		List<String> quotes = Pattern.compile("(?m)^\\|([^|]+)\\|")
@@ -80,22 +83,22 @@ class DocumentationTests {
 			.map((quote) -> quote.group(1))
 			.toList();
 		assertThat(quotes).hasSizeGreaterThan(10);
-		assertThat(quotes).allSatisfy((quote) -> assertThat(Sources.say(quote)).isTrue());
+		assertThat(quotes).allSatisfy((quote) -> assertThat(SourceCodeSearch.containsText(quote)).isTrue());
 	}
 
 	@Test
 	void drawingsAreWellFormed() throws Exception {
-		for (Path drawing : Documents.below("docs", ".svg")) {
+		for (Path drawing : DocumentationFiles.under("docs", ".svg")) {
 			DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(drawing.toFile());
 		}
 	}
 
 	@Test
 	void findsDocumentsAndExamples() {
-		assertThat(Documents.all()).hasSizeGreaterThan(10);
-		List<Example> found = Documents.all()
+		assertThat(DocumentationFiles.all()).hasSizeGreaterThan(10);
+		List<MarkdownCodeBlock> found = DocumentationFiles.all()
 			.stream()
-			.flatMap((file) -> Example.in(file, Documents.read(file)).stream())
+			.flatMap((file) -> MarkdownCodeBlock.parseAll(file, DocumentationFiles.read(file)).stream())
 			.toList();
 		assertThat(found).hasSizeGreaterThan(70);
 	}

@@ -50,15 +50,15 @@ class EndpointSamplesTests {
 	void samplesMatchRealResponses() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(JacksonEndpointAutoConfiguration.class))
 			.run((context) -> {
-				Map<String, Object> answers = answersAfterACrash();
-				for (Map.Entry<String, Object> answer : answers.entrySet()) {
-					compare(answer.getKey(), answer.getValue(), context.getBean(EndpointJsonMapper.class).get());
+				Map<String, Object> responses = responsesAfterCrash();
+				for (Map.Entry<String, Object> response : responses.entrySet()) {
+					compare(response.getKey(), response.getValue(), context.getBean(EndpointJsonMapper.class).get());
 				}
-				assertThat(Documents.below("docs/endpoints", ".json")).hasSize(answers.size());
+				assertThat(DocumentationFiles.under("docs/endpoints", ".json")).hasSize(responses.size());
 			});
 	}
 
-	private static Map<String, Object> answersAfterACrash() {
+	private static Map<String, Object> responsesAfterCrash() {
 		VirtualNetwork network = new VirtualNetwork(42);
 		VirtualHost host = network.host("app1");
 		MembershipHistory history = new MembershipHistory(256, Clock.fixed(NOW, ZoneOffset.UTC), (member) -> "orders");
@@ -102,13 +102,13 @@ class EndpointSamplesTests {
 			.start();
 	}
 
-	private static void compare(String name, Object answer, JsonMapper mapper) throws IOException {
-		Path sample = Documents.ROOT.resolve("docs/endpoints/" + name + ".json");
-		String json = mapper.writerWithDefaultPrettyPrinter().writeValueAsString(answer);
+	private static void compare(String name, Object response, JsonMapper mapper) throws IOException {
+		Path sample = DocumentationFiles.ROOT.resolve("docs/endpoints/" + name + ".json");
+		String json = mapper.writerWithDefaultPrettyPrinter().writeValueAsString(response);
 		if (Boolean.getBoolean("membership.docs.update")) {
 			Files.writeString(sample, json + "\n");
 		}
-		assertThat(fields(name, mapper.readTree(Documents.read(sample))))
+		assertThat(fields(name, mapper.readTree(DocumentationFiles.read(sample))))
 			.hasSameElementsAs(fields(name, mapper.readTree(json)).toList());
 	}
 

@@ -38,9 +38,9 @@ class KubernetesManifestsTests {
 	/** Spring Boot's default timeout for the web server's graceful shutdown. */
 	private static final long SHUTDOWN_SECONDS = 30;
 
-	private final List<HasMetadata> manifests = Documents.below("docs/kubernetes", ".yaml")
+	private final List<HasMetadata> manifests = DocumentationFiles.under("docs/kubernetes", ".yaml")
 		.stream()
-		.map(Documents::read)
+		.map(DocumentationFiles::read)
 		.flatMap((text) -> KubernetesManifests.read(text).stream())
 		.toList();
 
@@ -63,9 +63,9 @@ class KubernetesManifestsTests {
 
 	@Test
 	void theDocumentNamesEachManifest() {
-		String document = Documents.read(Documents.ROOT.resolve("docs/kubernetes.md"));
-		for (Path file : Documents.below("docs/kubernetes", ".yaml")) {
-			String link = Documents.ROOT.resolve("docs").relativize(file).toString().replace('\\', '/');
+		String document = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/kubernetes.md"));
+		for (Path file : DocumentationFiles.under("docs/kubernetes", ".yaml")) {
+			String link = DocumentationFiles.ROOT.resolve("docs").relativize(file).toString().replace('\\', '/');
 			assertThat(document).contains("(" + link + ")");
 		}
 	}
@@ -73,7 +73,8 @@ class KubernetesManifestsTests {
 	@Test
 	void egressPolicyMirrorsIngressAndAllowsDns() {
 		NetworkPolicySpec in = only(NetworkPolicy.class).getSpec();
-		String egress = Documents.read(Documents.ROOT.resolve("docs/kubernetes/optional/egress.yaml"));
+		String egress = DocumentationFiles
+			.read(DocumentationFiles.ROOT.resolve("docs/kubernetes/optional/egress.yaml"));
 		NetworkPolicySpec out = ((NetworkPolicy) KubernetesManifests.read(egress).get(0)).getSpec();
 
 		assertThat(out.getPodSelector()).isEqualTo(in.getPodSelector());
@@ -136,7 +137,7 @@ class KubernetesManifestsTests {
 	@Test
 	void aNodeStartsWithTheConfiguration() throws IOException {
 		String configuration = only(ConfigMap.class).getData().get("application.yaml");
-		assertThat(new ConfigurationExamples(PropertyMetadata.read()).problemsOfYaml(configuration)).isEmpty();
+		assertThat(new ConfigurationExampleChecker(PropertyMetadata.read()).problemsOfYaml(configuration)).isEmpty();
 		assertThat(configuration).contains("dns:///membership-headless:" + MEMBERSHIP);
 	}
 
@@ -153,7 +154,7 @@ class KubernetesManifestsTests {
 	@Test
 	void secretMatchesTheDocumentedCommand() {
 		SecretKeySelector key = variable("MESH_KEY").getValueFrom().getSecretKeyRef();
-		assertThat(Documents.read(Documents.ROOT.resolve("docs/kubernetes.md")))
+		assertThat(DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/kubernetes.md")))
 			.contains("create secret generic " + key.getName() + " --from-literal=" + key.getKey() + "=");
 	}
 

@@ -52,9 +52,9 @@ class ModulePathTests {
 	void aSimulationRunsOnTheModulePath() throws Exception {
 		Object builder = modules().loadClass("io.membership.test.SimulatedMesh").getMethod("builder").invoke(null);
 		builder.getClass().getMethod("size", int.class).invoke(builder, 3);
-		Object mesh = builder.getClass().getMethod("build").invoke(builder);
-		mesh.getClass().getMethod("startJoined").invoke(mesh);
-		Object outcome = mesh.getClass().getMethod("run", Duration.class).invoke(mesh, Duration.ofSeconds(5));
+		Object cluster = builder.getClass().getMethod("build").invoke(builder);
+		cluster.getClass().getMethod("startJoined").invoke(cluster);
+		Object outcome = cluster.getClass().getMethod("run", Duration.class).invoke(cluster, Duration.ofSeconds(5));
 
 		assertThat(outcome).isNotNull();
 	}
@@ -64,8 +64,9 @@ class ModulePathTests {
 	 * descriptors are added during packaging.
 	 */
 	private static ClassLoader modules() {
-		assumeThat(ClassPath.elements()).noneMatch((element) -> element.endsWith("membership-core/target/classes"));
-		Path[] jars = ClassPath.elements()
+		assumeThat(AvailableArtifacts.elements())
+			.noneMatch((element) -> element.endsWith("membership-core/target/classes"));
+		Path[] jars = AvailableArtifacts.elements()
 			.stream()
 			.filter((element) -> JARS.stream().anyMatch((jar) -> element.getFileName().toString().startsWith(jar)))
 			.toArray(Path[]::new);

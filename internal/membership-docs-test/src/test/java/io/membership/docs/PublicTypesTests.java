@@ -40,9 +40,9 @@ class PublicTypesTests {
 	private static final Pattern OF_SPRING_BOOT = Pattern.compile(
 			"(?m)^@(?:AutoConfiguration|ManagementContextConfiguration|ConfigurationProperties|\\w*Endpoint\\w*)\\b");
 
-	private static final Set<String> MANUAL = Documents.below("docs", ".md")
+	private static final Set<String> MANUAL = DocumentationFiles.under("docs", ".md")
 		.stream()
-		.map(Documents::read)
+		.map(DocumentationFiles::read)
 		.flatMap(Pattern.compile("\\W+")::splitAsStream)
 		.collect(Collectors.toSet());
 
@@ -51,11 +51,12 @@ class PublicTypesTests {
 			"membership-spring-boot-test" })
 	void aNewPublicTypeIsInTheManual(String module) throws IOException {
 		String sources = module + "/src/main/java";
-		try (ZipFile release = new ZipFile(Documents.ROOT.resolve("compatibility/" + module + ".jar").toFile())) {
-			assertThat(Documents.below(sources, ".java")).isNotEmpty().allSatisfy((file) -> {
-				Path path = Documents.ROOT.resolve(sources).relativize(file);
+		try (ZipFile release = new ZipFile(
+				DocumentationFiles.ROOT.resolve("compatibility/" + module + ".jar").toFile())) {
+			assertThat(DocumentationFiles.under(sources, ".java")).isNotEmpty().allSatisfy((file) -> {
+				Path path = DocumentationFiles.ROOT.resolve(sources).relativize(file);
 				String type = path.toString().replace('\\', '/').replace(".java", "");
-				if (isUndeclared(type, Documents.read(file))) {
+				if (isUndeclared(type, DocumentationFiles.read(file))) {
 					assertThat(wasPublic(release, type)).withFailMessage(
 							"%s is public. Name it in docs/ if it is supported API; otherwise make it package-private, or move it to an internal package.",
 							type)

@@ -81,7 +81,7 @@ final class Nginx implements AutoCloseable {
 		Nginx nginx = new Nginx(process, port);
 		await().until(() -> {
 			assertThat(process.isAlive()).as(() -> read(output)).isTrue();
-			return nginx.answers();
+			return nginx.acceptsConnections();
 		});
 		return nginx;
 	}
@@ -101,7 +101,7 @@ final class Nginx implements AutoCloseable {
 		}
 	}
 
-	private boolean answers() {
+	private boolean acceptsConnections() {
 		try (Socket socket = new Socket()) {
 			socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), this.port));
 			return true;

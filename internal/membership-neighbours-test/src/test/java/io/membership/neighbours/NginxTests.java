@@ -57,13 +57,14 @@ class NginxTests {
 	void eventsAreNotBuffered(WebApplicationType type) throws IOException {
 		try (ConfigurableApplicationContext application = start(type);
 				Nginx nginx = Nginx.start(this.folder, port(application));
-				StreamedLines news = StreamedLines.of(nginx.uri("/ops/membership/events"), CREDENTIALS)) {
-			await().until(() -> news.read().contains("event: state"));
+				ServerSentEventReader events = ServerSentEventReader.of(nginx.uri("/ops/membership/events"),
+						CREDENTIALS)) {
+			await().until(() -> events.read().contains("event: state"));
 			String seed = application.getBean(Membership.class).myself().uri().toString();
 			try (Membership other = Membership.builder().bindAddress("127.0.0.1").port(0).seeds(seed).start()) {
 				String uri = other.myself().uri().toString();
 				await().atMost(Duration.ofSeconds(5))
-					.until(() -> news.read()
+					.until(() -> events.read()
 						.stream()
 						.anyMatch((line) -> line.startsWith("data") && line.contains(uri)));
 			}

@@ -114,7 +114,7 @@ final class Prometheus implements AutoCloseable {
 	}
 
 	/** Returns the number of targets that are up. */
-	long answering() throws IOException, InterruptedException {
+	long countTargetsUp() throws IOException, InterruptedException {
 		return get("/api/v1/targets").findValuesAsString("health").stream().filter("up"::equals).count();
 	}
 

@@ -57,7 +57,7 @@ class PrometheusTests {
 			.get(0);
 		this.prometheus.scrape(Map.of("billing", List.of(port(this.billing)), "stock", List.of(port(this.stock)),
 				"orders", List.of(this.orders.getPort())));
-		soon().until(() -> this.prometheus.answering() == 3);
+		soon().until(() -> this.prometheus.countTargetsUp() == 3);
 	}
 
 	@AfterEach

@@ -29,13 +29,13 @@ class ScrapedApplication {
 	/**
 	 * Returns the common properties of an instance, overridden by the given properties.
 	 */
-	static List<String> properties(String name, String... more) {
+	static List<String> properties(String name, String... overrides) {
 		List<String> properties = new ArrayList<>(List.of("spring.application.name=" + name, "server.port=0",
 				"server.address=127.0.0.1", "membership.address=127.0.0.1", "membership.port=0",
 				"membership.cluster-name=shop", "management.endpoints.web.exposure.include=prometheus",
 				"spring.security.user.name=" + USER, "spring.security.user.password=" + PASSWORD,
 				"spring.main.banner-mode=off", "logging.level.root=warn"));
-		for (String property : more) {
+		for (String property : overrides) {
 			String key = property.substring(0, property.indexOf('=') + 1);
 			properties.removeIf((other) -> other.startsWith(key));
 			properties.add(property);
@@ -44,13 +44,13 @@ class ScrapedApplication {
 	}
 
 	/** Starts the application in a new process. */
-	static Process start(String name, String... more) throws IOException {
+	static Process start(String name, String... overrides) throws IOException {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
 						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp",
 						System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
 						ScrapedApplication.class.getName()));
-		properties(name, more).forEach((property) -> command.add("--" + property));
+		properties(name, overrides).forEach((property) -> command.add("--" + property));
 		return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Redirect.INHERIT).start();
 	}
 

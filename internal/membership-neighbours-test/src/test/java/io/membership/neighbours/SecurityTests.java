@@ -124,10 +124,10 @@ class SecurityTests {
 	@Test
 	void aPageThatIsOpenedAndClosedLeavesNoErrorInTheLog(CapturedOutput output) throws IOException {
 		String credentials = "Basic " + HttpHeaders.encodeBasicAuth("operator", PASSWORD, null);
-		try (StreamedLines news = StreamedLines.of(URI.create(this.url + "/membership/events"), "Authorization",
-				credentials)) {
-			await().until(() -> news.read().contains("event: state"));
-			assertThat(news.header("X-Frame-Options")).isEqualTo("DENY");
+		try (ServerSentEventReader events = ServerSentEventReader.of(URI.create(this.url + "/membership/events"),
+				"Authorization", credentials)) {
+			await().until(() -> events.read().contains("event: state"));
+			assertThat(events.header("X-Frame-Options")).isEqualTo("DENY");
 		}
 		assertThat(output).doesNotContain("ERROR", "Exception");
 	}

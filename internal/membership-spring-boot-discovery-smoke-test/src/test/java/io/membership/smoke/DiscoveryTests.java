@@ -73,7 +73,8 @@ class DiscoveryTests {
 				.map(Class::getName))
 				.noneMatch((name) -> name.startsWith("io.membership")
 						&& !name.startsWith("io.membership.spring.boot.autoconfigure.ownership")
-						&& !name.endsWith(".MeshTracing")
+						&& !name.endsWith(".ClusterTracing")
+						&& !name.startsWith("io.membership.spring.boot.autoconfigure.internal.exclusive")
 						&& !name.startsWith("io.membership.spring.boot.autoconfigure.exclusive"));
 			assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
 		}

@@ -22,7 +22,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.observation.Observation;
@@ -101,7 +101,7 @@ class ExportedTracesTests {
 		this.collector.start();
 		this.sender = run(Shop.class, "membership.bus.in-turn=true");
 		this.receiver = run(Shop.class, seed(), "membership.bus.in-turn=true", "spring.main.lazy-initialization=true");
-		awaitHearing(this.sender, this.receiver);
+		awaitDelivery(this.sender, this.receiver);
 	}
 
 	@AfterAll
@@ -115,7 +115,7 @@ class ExportedTracesTests {
 	void traceContinuesInReceiverAndItsLog(CapturedOutput log) {
 		List<PublishedEvent> wire = new CopyOnWriteArrayList<>();
 		this.receiver.getBean(Membership.class).addPublishedEventListener(wire::add);
-		String trace = tellEverything(this.sender, this.receiver, "fail");
+		String trace = sendAllEventTypes(this.sender, this.receiver, "fail");
 		awaitSpans(trace, "note publish", "note process", "membership.cache publish", "membership.cache process",
 				"membership.bus.shop publish", "membership.bus.shop process");
 		await().untilAsserted(() -> assertThat(log.getAll()).containsPattern(trace + ".*Heard fail")
@@ -135,37 +135,39 @@ class ExportedTracesTests {
 
 	@Test
 	void aReleaseWithoutTracingExchangesEventsWithThisBuild() throws Exception {
-		try (Released released = new Released("engines/02-16db160.jar", "autoconfigure-16db160.jar");
+		try (ReleasedJarsClassLoader released = new ReleasedJarsClassLoader("engines/02-16db160.jar",
+				"autoconfigure-16db160.jar");
 				ConfigurableApplicationContext earlier = run(released.loadClass(Shop.class.getName()), seed())) {
 			assertThat(earlier.getBeanNamesForType(Membership.class)).isEmpty();
-			assertThat(released.getResource(MeshTracing.class.getName().replace('.', '/') + ".class")).isNull();
-			awaitHearing(this.sender, earlier);
-			awaitSpans(tellEverything(this.sender, earlier, "new"), "membership.cache process",
+			assertThat(released.getResource(ClusterTracing.class.getName().replace('.', '/') + ".class")).isNull();
+			awaitDelivery(this.sender, earlier);
+			awaitSpans(sendAllEventTypes(this.sender, earlier, "new"), "membership.cache process",
 					"membership.bus.shop process");
-			tellEverything(earlier, this.sender, "old");
+			sendAllEventTypes(earlier, this.sender, "old");
 		}
-		awaitDeparture();
+		awaitLeave();
 	}
 
 	@Test
 	void aTraceContinuesInTheLatestReleaseAndBack() throws Exception {
-		try (Released released = new Released("membership-core.jar", "membership-spring-boot-autoconfigure.jar");
+		try (ReleasedJarsClassLoader released = new ReleasedJarsClassLoader("membership-core.jar",
+				"membership-spring-boot-autoconfigure.jar");
 				ConfigurableApplicationContext latest = run(released.loadClass(Shop.class.getName()), seed())) {
 			assertThat(latest.getBeanNamesForType(Membership.class)).isEmpty();
-			awaitHearing(this.sender, latest);
-			awaitHearing(latest, this.sender);
-			String forth = tellEverything(this.sender, latest, "forth");
+			awaitDelivery(this.sender, latest);
+			awaitDelivery(latest, this.sender);
+			String forth = sendAllEventTypes(this.sender, latest, "forth");
 			// The receiver of this build exports one of these spans, and the release the
 			// other
 			await().untilAsserted(
 					() -> assertThat(this.exported).filteredOn((forth + " note process")::equals).hasSize(2));
-			String back = tellEverything(latest, this.sender, "back");
+			String back = sendAllEventTypes(latest, this.sender, "back");
 			awaitSpans(back, "note process", "membership.cache process", "membership.bus.shop process");
 		}
-		awaitDeparture();
+		awaitLeave();
 	}
 
-	private void awaitDeparture() {
+	private void awaitLeave() {
 		await().until(() -> this.sender.getBean(Membership.class)
 			.members()
 			.values()
@@ -178,7 +180,8 @@ class ExportedTracesTests {
 	 * Sends a cluster event, a cache eviction and a bus event, waits for all three, and
 	 * returns the trace ID.
 	 */
-	private String tellEverything(ConfigurableApplicationContext from, ConfigurableApplicationContext to, String text) {
+	private String sendAllEventTypes(ConfigurableApplicationContext from, ConfigurableApplicationContext to,
+			String text) {
 		Cache cache = to.getBean(CacheManager.class).getCache("prices");
 		cache.get(text, () -> 1);
 		cache.get("other", () -> 1);
@@ -212,7 +215,7 @@ class ExportedTracesTests {
 			.containsAll(Stream.of(names).map((name) -> trace + " " + name).toList()));
 	}
 
-	private static void awaitHearing(ConfigurableApplicationContext from, ConfigurableApplicationContext to) {
+	private static void awaitDelivery(ConfigurableApplicationContext from, ConfigurableApplicationContext to) {
 		await().until(() -> {
 			from.publishEvent("hello");
 			return heard(to).contains("note hello");
@@ -279,7 +282,7 @@ class ExportedTracesTests {
 
 		@Bean
 		static JsonMapperBuilderCustomizer timeless() {
-			return (builder) -> builder.addMixIn(ApplicationEvent.class, Timeless.class);
+			return (builder) -> builder.addMixIn(ApplicationEvent.class, IgnoreTimestampMixin.class);
 		}
 
 		@Bean
@@ -289,12 +292,12 @@ class ExportedTracesTests {
 
 		/** Creates the event here, because each version loads its own event class. */
 		@EventListener
-		Note say(String text) {
+		Note toClusterEvent(String text) {
 			return new Note(text);
 		}
 
 		@EventListener
-		void hear(RemoteEvent<Note> event) {
+		void onEvent(RemoteEvent<Note> event) {
 			String text = event.getPayload().text();
 			logger.info("Heard {}", text);
 			this.heard.add("note " + text);
@@ -302,13 +305,13 @@ class ExportedTracesTests {
 		}
 
 		@EventListener
-		void hear(EnvironmentChangeRemoteApplicationEvent event) {
+		void onEvent(EnvironmentChangeRemoteApplicationEvent event) {
 			this.heard.add("bus " + event.getValues().get("said"));
 		}
 
 		@Async
 		@EventListener
-		void hearAside(RemoteEvent<Note> event) {
+		void onEventAsync(RemoteEvent<Note> event) {
 			logger.info("Heard aside {}", event.getPayload().text());
 		}
 
@@ -318,7 +321,7 @@ class ExportedTracesTests {
 	 * Ignores the timestamp, which Spring Cloud Bus cannot deserialize with a strict
 	 * mapper.
 	 */
-	interface Timeless {
+	interface IgnoreTimestampMixin {
 
 		@JsonIgnore
 		long getTimestamp();
@@ -329,9 +332,9 @@ class ExportedTracesTests {
 	 * Loads the released jars instead of the current build, and its own copy of
 	 * {@link Shop}.
 	 */
-	private static final class Released extends URLClassLoader {
+	private static final class ReleasedJarsClassLoader extends URLClassLoader {
 
-		Released(String core, String autoconfigure) throws IOException {
+		ReleasedJarsClassLoader(String core, String autoconfigure) throws IOException {
 			super(new URL[] { jar(core), jar(autoconfigure),
 					Shop.class.getProtectionDomain().getCodeSource().getLocation() }, Shop.class.getClassLoader());
 		}

@@ -98,18 +98,18 @@ public final class LinePlot {
 		return this.lines.stream().flatMap((line) -> line.points.stream()).mapToDouble(Point::y);
 	}
 
-	private static Axis axis(DoubleStream values, boolean logarithmic) {
+	private static PlotAxis axis(DoubleStream values, boolean logarithmic) {
 		double[] sorted = values.filter((value) -> !logarithmic || value > 0).sorted().toArray();
 		if (sorted.length == 0) {
-			return logarithmic ? Axis.logarithmic(0.1, 1) : Axis.linear(1);
+			return logarithmic ? PlotAxis.logarithmic(0.1, 1) : PlotAxis.linear(1);
 		}
 		double largest = sorted[sorted.length - 1];
-		return logarithmic ? Axis.logarithmic(sorted[0], largest) : Axis.linear(largest);
+		return logarithmic ? PlotAxis.logarithmic(sorted[0], largest) : PlotAxis.linear(largest);
 	}
 
 	public String toSvg() {
-		Axis x = axis(xs(), this.logarithmicX);
-		Axis y = axis(ys(), this.logarithmicY);
+		PlotAxis x = axis(xs(), this.logarithmicX);
+		PlotAxis y = axis(ys(), this.logarithmicY);
 		StringBuilder svg = new StringBuilder();
 		svg.append(String.format(Locale.ROOT,
 				"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\""
@@ -122,14 +122,14 @@ public final class LinePlot {
 		text(svg, 0, 0, "text-anchor=\"middle\" transform=\"translate(18 " + (TOP + BOTTOM) / 2 + ") rotate(-90)\"",
 				this.yLabel);
 		for (double tick : x.ticks()) {
-			double at = acrossTo(x, tick);
-			rule(svg, at, TOP, at, BOTTOM);
-			text(svg, at, BOTTOM + 17, "text-anchor=\"middle\"", Axis.label(tick));
+			double at = toPixelX(x, tick);
+			gridLine(svg, at, TOP, at, BOTTOM);
+			text(svg, at, BOTTOM + 17, "text-anchor=\"middle\"", PlotAxis.label(tick));
 		}
 		for (double tick : y.ticks()) {
-			double at = downTo(y, tick);
-			rule(svg, LEFT, at, RIGHT, at);
-			text(svg, LEFT - 7, at + 4, "text-anchor=\"end\"", Axis.label(tick));
+			double at = toPixelY(y, tick);
+			gridLine(svg, LEFT, at, RIGHT, at);
+			text(svg, LEFT - 7, at + 4, "text-anchor=\"end\"", PlotAxis.label(tick));
 		}
 		for (int i = 0; i < this.lines.size(); i++) {
 			draw(svg, this.lines.get(i), i, x, y);
@@ -137,38 +137,38 @@ public final class LinePlot {
 		return svg.append("</svg>\n").toString().replace("\r\n", "\n");
 	}
 
-	private static double acrossTo(Axis x, double value) {
+	private static double toPixelX(PlotAxis x, double value) {
 		return LEFT + x.position(value) * (RIGHT - LEFT);
 	}
 
-	private static double downTo(Axis y, double value) {
+	private static double toPixelY(PlotAxis y, double value) {
 		return BOTTOM - y.position(value) * (BOTTOM - TOP);
 	}
 
-	private static void draw(StringBuilder svg, Line line, int number, Axis x, Axis y) {
+	private static void draw(StringBuilder svg, Line line, int number, PlotAxis x, PlotAxis y) {
 		boolean goal = line.name.equals("goal");
 		String color = goal ? "#cf222e" : COLORS.get(number % COLORS.size());
 		String dash = goal ? "3 3" : DASHES.get(number % DASHES.size());
-		String pen = "fill=\"none\" stroke=\"" + color + "\" stroke-width=\"2\""
+		String stroke = "fill=\"none\" stroke=\"" + color + "\" stroke-width=\"2\""
 				+ (dash.isEmpty() ? "" : " stroke-dasharray=\"" + dash + "\"");
-		svg.append("<polyline ").append(pen).append(" points=\"");
+		svg.append("<polyline ").append(stroke).append(" points=\"");
 		for (Point point : line.points) {
-			svg.append(String.format(Locale.ROOT, "%.1f,%.1f ", acrossTo(x, point.x), downTo(y, point.y)));
+			svg.append(String.format(Locale.ROOT, "%.1f,%.1f ", toPixelX(x, point.x), toPixelY(y, point.y)));
 		}
 		svg.append("\"/>\n");
 		if (line.marked) {
 			for (Point point : line.points) {
 				svg.append(String.format(Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>%n",
-						acrossTo(x, point.x), downTo(y, point.y), color));
+						toPixelX(x, point.x), toPixelY(y, point.y), color));
 			}
 		}
 		double legend = TOP + 10 + number * 19.0;
-		svg.append(String.format(Locale.ROOT, "<polyline %s points=\"%d,%.1f %d,%.1f\"/>%n", pen, RIGHT + 16, legend,
+		svg.append(String.format(Locale.ROOT, "<polyline %s points=\"%d,%.1f %d,%.1f\"/>%n", stroke, RIGHT + 16, legend,
 				RIGHT + 40, legend));
 		text(svg, RIGHT + 46, legend + 4, "", line.name);
 	}
 
-	private static void rule(StringBuilder svg, double x1, double y1, double x2, double y2) {
+	private static void gridLine(StringBuilder svg, double x1, double y1, double x2, double y2) {
 		svg.append(String.format(Locale.ROOT,
 				"<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#e4e8ec\"/>%n", x1, y1, x2, y2));
 	}

@@ -9,20 +9,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 /**
- * Tests for {@link LinePlot} and {@link Axis}.
+ * Tests for {@link LinePlot} and {@link PlotAxis}.
  */
 class LinePlotTests {
 
 	@Test
 	void linearAxisStartsAtZeroAndEndsAtATick() {
-		Axis axis = Axis.linear(7.3);
+		PlotAxis axis = PlotAxis.linear(7.3);
 		assertThat(axis.ticks()).containsExactly(0.0, 1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0);
 		assertThat(axis.position(4)).isEqualTo(0.5);
 	}
 
 	@Test
 	void logarithmicAxisSpansWholeDecades() {
-		Axis axis = Axis.logarithmic(0.3, 2000);
+		PlotAxis axis = PlotAxis.logarithmic(0.3, 2000);
 		assertThat(List.of(axis.from(), axis.to())).containsExactly(0.1, 10_000.0);
 		assertThat(axis.position(1)).isCloseTo(0.2, within(1e-9));
 		assertThat(axis.position(0)).isZero();
@@ -31,13 +31,13 @@ class LinePlotTests {
 
 	@Test
 	void fewDecadesHaveMoreTicks() {
-		assertThat(Axis.logarithmic(1, 10).ticks()).containsExactly(1.0, 2.0, 5.0, 10.0);
+		assertThat(PlotAxis.logarithmic(1, 10).ticks()).containsExactly(1.0, 2.0, 5.0, 10.0);
 	}
 
 	@Test
 	void tickLabelsHaveNoTrailingZeros() {
-		assertThat(List.of(Axis.label(100), Axis.label(0.25), Axis.label(0), Axis.label(1e7))).containsExactly("100",
-				"0.25", "0", "1e+07");
+		assertThat(List.of(PlotAxis.label(100), PlotAxis.label(0.25), PlotAxis.label(0), PlotAxis.label(1e7)))
+			.containsExactly("100", "0.25", "0", "1e+07");
 	}
 
 	@Test

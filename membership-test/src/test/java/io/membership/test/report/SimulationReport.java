@@ -14,15 +14,17 @@ import java.util.Locale;
 final class SimulationReport {
 
 	/** All experiments, in the order of the report. */
-	static final List<Experiment> EXPERIMENTS = List.of(new Parity(), new SlowMembers(), new LossyMembers(),
-			new Knowledge(), new PublishedEvents(), new Partitions(), new Corruption(), new Pauses(), new HandOver(),
-			new Regions(), new LargeMesh());
+	static final List<SimulationExperiment> EXPERIMENTS = List.of(new TarantoolParityExperiment(),
+			new SlowMembersExperiment(), new LossyMembersExperiment(), new DisseminationExperiment(),
+			new EventDeliveryExperiment(), new PartitionRecoveryExperiment(), new CorruptionExperiment(),
+			new GcPauseExperiment(), new KeyFailoverExperiment(), new TwoRegionExperiment(),
+			new LargeClusterExperiment());
 
 	private SimulationReport() {
 	}
 
 	public static void main(String[] args) throws IOException, InterruptedException {
-		Scale scale = Scale.valueOf(args[0].toUpperCase(Locale.ROOT));
+		ExperimentScale scale = ExperimentScale.valueOf(args[0].toUpperCase(Locale.ROOT));
 		write(scale, Path.of(args[1]), Path.of("target/simulation"), Arrays.asList(args).subList(2, args.length));
 	}
 
@@ -31,19 +33,19 @@ final class SimulationReport {
 	 * @param names the experiments to run, or an empty list for all; the other
 	 * experiments keep their stored results
 	 */
-	static void write(Scale scale, Path output, Path results, List<String> names)
+	static void write(ExperimentScale scale, Path output, Path results, List<String> names)
 			throws IOException, InterruptedException {
-		List<String> known = EXPERIMENTS.stream().map(Experiment::id).toList();
+		List<String> known = EXPERIMENTS.stream().map(SimulationExperiment::id).toList();
 		names.stream().filter((name) -> !known.contains(name) && !name.equals("none")).findAny().ifPresent((name) -> {
 			throw new IllegalArgumentException("Unknown experiment '" + name + "': use any of " + known);
 		});
-		List<Experiment> chosen = EXPERIMENTS.stream()
+		List<SimulationExperiment> chosen = EXPERIMENTS.stream()
 			.filter((experiment) -> names.isEmpty() || names.contains(experiment.id()))
 			.toList();
-		Laboratory laboratory = new Laboratory(results.resolve(scale.name().toLowerCase(Locale.ROOT)), scale,
+		ExperimentRunner runner = new ExperimentRunner(results.resolve(scale.name().toLowerCase(Locale.ROOT)), scale,
 				System.out);
-		laboratory.run(chosen);
-		new Report(scale, laboratory).write(EXPERIMENTS, output);
+		runner.run(chosen);
+		new SimulationReportWriter(scale, runner).write(EXPERIMENTS, output);
 	}
 
 }

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
  */
 class SimulationReportTests {
 
-	private final Experiment tiny = new Experiment() {
+	private final SimulationExperiment tiny = new SimulationExperiment() {
 
 		@Override
 		public String id() {
@@ -32,18 +32,18 @@ class SimulationReportTests {
 		}
 
 		@Override
-		public List<Job> jobs(Scale scale) {
-			return List.of(Parity.job(5, 1), Parity.job(5, 2));
+		public List<SimulationJob> jobs(ExperimentScale scale) {
+			return List.of(TarantoolParityExperiment.job(5, 1), TarantoolParityExperiment.job(5, 2));
 		}
 
 		@Override
-		public void write(Results results, Scale scale, Section section) {
+		public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 			Distribution dead = results.sample("5", "dead.all");
 			section
 				.table(List.of("runs", "dead at all"),
-						List.of(List.of(Numbers.count(dead.size()), Numbers.seconds(dead.max()))))
+						List.of(List.of(ReportNumberFormat.count(dead.size()), ReportNumberFormat.seconds(dead.max()))))
 				.plot("tiny", new LinePlot("Dead at all", "seconds", "% of runs").distribution("N=5", dead))
-				.goals(Goal.atMost("dead at all within 10 s", 10, dead.max(), "s"));
+				.goals(PerformanceGoal.atMost("dead at all within 10 s", 10, dead.max(), "s"));
 		}
 
 	};
@@ -68,14 +68,14 @@ class SimulationReportTests {
 
 	@Test
 	void unknownExperimentIsRejected() {
-		assertThatIllegalArgumentException()
-			.isThrownBy(() -> SimulationReport.write(Scale.QUICK, this.directory, this.directory, List.of("parrity")))
+		assertThatIllegalArgumentException().isThrownBy(
+				() -> SimulationReport.write(ExperimentScale.QUICK, this.directory, this.directory, List.of("parrity")))
 			.withMessageContaining("parity");
 	}
 
 	@Test
 	void missingResultsAreMarkedAsNotRun() throws Exception {
-		SimulationReport.write(Scale.QUICK, this.directory, this.directory, List.of("none"));
+		SimulationReport.write(ExperimentScale.QUICK, this.directory, this.directory, List.of("none"));
 		assertThat(this.directory.resolve("simulation.md")).content()
 			.contains("## Parity with Tarantool")
 			.contains("Not run.");
@@ -83,7 +83,7 @@ class SimulationReportTests {
 
 	@Test
 	void exceptionIsRecordedAsAFailure() {
-		Results results = new Job("group", 7, (seed, recorder) -> {
+		ExperimentResults results = new SimulationJob("group", 7, (seed, recorder) -> {
 			recorder.add("before", 1);
 			throw new IllegalStateException("broken\nengine");
 		}).run();
@@ -94,27 +94,28 @@ class SimulationReportTests {
 	@Test
 	void resultsRoundTripThroughAFile() throws Exception {
 		Path file = this.directory.resolve("results.tsv");
-		Results results = Parity.job(5, 3).run();
+		ExperimentResults results = TarantoolParityExperiment.job(5, 3).run();
 		results.addFailure("something");
 		results.save(file);
-		Results loaded = Results.load(file);
+		ExperimentResults loaded = ExperimentResults.load(file);
 		assertThat(loaded.sample("5", "dead.all").values()).isEqualTo(results.sample("5", "dead.all").values());
 		assertThat(loaded.failures()).containsExactly("something");
 		assertThat(loaded.wallSeconds()).isEqualTo(results.wallSeconds());
-		assertThat(loaded.processorSeconds()).isEqualTo(results.processorSeconds());
+		assertThat(loaded.cpuSeconds()).isEqualTo(results.cpuSeconds());
 	}
 
 	private String report(Path output) throws Exception {
-		Laboratory laboratory = new Laboratory(output.resolve("results"), Scale.QUICK, System.err);
-		laboratory.run(List.of(this.tiny));
-		new Report(Scale.QUICK, laboratory).write(List.of(this.tiny), output);
+		ExperimentRunner runner = new ExperimentRunner(output.resolve("results"), ExperimentScale.QUICK, System.err);
+		runner.run(List.of(this.tiny));
+		new SimulationReportWriter(ExperimentScale.QUICK, runner).write(List.of(this.tiny), output);
 		return Files.readString(output.resolve("simulation.md"));
 	}
 
 	@Test
 	@EnabledIfSystemProperty(named = "membership.report", matches = "quick|full")
 	void writeTheReport() throws Exception {
-		Scale scale = Scale.valueOf(System.getProperty("membership.report").toUpperCase(Locale.ROOT));
+		ExperimentScale scale = ExperimentScale
+			.valueOf(System.getProperty("membership.report").toUpperCase(Locale.ROOT));
 		String output = System.getProperty("membership.report.output",
 				scale.pick("target/simulation/quick", "../docs"));
 		String names = System.getProperty("membership.report.experiments", "");

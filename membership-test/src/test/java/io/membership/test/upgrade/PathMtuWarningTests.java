@@ -38,11 +38,12 @@ class PathMtuWarningTests {
 		logger.addAppender(log);
 		this.network.links(Link.LAN.withMtu(1280));
 		// This test needs release 3414fb0f, which .ci/baseline later moves to engines/
-		try (EarlierEngine release = new EarlierEngine(Path.of("..", "compatibility", "membership-core.jar"))) {
-			Instance older = release.start(this.network.host("older"), "default", "older:3301", "AES_256_GCM",
-					"a pass phrase", Map.of(), this.errors::add);
-			Instance current = new Application(this.network.host("current"), "default", "older:3301", "AES_256_GCM",
-					"a pass phrase", Map.of(), this.errors::add);
+		try (ReleasedEngineClassLoader release = new ReleasedEngineClassLoader(
+				Path.of("..", "compatibility", "membership-core.jar"))) {
+			VersionIndependentNode older = release.start(this.network.host("older"), "default", "older:3301",
+					"AES_256_GCM", "a pass phrase", Map.of(), this.errors::add);
+			VersionIndependentNode current = new UpgradeTestApplication(this.network.host("current"), "default",
+					"older:3301", "AES_256_GCM", "a pass phrase", Map.of(), this.errors::add);
 			this.network.run(Duration.ofSeconds(5));
 			(olderPublishes ? older : current).publish("x".repeat(1260));
 			this.network.run(Duration.ofSeconds(15));

@@ -38,26 +38,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class RollingUpgradeTests {
 
-	private static List<EarlierEngine> releases;
+	private static List<ReleasedEngineClassLoader> releases;
 
 	private final VirtualNetwork network = new VirtualNetwork(42);
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 
-	private final List<Instance> instances = new ArrayList<>();
+	private final List<VersionIndependentNode> instances = new ArrayList<>();
 
 	private final Map<String, String> expected = new TreeMap<>();
 
-	private final ConcurrentLinkedQueue<String> troubles = new ConcurrentLinkedQueue<>();
+	private final ConcurrentLinkedQueue<String> suspicions = new ConcurrentLinkedQueue<>();
 
 	@BeforeAll
 	static void load() throws IOException {
-		releases = EarlierEngine.all();
+		releases = ReleasedEngineClassLoader.all();
 	}
 
 	@AfterAll
 	static void unload() throws IOException {
-		for (EarlierEngine release : releases) {
+		for (ReleasedEngineClassLoader release : releases) {
 			release.close();
 		}
 	}
@@ -65,35 +65,35 @@ class RollingUpgradeTests {
 	@ParameterizedTest
 	@CsvSource({ "default, NONE, ''", "orders, NONE, ''", "default, AES_256_CBC, a pass phrase",
 			"orders, AES_256_GCM, a pass phrase", "default, AES_256_GCM, \u00fe\u00ff" })
-	void clusterOfReleasedVersionsIsUpgradedOneNodeAtATime(String mesh, String cipher, String key)
+	void clusterOfReleasedVersionsIsUpgradedOneNodeAtATime(String clusterName, String cipher, String key)
 			throws ReflectiveOperationException {
 		int size = 2 * releases.size();
 		for (int i = 0; i < size; i++) {
 			this.hosts.add(this.network.host("host-" + i));
-			EarlierEngine earlier = releases.get(i % releases.size());
-			this.instances.add(earlier.start(this.hosts.get(i), mesh, "host-0:3301", cipher, key,
-					payload(i, earlier.getName()), this.troubles::add));
+			ReleasedEngineClassLoader earlier = releases.get(i % releases.size());
+			this.instances.add(earlier.start(this.hosts.get(i), clusterName, "host-0:3301", cipher, key,
+					payload(i, earlier.getName()), this.suspicions::add));
 		}
 		awaitAll();
 		for (int i = 0; i < size; i++) {
 			this.instances.get(i).stop();
 			this.network.run(Duration.ofSeconds(2));
 			this.hosts.set(i, this.network.host("host-" + i));
-			this.instances.set(i, new Application(this.hosts.get(i), mesh, "host-" + (i + 1) % size + ":3301", cipher,
-					key, payload(i, "today"), this.troubles::add));
+			this.instances.set(i, new UpgradeTestApplication(this.hosts.get(i), clusterName,
+					"host-" + (i + 1) % size + ":3301", cipher, key, payload(i, "today"), this.suspicions::add));
 			awaitAll();
 		}
-		this.instances.forEach(Instance::stop);
+		this.instances.forEach(VersionIndependentNode::stop);
 	}
 
 	@Test
 	void packetsFromAReleasedVersionCannotBeReplayedToARestartedProcess()
 			throws ReflectiveOperationException, IOException {
-		Instance earlier = releases.get(releases.size() - 1)
+		VersionIndependentNode earlier = releases.get(releases.size() - 1)
 			.start(this.network.host("a"), "default", "a:3301", "AES_256_GCM", "a pass phrase", Map.of(),
-					this.troubles::add);
+					this.suspicions::add);
 		VirtualHost before = this.network.host("b");
-		Instance predecessor = encrypted(before);
+		VersionIndependentNode predecessor = encrypted(before);
 		before.unplug();
 		predecessor.stop();
 		DatagramPort recorder = this.network.host("b").bind(null, 3301, 1);
@@ -101,19 +101,19 @@ class RollingUpgradeTests {
 		this.network.run(Duration.ofSeconds(2));
 		recorder.close();
 		VirtualHost host = this.network.host("b");
-		Instance successor = encrypted(host);
-		List<String> heard = new CopyOnWriteArrayList<>();
-		successor.listen(heard::add);
-		DatagramPort outsider = this.network.host("c").bind(null, 3301, 1);
-		List<byte[]> repeated = new ArrayList<>();
-		while (recorder.receive((datagram, length, from) -> repeated.add(datagram))) {
-			outsider.send(repeated.get(repeated.size() - 1), recorder.localAddress());
+		VersionIndependentNode successor = encrypted(host);
+		List<String> received = new CopyOnWriteArrayList<>();
+		successor.listen(received::add);
+		DatagramPort replayer = this.network.host("c").bind(null, 3301, 1);
+		List<byte[]> replayed = new ArrayList<>();
+		while (recorder.receive((packet, length, from) -> replayed.add(packet))) {
+			replayer.send(replayed.get(replayed.size() - 1), recorder.localAddress());
 		}
 		earlier.publish("new");
 		this.network.run(Duration.ofSeconds(2));
 		assertThat(host.awaitListeners(Duration.ofSeconds(10))).isTrue();
-		assertThat(repeated).isNotEmpty();
-		assertThat(heard).containsExactly("new");
+		assertThat(replayed).isNotEmpty();
+		assertThat(received).containsExactly("new");
 		successor.stop();
 		earlier.stop();
 	}
@@ -131,7 +131,7 @@ class RollingUpgradeTests {
 			}
 
 			@Override
-			public Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
+			public Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener listener) {
 				watched.add(to);
 				return () -> watched.remove(to);
 			}
@@ -139,32 +139,32 @@ class RollingUpgradeTests {
 		};
 		for (int i = 0; i < 3; i++) {
 			this.instances.add(releases.get(1)
-				.start(with(fixed, Platform.class, this.network.host("old-" + i)), "default", "old-0:3301", "NONE", "",
-						Map.of(), this.troubles::add));
-			this.instances.add(new Application(this.network.host("new-" + i), "default", "old-0:3301", "NONE", "",
-					Map.of(), this.troubles::add));
+				.start(withLifelines(fixed, Platform.class, this.network.host("old-" + i)), "default", "old-0:3301",
+						"NONE", "", Map.of(), this.suspicions::add));
+			this.instances.add(new UpgradeTestApplication(this.network.host("new-" + i), "default", "old-0:3301",
+					"NONE", "", Map.of(), this.suspicions::add));
 		}
 		this.network.run(Duration.ofSeconds(10));
 		assertThat(watched).hasSize(6).hasSameElementsAs(listening);
-		assertThat(this.troubles).isEmpty();
-		this.instances.forEach(Instance::stop);
+		assertThat(this.suspicions).isEmpty();
+		this.instances.forEach(VersionIndependentNode::stop);
 	}
 
 	/**
 	 * Returns a proxy of a platform or its protocol thread that supplies the given
 	 * lifeline port.
 	 */
-	private static Object with(LifelinePort lifelines, Class<?> type, Object original) {
+	private static Object withLifelines(LifelinePort lifelines, Class<?> type, Object original) {
 		return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, (proxy, method, arguments) -> {
 			Object result = method.invoke(original, arguments);
-			return (result instanceof ProtocolThread) ? with(lifelines, ProtocolThread.class, result)
+			return (result instanceof ProtocolThread) ? withLifelines(lifelines, ProtocolThread.class, result)
 					: (result instanceof LifelinePort) ? lifelines : result;
 		});
 	}
 
-	private Instance encrypted(VirtualHost host) {
-		Instance instance = new Application(host, "default", "a:3301", "AES_256_GCM", "a pass phrase", Map.of(),
-				this.troubles::add);
+	private VersionIndependentNode encrypted(VirtualHost host) {
+		VersionIndependentNode instance = new UpgradeTestApplication(host, "default", "a:3301", "AES_256_GCM",
+				"a pass phrase", Map.of(), this.suspicions::add);
 		this.network.run(Duration.ofSeconds(3));
 		return instance;
 	}
@@ -178,39 +178,41 @@ class RollingUpgradeTests {
 				List.of(1L << 40, true, "ü"), "binary", new byte[] { 1, -1 }, "uuid", new UUID(1, number)));
 		payload.put("discovery", Map.of("s", "orders", "a", 1, "h", "web", "p", 8443, "t", true, "m", 9090, "c",
 				"/shop", "z", "eu-1", "v", version, "d", Map.of("weight", "5")));
-		this.expected.put("host-" + number + ":3301", "alive " + Application.text(payload));
+		this.expected.put("host-" + number + ":3301", "alive " + UpgradeTestApplication.text(payload));
 		return payload;
 	}
 
 	private void awaitAll() {
-		for (int i = 0; i < 100 && !areAllRight(); i++) {
+		for (int i = 0; i < 100 && !hasConverged(); i++) {
 			this.network.run(Duration.ofMillis(100));
 		}
-		assertThat(this.instances).extracting(Instance::members).containsOnly(this.expected);
-		List<String> heard = new CopyOnWriteArrayList<>();
-		List<String> said = publishEverywhere(heard);
+		assertThat(this.instances).extracting(VersionIndependentNode::members).containsOnly(this.expected);
+		List<String> received = new CopyOnWriteArrayList<>();
+		List<String> expectedDeliveries = publishEverywhere(received);
 		this.network.run(Duration.ofSeconds(20));
 		assertThat(this.hosts).allMatch((host) -> host.awaitListeners(Duration.ofSeconds(10)));
-		assertThat(this.troubles).isEmpty();
-		assertThat(heard).containsExactlyInAnyOrderElementsOf(said);
+		assertThat(this.suspicions).isEmpty();
+		assertThat(received).containsExactlyInAnyOrderElementsOf(expectedDeliveries);
 	}
 
 	/**
 	 * Publishes an event from every node that supports events, and returns the expected
 	 * deliveries.
 	 */
-	private List<String> publishEverywhere(List<String> heard) {
-		List<Integer> able = IntStream.range(0, this.instances.size())
-			.filter((i) -> this.instances.get(i).listen((name) -> heard.add(i + " receives " + name)))
+	private List<String> publishEverywhere(List<String> received) {
+		List<Integer> publishers = IntStream.range(0, this.instances.size())
+			.filter((i) -> this.instances.get(i).listen((name) -> received.add(i + " receives " + name)))
 			.boxed()
 			.toList();
-		able.forEach((i) -> this.instances.get(i).publish(i.toString()));
-		return able.stream()
-			.flatMap((i) -> able.stream().filter((other) -> !other.equals(i)).map((other) -> i + " receives " + other))
+		publishers.forEach((i) -> this.instances.get(i).publish(i.toString()));
+		return publishers.stream()
+			.flatMap((i) -> publishers.stream()
+				.filter((other) -> !other.equals(i))
+				.map((other) -> i + " receives " + other))
 			.toList();
 	}
 
-	private boolean areAllRight() {
+	private boolean hasConverged() {
 		return this.instances.stream().allMatch((instance) -> instance.members().equals(this.expected));
 	}
 

@@ -14,10 +14,10 @@ import com.hazelcast.core.HazelcastInstance;
 /**
  * Starts members of a Hazelcast cluster without data.
  */
-final class HazelcastDriver implements Driver {
+final class HazelcastDriver implements EngineDriver {
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, SightLog witness) {
+	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = new Config().setClusterName("benchmark").setInstanceName(String.valueOf(port));
 		config.setProperty("hazelcast.logging.type", "slf4j").setProperty("hazelcast.phone.home.enabled", "false");
 		NetworkConfig network = config.getNetworkConfig().setPort(port).setPortAutoIncrement(false);
@@ -25,28 +25,30 @@ final class HazelcastDriver implements Driver {
 		JoinConfig join = network.getJoin();
 		join.getAutoDetectionConfig().setEnabled(false);
 		join.getMulticastConfig().setEnabled(false);
-		join.getTcpIpConfig().setEnabled(true).setMembers(Driver.addresses(seeds.isEmpty() ? List.of(port) : seeds));
+		join.getTcpIpConfig()
+			.setEnabled(true)
+			.setMembers(EngineDriver.addresses(seeds.isEmpty() ? List.of(port) : seeds));
 		config.addListenerConfig(new ListenerConfig(new MembershipListener() {
 
 			@Override
 			public void memberAdded(MembershipEvent event) {
-				witness.up(event.getMember().getAddress().getPort());
+				eventWriter.up(event.getMember().getAddress().getPort());
 			}
 
 			@Override
 			public void memberRemoved(MembershipEvent event) {
-				witness.down(event.getMember().getAddress().getPort());
+				eventWriter.down(event.getMember().getAddress().getPort());
 			}
 
 		}));
 		HazelcastInstance instance = Hazelcast.newHazelcastInstance(config);
-		instance.getCluster().getMembers().forEach((member) -> witness.up(member.getAddress().getPort()));
+		instance.getCluster().getMembers().forEach((member) -> eventWriter.up(member.getAddress().getPort()));
 		return instance::shutdown;
 	}
 
 	/** Starts nodes in parallel, because each join waits 5 seconds. */
 	@Override
-	public int startsAtOnce() {
+	public int startupParallelism() {
 		return 16;
 	}
 

@@ -22,47 +22,47 @@ import org.jgroups.util.UUID;
  * non-members. The second node can lose its only discovery request that way. It then
  * forms its own cluster, which MERGE3 merges later.
  */
-final class JGroupsDriver implements Driver {
+final class JGroupsDriver implements EngineDriver {
 
 	/**
 	 * The port offset for failure detectors, which avoids conflicts between nodes on one
 	 * address.
 	 */
-	private static final int PORTS_OF_DETECTORS = 10_000;
+	private static final int DETECTOR_PORT_OFFSET = 10_000;
 
 	/**
 	 * The size of the port range from which each node takes a diagnostics port.
 	 */
-	private static final int PORTS_OF_DIAGNOSTICS = 1000;
+	private static final int DIAGNOSTICS_PORT_RANGE = 1000;
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, SightLog witness) throws Exception {
+	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) throws Exception {
 		JChannel channel = new JChannel("tcp.xml").name(String.valueOf(port));
 		TP transport = channel.getProtocolStack().getTransport();
 		transport.setBindAddress(InetAddress.getByName(HOST)).setBindPort(port).setPortRange(0);
-		transport.getDiagnosticsHandler().setPortRange(PORTS_OF_DIAGNOSTICS);
+		transport.getDiagnosticsHandler().setPortRange(DIAGNOSTICS_PORT_RANGE);
 		List<Integer> known = seeds.isEmpty() ? List.of(port) : seeds;
 		channel.getProtocolStack()
 			.<TCPPING>findProtocol(TCPPING.class)
 			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(SEED_HOST, seed)).toList());
-		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(PORTS_OF_DETECTORS);
+		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(DETECTOR_PORT_OFFSET);
 		// Encode the port in the address, because member names arrive later than
 		// addresses
 		channel.addAddressGenerator(() -> new UUID(ThreadLocalRandom.current().nextLong(), port));
-		channel.setReceiver(new Views(witness));
+		channel.setReceiver(new ViewListener(eventWriter));
 		channel.connect("benchmark");
 		return channel::close;
 	}
 
 	/** Reports the differences between consecutive JGroups views. */
-	private static final class Views implements Receiver {
+	private static final class ViewListener implements Receiver {
 
-		private final SightLog witness;
+		private final NodeEventWriter eventWriter;
 
 		private Set<Integer> before = Set.of();
 
-		Views(SightLog witness) {
-			this.witness = witness;
+		ViewListener(NodeEventWriter eventWriter) {
+			this.eventWriter = eventWriter;
 		}
 
 		@Override
@@ -71,8 +71,8 @@ final class JGroupsDriver implements Driver {
 				.stream()
 				.map((address) -> (int) ((UUID) address).getLeastSignificantBits())
 				.collect(Collectors.toCollection(HashSet::new));
-			now.stream().filter((port) -> !this.before.contains(port)).forEach(this.witness::up);
-			this.before.stream().filter((port) -> !now.contains(port)).forEach(this.witness::down);
+			now.stream().filter((port) -> !this.before.contains(port)).forEach(this.eventWriter::up);
+			this.before.stream().filter((port) -> !now.contains(port)).forEach(this.eventWriter::down);
 			this.before = now;
 		}
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The benchmarked engines that run in a JVM.
  */
-enum JavaEngine implements Engine {
+enum JavaEngine implements BenchmarkedEngine {
 
 	MEMBERSHIP("membership", Membership.class, "default options, " + JavaEngine.SHARED, 1000, true),
 
@@ -42,7 +42,7 @@ enum JavaEngine implements Engine {
 	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";
 
 	/** The JVM options that Hazelcast requires. */
-	private static final String[] ACCESS = { "--add-modules=java.se",
+	private static final String[] HAZELCAST_JVM_OPTIONS = { "--add-modules=java.se",
 			"--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED",
 			"--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.management/sun.management=ALL-UNNAMED",
 			"--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED" };
@@ -65,7 +65,7 @@ enum JavaEngine implements Engine {
 		this.payload = payload;
 	}
 
-	Driver driver() {
+	EngineDriver driver() {
 		return switch (this) {
 			case MEMBERSHIP -> MembershipDriver.plain();
 			case MEMBERSHIP_GCM -> MembershipDriver.encrypted();
@@ -97,7 +97,7 @@ enum JavaEngine implements Engine {
 	}
 
 	@Override
-	public @Nullable String obstacle() {
+	public @Nullable String unavailableReason() {
 		return null;
 	}
 
@@ -118,7 +118,7 @@ enum JavaEngine implements Engine {
 	 * members in batches, after 5 seconds without a new request or 20 seconds in total.
 	 */
 	@Override
-	public int slowness() {
+	public int timeoutFactor() {
 		return switch (this) {
 			case PEKKO, JGROUPS, HAZELCAST -> 3;
 			case MEMBERSHIP, MEMBERSHIP_GCM, MEMBERSHIP_PROBES, MEMBERSHIP_REFERENCE, SCALECUBE -> 1;
@@ -130,11 +130,12 @@ enum JavaEngine implements Engine {
 	 * machine.
 	 */
 	@Override
-	public Peer launch(Site site, Consumer<String> lines) throws IOException {
-		JavaCommand command = JavaCommand.of(DriverProcess.class, name())
-			.with("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC")
-			.behind(site.command());
-		return new LinePeer(((this == HAZELCAST) ? command.with(ACCESS) : command).start(lines));
+	public EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException {
+		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, name())
+			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC")
+			.withPrefix(site.command());
+		return new LineProtocolEngineProcess(
+				((this == HAZELCAST) ? command.withOptions(HAZELCAST_JVM_OPTIONS) : command).start(lines));
 	}
 
 }

@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-import io.membership.process.Child;
+import io.membership.process.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs HashiCorp's memberlist through a small Go program, built against Debian's source
  * package.
  */
-final class MemberlistEngine implements Engine {
+final class MemberlistEngine implements BenchmarkedEngine {
 
 	private static final String PACKAGE = "golang-github-hashicorp-memberlist-dev";
 
@@ -27,17 +27,19 @@ final class MemberlistEngine implements Engine {
 
 	@Override
 	public String title() {
-		return ("memberlist " + Machine.ask("dpkg-query", "-W", "-f", "${Version}", PACKAGE)).strip();
+		return ("memberlist " + ExternalPrograms.firstOutputLine("dpkg-query", "-W", "-f", "${Version}", PACKAGE))
+			.strip();
 	}
 
 	@Override
 	public String setup() {
-		return "`DefaultLANConfig`, " + Machine.ask("go", "version").replaceFirst("^go version (\\S+).*", "$1");
+		return "`DefaultLANConfig`, "
+				+ ExternalPrograms.firstOutputLine("go", "version").replaceFirst("^go version (\\S+).*", "$1");
 	}
 
 	@Override
-	public @Nullable String obstacle() {
-		if (!Machine.has("go")) {
+	public @Nullable String unavailableReason() {
+		if (!ExternalPrograms.isInstalled("go")) {
 			return "there is no Go compiler";
 		}
 		return Files.isDirectory(Path.of(SOURCES, "src/github.com/hashicorp/memberlist")) ? null
@@ -60,19 +62,19 @@ final class MemberlistEngine implements Engine {
 	 * pushPullScale}).
 	 */
 	@Override
-	public int slowness() {
+	public int timeoutFactor() {
 		return 3;
 	}
 
 	@Override
-	public Peer launch(Site site, Consumer<String> lines) throws IOException {
-		Path source = Machine.install("memberlist.go", DIRECTORY);
+	public EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException {
+		Path source = ExternalPrograms.install("memberlist.go", DIRECTORY);
 		Path program = DIRECTORY.resolve("memberlist-" + Integer.toHexString(Files.readString(source).hashCode()))
 			.toAbsolutePath();
 		if (!Files.exists(program)) {
 			build(source, program);
 		}
-		return new LinePeer(Child
+		return new LineProtocolEngineProcess(ChildProcess
 			.of(new ProcessBuilder(site.command(program.toString())).redirectError(ProcessBuilder.Redirect.INHERIT)
 				.start(), lines));
 	}

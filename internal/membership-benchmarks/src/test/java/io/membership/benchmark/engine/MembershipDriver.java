@@ -18,7 +18,7 @@ import io.membership.net.EventLoopGroup;
  * Starts nodes of this project. Nodes in one process share an event loop group, as the
  * documentation recommends.
  */
-final class MembershipDriver implements Driver {
+final class MembershipDriver implements EngineDriver {
 
 	private static final String KEY = "payload";
 
@@ -51,7 +51,7 @@ final class MembershipDriver implements Driver {
 	}
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, SightLog witness) {
+	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Membership node = Membership.builder()
 			.platform(this.threads)
 			.bindAddress(HOST)
@@ -59,9 +59,9 @@ final class MembershipDriver implements Driver {
 			.port(port)
 			.options(this.options)
 			.encryption(this.encryption)
-			.seeds(Driver.addresses(seeds).toArray(String[]::new))
+			.seeds(EngineDriver.addresses(seeds).toArray(String[]::new))
 			.build();
-		node.subscribe((event) -> tell(event, witness));
+		node.subscribe((event) -> report(event, eventWriter));
 		node.start();
 		return new EngineNode() {
 
@@ -78,19 +78,19 @@ final class MembershipDriver implements Driver {
 		};
 	}
 
-	private static void tell(MembershipEvent event, SightLog witness) {
+	private static void report(MembershipEvent event, NodeEventWriter eventWriter) {
 		Member member = event.member();
 		int port = member.uri().port();
 		if (event instanceof MemberStatusChangedEvent) {
 			if (member.status().compareTo(MemberStatus.DEAD) >= 0) {
-				witness.down(port);
+				eventWriter.down(port);
 			}
 			else if (member.status() == MemberStatus.ALIVE) {
-				witness.up(port);
+				eventWriter.up(port);
 			}
 		}
 		else if (event instanceof MemberPayloadChangedEvent) {
-			witness.payload(port, String.valueOf(member.payload().get(KEY)));
+			eventWriter.payload(port, String.valueOf(member.payload().get(KEY)));
 		}
 	}
 

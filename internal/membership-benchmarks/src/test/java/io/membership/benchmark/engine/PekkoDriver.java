@@ -18,12 +18,12 @@ import org.apache.pekko.cluster.Member;
  * unreachable, long before the split brain resolver removes it. The resolver is needed
  * because unreachable members block joins.
  */
-final class PekkoDriver implements Driver {
+final class PekkoDriver implements EngineDriver {
 
 	private static final String SYSTEM = "benchmark";
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, SightLog witness) {
+	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = ConfigFactory.parseMap(Map.of("pekko.actor.provider", "cluster",
 				"pekko.remote.artery.canonical.hostname", HOST, "pekko.remote.artery.canonical.port", port,
 				"pekko.loglevel", "WARNING", "pekko.stdout-loglevel", "WARNING", "pekko.cluster.jmx.enabled", "off",
@@ -33,7 +33,7 @@ final class PekkoDriver implements Driver {
 			.withFallback(ConfigFactory.load());
 		ActorSystem system = ActorSystem.create(SYSTEM, config);
 		Cluster cluster = Cluster.get(system);
-		system.actorOf(Props.create(Subscriber.class, () -> new Subscriber(cluster, witness)));
+		system.actorOf(Props.create(Subscriber.class, () -> new Subscriber(cluster, eventWriter)));
 		cluster.joinSeedNodes((seeds.isEmpty() ? List.of(port) : seeds).stream().map(PekkoDriver::address).toList());
 		return () -> cluster.leave(cluster.selfAddress());
 	}
@@ -47,11 +47,11 @@ final class PekkoDriver implements Driver {
 
 		private final Cluster cluster;
 
-		private final SightLog witness;
+		private final NodeEventWriter eventWriter;
 
-		Subscriber(Cluster cluster, SightLog witness) {
+		Subscriber(Cluster cluster, NodeEventWriter eventWriter) {
 			this.cluster = cluster;
-			this.witness = witness;
+			this.eventWriter = eventWriter;
 		}
 
 		@Override
@@ -62,11 +62,12 @@ final class PekkoDriver implements Driver {
 
 		@Override
 		public Receive createReceive() {
-			return receiveBuilder().match(ClusterEvent.MemberUp.class, (event) -> this.witness.up(port(event.member())))
-				.match(ClusterEvent.ReachableMember.class, (event) -> this.witness.up(port(event.member())))
-				.match(ClusterEvent.UnreachableMember.class, (event) -> this.witness.down(port(event.member())))
-				.match(ClusterEvent.MemberLeft.class, (event) -> this.witness.down(port(event.member())))
-				.match(ClusterEvent.MemberRemoved.class, (event) -> this.witness.down(port(event.member())))
+			return receiveBuilder()
+				.match(ClusterEvent.MemberUp.class, (event) -> this.eventWriter.up(port(event.member())))
+				.match(ClusterEvent.ReachableMember.class, (event) -> this.eventWriter.up(port(event.member())))
+				.match(ClusterEvent.UnreachableMember.class, (event) -> this.eventWriter.down(port(event.member())))
+				.match(ClusterEvent.MemberLeft.class, (event) -> this.eventWriter.down(port(event.member())))
+				.match(ClusterEvent.MemberRemoved.class, (event) -> this.eventWriter.down(port(event.member())))
 				.matchAny((event) -> {
 				})
 				.build();

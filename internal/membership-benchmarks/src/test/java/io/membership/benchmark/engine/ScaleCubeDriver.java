@@ -12,19 +12,19 @@ import io.scalecube.transport.netty.tcp.TcpTransportFactory;
 /**
  * Starts ScaleCube cluster nodes over TCP.
  */
-final class ScaleCubeDriver implements Driver {
+final class ScaleCubeDriver implements EngineDriver {
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, SightLog witness) {
+	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Cluster cluster = new ClusterImpl().transportFactory(TcpTransportFactory::new)
 			.transport((transport) -> transport.port(port))
 			.config((config) -> config.externalHost(HOST).metadata("none"))
-			.membership((membership) -> membership.seedMembers(Driver.addresses(seeds)))
+			.membership((membership) -> membership.seedMembers(EngineDriver.addresses(seeds)))
 			.handler((same) -> new ClusterMessageHandler() {
 
 				@Override
 				public void onMembershipEvent(MembershipEvent event) {
-					tell(same, event, witness);
+					report(same, event, eventWriter);
 				}
 
 			})
@@ -44,12 +44,12 @@ final class ScaleCubeDriver implements Driver {
 		};
 	}
 
-	private static void tell(Cluster cluster, MembershipEvent event, SightLog witness) {
+	private static void report(Cluster cluster, MembershipEvent event, NodeEventWriter eventWriter) {
 		int port = portOf(event.member());
 		switch (event.type()) {
-			case ADDED -> witness.up(port);
-			case LEAVING, REMOVED -> witness.down(port);
-			case UPDATED -> witness.payload(port, cluster.<String>metadata(event.member()).orElse(""));
+			case ADDED -> eventWriter.up(port);
+			case LEAVING, REMOVED -> eventWriter.down(port);
+			case UPDATED -> eventWriter.payload(port, cluster.<String>metadata(event.member()).orElse(""));
 		}
 	}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs Serf, with one agent per process.
  */
-final class SerfEngine implements Engine {
+final class SerfEngine implements BenchmarkedEngine {
 
 	private final AtomicReference<String> tag = new AtomicReference<>("");
 
@@ -20,7 +20,7 @@ final class SerfEngine implements Engine {
 
 	@Override
 	public String title() {
-		return ("Serf " + Machine.ask("dpkg-query", "-W", "-f", "${Version}", "serf")).strip();
+		return ("Serf " + ExternalPrograms.firstOutputLine("dpkg-query", "-W", "-f", "${Version}", "serf")).strip();
 	}
 
 	@Override
@@ -29,8 +29,8 @@ final class SerfEngine implements Engine {
 	}
 
 	@Override
-	public @Nullable String obstacle() {
-		return Machine.has("serf") ? null : "`serf` is not installed";
+	public @Nullable String unavailableReason() {
+		return ExternalPrograms.isInstalled("serf") ? null : "`serf` is not installed";
 	}
 
 	@Override
@@ -44,8 +44,8 @@ final class SerfEngine implements Engine {
 	}
 
 	@Override
-	public Peer launch(Site site, Consumer<String> lines) throws IOException {
-		return new SerfPeer(site, lines, this.tag);
+	public EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException {
+		return new SerfAgentProcess(site, lines, this.tag);
 	}
 
 }

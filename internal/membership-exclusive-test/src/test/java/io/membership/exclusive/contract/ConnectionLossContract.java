@@ -26,9 +26,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  * Verifies that a run without a connection is recorded as interrupted, so that it can be
  * repeated, regardless of how the application obtains connections.
  */
-abstract class ConnectionLossContract extends Contract {
+abstract class ConnectionLossContract extends DatabaseContract {
 
-	ConnectionLossContract(Databases databases) {
+	ConnectionLossContract(TestDatabaseFactory databases) {
 		super(databases);
 		this.instance.withDataSource(new LazyConnectionDataSourceProxy(this.instance.pool));
 	}
@@ -36,8 +36,8 @@ abstract class ConnectionLossContract extends Contract {
 	@ParameterizedTest
 	@EnumSource
 	void poolIsExhausted(Source source) throws SQLException {
-		ObservedPool pool = pool(source);
-		Transactions transactions = transactions(source, dataSource(source, pool));
+		InterceptingConnectionPool pool = pool(source);
+		TestTransactions transactions = transactions(source, dataSource(source, pool));
 		run((lease) -> transactions.write());
 		pool.whileExhausted((source == Source.LAZY) ? 1 : 0,
 				(borrowed) -> assertInterrupted((lease) -> transactions.write()));
@@ -55,27 +55,27 @@ abstract class ConnectionLossContract extends Contract {
 	@ParameterizedTest
 	@EnumSource
 	void connectionIsLostBeforeTheCheck(Source source) {
-		assertInterruptedByKill(source, Transactions::writeAnd);
+		assertInterruptedByKill(source, TestTransactions::writeAnd);
 	}
 
 	@ParameterizedTest
 	@EnumSource
 	void connectionIsLostBetweenCheckAndCommit(Source source) {
-		assertInterruptedByKill(source, Transactions::writeAndAfterCheck);
+		assertInterruptedByKill(source, TestTransactions::writeAndAfterCheck);
 	}
 
 	@Test
 	void invalidStatementFailsTheRun() {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		assertThatExceptionOfType(BadSqlGrammarException.class).isThrownBy(() -> run((lease) -> transactions
 			.writeAnd(() -> new JdbcTemplate(this.instance.dataSource()).update("DELETE FROM missing"))));
-		assertThat(this.instance.awaitEnd(this.work).outcome()).isEqualTo("failed");
+		assertThat(this.instance.awaitEnd(this.lockName).outcome()).isEqualTo("failed");
 	}
 
-	private void assertInterruptedByKill(Source source, BiConsumer<Transactions, Runnable> job) {
-		ObservedPool pool = pool(source);
+	private void assertInterruptedByKill(Source source, BiConsumer<TestTransactions, Runnable> job) {
+		InterceptingConnectionPool pool = pool(source);
 		DataSource dataSource = dataSource(source, pool);
-		Transactions transactions = transactions(source, dataSource);
+		TestTransactions transactions = transactions(source, dataSource);
 		Runnable kill = () -> this.database.kill(Objects
 			.requireNonNull(new JdbcTemplate(dataSource).queryForObject(this.vendor.connectionId, Long.class)));
 		assertInterrupted((lease) -> job.accept(transactions, kill));
@@ -86,16 +86,17 @@ abstract class ConnectionLossContract extends Contract {
 
 	private void assertInterrupted(Consumer<Lease> job) {
 		Throwable failure = catchThrowable(() -> run(job));
-		assertThat(this.instance.awaitEnd(this.work)).as("the run that ended with %s", failure)
+		assertThat(this.instance.awaitEnd(this.lockName)).as("the run that ended with %s", failure)
 			.extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
 			.containsExactly("interrupted", "no-connection", false);
 	}
 
-	private ObservedPool pool(Source source) {
-		return (source == Source.LAZY) ? this.instance.pool : closeAfterTest(new ObservedPool(this.database.url()));
+	private InterceptingConnectionPool pool(Source source) {
+		return (source == Source.LAZY) ? this.instance.pool
+				: closeAfterTest(new InterceptingConnectionPool(this.database.url()));
 	}
 
-	private DataSource dataSource(Source source, ObservedPool pool) {
+	private DataSource dataSource(Source source, InterceptingConnectionPool pool) {
 		return switch (source) {
 			case LAZY -> this.instance.dataSource();
 			case SEPARATE_POOL, JPA_THAT_RELEASES_EARLY -> pool;
@@ -103,11 +104,12 @@ abstract class ConnectionLossContract extends Contract {
 		};
 	}
 
-	private Transactions transactions(Source source, DataSource dataSource) {
+	private TestTransactions transactions(Source source, DataSource dataSource) {
 		return switch (source) {
 			case LAZY, SEPARATE_POOL -> this.instance.jdbc("jdbc", dataSource);
-			case JPA_ON_LAZY_SEPARATE_POOL -> this.instance.jpa(closeAfterTest(Line.factory(dataSource, Map.of())));
-			case JPA_THAT_RELEASES_EARLY -> this.instance.jpa(closeAfterTest(Line.factory(dataSource, Map
+			case JPA_ON_LAZY_SEPARATE_POOL ->
+				this.instance.jpa(closeAfterTest(LineEntity.factory(dataSource, Map.of())));
+			case JPA_THAT_RELEASES_EARLY -> this.instance.jpa(closeAfterTest(LineEntity.factory(dataSource, Map
 				.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION"))));
 		};
 	}

@@ -32,17 +32,17 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Verifies which transactions in the lock's database commit before and after a takeover.
  */
-abstract class FencingContract extends Contract {
+abstract class FencingContract extends DatabaseContract {
 
-	FencingContract(Databases databases) {
+	FencingContract(TestDatabaseFactory databases) {
 		super(databases);
 	}
 
 	@ParameterizedTest
 	@EnumSource
 	void holderCommitsAndFormerHolderDoesNot(Manager manager) {
-		Transactions transactions = transactions(manager);
-		runAndLose((lease) -> {
+		TestTransactions transactions = transactions(manager);
+		runExpectingLeaseLost((lease) -> {
 			transactions.write();
 			transactions.writeAnd(this::takeOver);
 		});
@@ -62,21 +62,21 @@ abstract class FencingContract extends Contract {
 
 	@Test
 	void anotherLockWithTheSameEpochAndSessionDoesNotCount() {
-		this.instance.run(this.work + " other", (lease) -> assertThat(lease.epoch()).isOne());
+		this.instance.run(this.lockName + " other", (lease) -> assertThat(lease.epoch()).isOne());
 		assertRefusedAfter("EPOCH = EPOCH + 1, SESSION_ID = 1", this.instance.jdbc());
 	}
 
-	private void assertRefusedAfter(String change, Transactions transactions) {
-		runAndLose((lease) -> transactions.writeAnd(() -> this.database.changeLock(this.work, change)));
+	private void assertRefusedAfter(String change, TestTransactions transactions) {
+		runExpectingLeaseLost((lease) -> transactions.writeAnd(() -> this.database.changeLock(this.lockName, change)));
 		assertThat(this.database.lines()).isZero();
 	}
 
 	@Test
 	void leaseThatHasEndedCommitsNothingEvenIfTheRowStillMatches() {
-		Transactions transactions = this.instance.jdbc();
-		runAndLose((lease) -> {
+		TestTransactions transactions = this.instance.jdbc();
+		runExpectingLeaseLost((lease) -> {
 			assertThatExceptionOfType(LeaseLostException.class).isThrownBy(() -> transactions.writeAnd(this::takeOver));
-			this.instance.pool.beforeCheck(() -> this.database.changeLock(this.work,
+			this.instance.pool.beforeCheck(() -> this.database.changeLock(this.lockName,
 					"EPOCH = " + lease.epoch() + ", SESSION_ID = " + this.instance.work().processId()));
 			transactions.write();
 		});
@@ -85,10 +85,10 @@ abstract class FencingContract extends Contract {
 
 	@Test
 	void runThatCatchesARefusedCommitIsRecordedAsInterrupted() {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		run((lease) -> assertThatExceptionOfType(LeaseLostException.class)
 			.isThrownBy(() -> transactions.writeAnd(this::takeOver)));
-		assertThat(this.instance.awaitEnd(this.work)).extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
+		assertThat(this.instance.awaitEnd(this.lockName)).extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
 			.containsExactly("interrupted", "lease-lost", false);
 	}
 
@@ -97,9 +97,9 @@ abstract class FencingContract extends Contract {
 	@CsvSource({ "JDBC, READ_COMMITTED", "JDBC, REPEATABLE_READ", "JPA, READ_COMMITTED", "JPA, REPEATABLE_READ",
 			"SECOND_POOL, READ_COMMITTED", "SECOND_POOL, REPEATABLE_READ" })
 	void rowIsLockedBetweenCheckAndCommitOfFirstAndLaterTransactions(Manager manager, Isolation isolation) {
-		Transactions transactions = transactions(manager).at(isolation);
+		TestTransactions transactions = transactions(manager).at(isolation);
 		List<Boolean> locked = new ArrayList<>();
-		Runnable probe = () -> locked.add(this.database.isLocked(this.work));
+		Runnable probe = () -> locked.add(this.database.isLocked(this.lockName));
 		run((lease) -> {
 			transactions.writeAndAfterCheck(probe);
 			probe.run();
@@ -111,21 +111,21 @@ abstract class FencingContract extends Contract {
 	@ParameterizedTest
 	@CsvSource({ "NESTED, 0", "REQUIRES_NEW, 1" })
 	void innerTransactionCountsOnlyIfItCommitsByItself(Propagation propagation, int lines) {
-		Transactions outer = this.instance.jdbc();
-		runAndLose((lease) -> outer.writeAnd(() -> {
+		TestTransactions outer = this.instance.jdbc();
+		runExpectingLeaseLost((lease) -> outer.writeAnd(() -> {
 			outer.with(propagation).write();
-			assertThat(this.database.isLocked(this.work)).isFalse();
+			assertThat(this.database.isLocked(this.lockName)).isFalse();
 			takeOver();
 		}));
 		assertThat(this.database.lines()).isEqualTo(lines);
-		assertThat(this.instance.awaitEnd(this.work).committed()).isEqualTo(lines > 0);
+		assertThat(this.instance.awaitEnd(this.lockName).committed()).isEqualTo(lines > 0);
 	}
 
 	@ParameterizedTest
 	@EnumSource(names = { "JDBC", "JPA" })
 	void newTransactionInAnAfterCommitCallbackIsFenced(Manager manager) {
-		Transactions outer = transactions(manager);
-		Transactions inner = outer.with(Propagation.REQUIRES_NEW);
+		TestTransactions outer = transactions(manager);
+		TestTransactions inner = outer.with(Propagation.REQUIRES_NEW);
 		TransactionSynchronization callback = new TransactionSynchronization() {
 
 			@Override
@@ -135,14 +135,15 @@ abstract class FencingContract extends Contract {
 			}
 
 		};
-		runAndLose((lease) -> outer.execute(() -> TransactionSynchronizationManager.registerSynchronization(callback)));
+		runExpectingLeaseLost(
+				(lease) -> outer.execute(() -> TransactionSynchronizationManager.registerSynchronization(callback)));
 		assertThat(this.database.lines()).isOne();
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 2 })
 	void snapshotSurvivesRenewalsAndDoesNotHideATakeover(int earlierCommits) {
-		Transactions snapshot = this.instance.jdbc().at(Isolation.REPEATABLE_READ);
+		TestTransactions snapshot = this.instance.jdbc().at(Isolation.REPEATABLE_READ);
 		Consumer<Runnable> writeAfterReading = (meanwhile) -> snapshot.writeAnd(() -> {
 			new JdbcTemplate(this.instance.pool).queryForList("SELECT * FROM MEMBERSHIP_WORK");
 			meanwhile.run();
@@ -155,13 +156,13 @@ abstract class FencingContract extends Contract {
 				.isThrownBy(() -> writeAfterReading.accept(this::takeOver));
 		});
 		assertThat(this.database.lines()).isEqualTo(earlierCommits);
-		assertThat(this.instance.awaitEnd(this.work).reason()).isEqualTo("lease-lost");
+		assertThat(this.instance.awaitEnd(this.lockName).reason()).isEqualTo("lease-lost");
 	}
 
 	@Test
 	void formerHolderCommitsNothingAfterItsTransactionHasTimedOut() {
-		Transactions transactions = this.instance.jdbc();
-		runAndLose((lease) -> transactions.writeAnd(() -> {
+		TestTransactions transactions = this.instance.jdbc();
+		runExpectingLeaseLost((lease) -> transactions.writeAnd(() -> {
 			((ConnectionHolder) Objects
 				.requireNonNull(TransactionSynchronizationManager.getResource(this.instance.pool)))
 				.setTimeoutInMillis(-1);
@@ -172,7 +173,7 @@ abstract class FencingContract extends Contract {
 
 	@Test
 	void failedCheckRollsBackRegardlessOfTheExceptionType() {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		this.instance.pool.beforeCheck(() -> {
 			throw new TransactionSystemException("Spring would not roll back after this");
 		});
@@ -184,19 +185,19 @@ abstract class FencingContract extends Contract {
 	@ParameterizedTest
 	@ValueSource(strings = { "", " inner" })
 	void runWithinARunNeedsBothLocks(String lost) {
-		Transactions transactions = this.instance.jdbc();
-		run((outer) -> this.instance.run(this.work + " inner",
+		TestTransactions transactions = this.instance.jdbc();
+		run((outer) -> this.instance.run(this.lockName + " inner",
 				(inner) -> assertThatExceptionOfType(LeaseLostException.class)
-					.isThrownBy(() -> transactions.writeAnd(() -> this.database.takeOver(this.work + lost)))));
+					.isThrownBy(() -> transactions.writeAnd(() -> this.database.takeOver(this.lockName + lost)))));
 		assertThat(this.database.lines()).isZero();
 	}
 
 	@Test
 	void checkIsOneStatementAndNoneForReadingOrOutsideARun() {
-		Transactions writing = this.instance.jdbc();
-		Transactions reading = this.instance.jdbc();
+		TestTransactions writing = this.instance.jdbc();
+		TestTransactions reading = this.instance.jdbc();
 		reading.template.setReadOnly(true);
-		ObservedPool pool = this.instance.pool;
+		InterceptingConnectionPool pool = this.instance.pool;
 		assertThat(pool.countChecks(writing::write)).isZero();
 		run((lease) -> {
 			assertThat(pool.countChecks(() -> reading.execute(this.database::lines))).isZero();
@@ -208,20 +209,20 @@ abstract class FencingContract extends Contract {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void writesWithoutATransactionOrOnAnotherThreadAreNotFencedAndCauseAWarning(CapturedOutput output) {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		run((lease) -> {
 			takeOver();
 			new JdbcTemplate(this.instance.pool).update("INSERT INTO line VALUES (1)");
 			onAnotherThread(transactions::write).join();
 		});
 		assertThat(this.database.lines()).isEqualTo(2);
-		assertThat(output.getAll().lines()).anyMatch((line) -> line.contains("WARN") && line.contains(this.work));
+		assertThat(output.getAll().lines()).anyMatch((line) -> line.contains("WARN") && line.contains(this.lockName));
 	}
 
-	private Transactions transactions(Manager manager) {
+	private TestTransactions transactions(Manager manager) {
 		return switch (manager) {
 			case JDBC -> this.instance.jdbc();
-			case JPA -> this.instance.jpa(closeAfterTest(Line.factory(this.instance.pool, Map.of())));
+			case JPA -> this.instance.jpa(closeAfterTest(LineEntity.factory(this.instance.pool, Map.of())));
 			case SECOND_POOL -> this.instance.jdbc("secondPool", this.database.unpooled());
 		};
 	}

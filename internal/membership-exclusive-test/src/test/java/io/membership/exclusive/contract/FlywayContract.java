@@ -19,9 +19,9 @@ import static org.assertj.core.api.Assertions.tuple;
 /**
  * Verifies that an application with Flyway can add the run history as a second migration.
  */
-abstract class FlywayContract extends Contract {
+abstract class FlywayContract extends DatabaseContract {
 
-	FlywayContract(Databases databases) {
+	FlywayContract(TestDatabaseFactory databases) {
 		super(databases);
 	}
 
@@ -29,7 +29,7 @@ abstract class FlywayContract extends Contract {
 	void runsAreRecordedAfterTheSecondMigration(@TempDir Path migrations) throws IOException {
 		TestDatabase own = newDatabase();
 		migrate(own, migrations, "V1__locks.sql",
-				new ClassPathResource(this.vendor.script(""), Version.RELEASED.loader));
+				new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader));
 		assertThat(runAndList(own)).isEmpty();
 		// Flyway also validates the checksum of the first script
 		Files.write(migrations.resolve("V1__locks.sql"),
@@ -51,9 +51,10 @@ abstract class FlywayContract extends Contract {
 	}
 
 	private List<JobRun> runAndList(TestDatabase own) {
-		try (Instance application = newInstance(own).with("membership.exclusive.initialize-schema=never").start()) {
-			application.run(this.work, (lease) -> application.jdbc().write());
-			return application.work().runs(this.work);
+		try (ContractApplication application = newInstance(own).with("membership.exclusive.initialize-schema=never")
+			.start()) {
+			application.run(this.lockName, (lease) -> application.jdbc().write());
+			return application.work().runs(this.lockName);
 		}
 	}
 

@@ -20,12 +20,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 /**
  * Verifies the commit timeout on the databases that can limit a transaction's idle time.
  */
-abstract class IdleLimitContract extends Contract {
+abstract class IdleLimitContract extends DatabaseContract {
 
-	IdleLimitContract(Databases databases) {
+	IdleLimitContract(TestDatabaseFactory databases) {
 		super(databases);
 		// The session's own timeout must be restored, not the server's default
-		this.instance.pool.setConnectionInitSql((this.vendor == Vendor.POSTGRESQL)
+		this.instance.pool.setConnectionInitSql((this.vendor == DatabaseVendor.POSTGRESQL)
 				? "SET idle_in_transaction_session_timeout = '777s'" : "SET idle_transaction_timeout = 777");
 	}
 
@@ -34,12 +34,12 @@ abstract class IdleLimitContract extends Contract {
 	@ValueSource(booleans = { false, true })
 	void holderThatPausesAfterTheCheckCommitsNothingAndDoesNotBlockATakeover(boolean usesJpa) {
 		TestDatabase own = newDatabase();
-		Instance application = newInstance(own).with("membership.exclusive.commit-timeout=2s").start();
-		Transactions transactions = usesJpa ? application.jpa(closeAfterTest(Line.factory(application.pool, Map.of())))
-				: application.jdbc();
+		ContractApplication application = newInstance(own).with("membership.exclusive.commit-timeout=2s").start();
+		TestTransactions transactions = usesJpa
+				? application.jpa(closeAfterTest(LineEntity.factory(application.pool, Map.of()))) : application.jdbc();
 		own.jdbc.setQueryTimeout(40);
-		assertThatRuntimeException().isThrownBy(() -> application.run(this.work,
-				(lease) -> transactions.writeAndAfterCheck(() -> own.takeOver(this.work))));
+		assertThatRuntimeException().isThrownBy(() -> application.run(this.lockName,
+				(lease) -> transactions.writeAndAfterCheck(() -> own.takeOver(this.lockName))));
 		assertThat(own.lines()).isZero();
 		assertThat(own.number("SELECT EPOCH FROM MEMBERSHIP_WORK")).isGreaterThan(1);
 	}
@@ -53,11 +53,11 @@ abstract class IdleLimitContract extends Contract {
 	@EnumSource
 	void limitDoesNotStayInAnyConnectionHandlingModeOfHibernate(PhysicalConnectionHandlingMode mode)
 			throws SQLException {
-		assertNoLimitStays(this.instance
-			.jpa(closeAfterTest(Line.factory(this.instance.pool, Map.of("hibernate.connection.handling_mode", mode)))));
+		assertNoLimitStays(this.instance.jpa(closeAfterTest(
+				LineEntity.factory(this.instance.pool, Map.of("hibernate.connection.handling_mode", mode)))));
 	}
 
-	private void assertNoLimitStays(Transactions transactions) throws SQLException {
+	private void assertNoLimitStays(TestTransactions transactions) throws SQLException {
 		run((lease) -> {
 			for (Runnable commit : List.<Runnable>of(transactions::write,
 					() -> transactions.writeAnd(this::takeOver))) {
@@ -66,7 +66,7 @@ abstract class IdleLimitContract extends Contract {
 			}
 			assertThat(lease.isValid()).isFalse();
 		});
-		String query = (this.vendor == Vendor.POSTGRESQL) ? "SHOW idle_in_transaction_session_timeout"
+		String query = (this.vendor == DatabaseVendor.POSTGRESQL) ? "SHOW idle_in_transaction_session_timeout"
 				: "SELECT @@idle_transaction_timeout";
 		this.instance.pool.whileExhausted(1,
 				(connections) -> assertThat(connections).allSatisfy(

@@ -22,19 +22,19 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /**
  * Verifies that the fencing check does not change the behavior of a JPA transaction.
  */
-abstract class JpaContract extends Contract {
+abstract class JpaContract extends DatabaseContract {
 
-	JpaContract(Databases databases) {
+	JpaContract(TestDatabaseFactory databases) {
 		super(databases);
 	}
 
 	@Test
 	void entityListenerRunsBeforeTheCheckAndCanCommitANewTransaction() {
-		Transactions jpa = jpa(Map.of());
+		TestTransactions jpa = jpa(Map.of());
 		List<Boolean> locked = new ArrayList<>();
-		Line line = new Line();
+		LineEntity line = new LineEntity();
 		line.onInsert = () -> {
-			locked.add(this.database.isLocked(this.work));
+			locked.add(this.database.isLocked(this.lockName));
 			jpa.with(Propagation.REQUIRES_NEW).write();
 		};
 		run((lease) -> jpa.execute(() -> jpa.entities().persist(line)));
@@ -44,7 +44,7 @@ abstract class JpaContract extends Contract {
 
 	@Test
 	void sessionWithManualFlushModeIsNotFlushed() {
-		Transactions jpa = jpa(Map.of());
+		TestTransactions jpa = jpa(Map.of());
 		run((lease) -> jpa
 			.writeAnd(() -> jpa.entities().unwrap(Session.class).setHibernateFlushMode(FlushMode.MANUAL)));
 		assertThat(this.database.lines()).isZero();
@@ -52,26 +52,26 @@ abstract class JpaContract extends Contract {
 
 	@Test
 	void failureOfTheFlushReachesTheJobAndMarksNothing() {
-		Transactions jpa = jpa(Map.of());
-		Line line = new Line();
+		TestTransactions jpa = jpa(Map.of());
+		LineEntity line = new LineEntity();
 		line.onInsert = () -> {
 			throw new DataIntegrityViolationException("The line is invalid");
 		};
 		assertThatExceptionOfType(DataIntegrityViolationException.class)
 			.isThrownBy(() -> run((lease) -> jpa.execute(() -> jpa.entities().persist(line))));
 		assertThat(this.database.lines()).isZero();
-		assertThat(this.instance.awaitEnd(this.work)).extracting(JobRun::outcome, JobRun::committed)
+		assertThat(this.instance.awaitEnd(this.lockName)).extracting(JobRun::outcome, JobRun::committed)
 			.containsExactly("failed", false);
 	}
 
 	@Test
 	void connectionThatHibernateHasReleasedDoesNotCountAsLost() {
-		Transactions jpa = jpa(
+		TestTransactions jpa = jpa(
 				Map.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION"));
 		assertThatIllegalStateException().isThrownBy(() -> run((lease) -> jpa.writeAndAfterCheck(() -> {
 			throw new IllegalStateException("The commit fails");
 		})));
-		assertThat(this.instance.awaitEnd(this.work).outcome()).isEqualTo("failed");
+		assertThat(this.instance.awaitEnd(this.lockName).outcome()).isEqualTo("failed");
 	}
 
 	/**
@@ -80,12 +80,12 @@ abstract class JpaContract extends Contract {
 	@ParameterizedTest
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DELAYED_ACQUISITION_AND_RELEASE_AFTER_STATEMENT")
 	void rowIsLockedInEachConnectionHandlingMode(PhysicalConnectionHandlingMode mode) {
-		Transactions jpa = jpa(Map.of("hibernate.connection.handling_mode", mode));
-		run((lease) -> jpa.writeAndAfterCheck(() -> assertThat(this.database.isLocked(this.work)).isTrue()));
+		TestTransactions jpa = jpa(Map.of("hibernate.connection.handling_mode", mode));
+		run((lease) -> jpa.writeAndAfterCheck(() -> assertThat(this.database.isLocked(this.lockName)).isTrue()));
 	}
 
-	private Transactions jpa(Map<String, ?> properties) {
-		return this.instance.jpa(closeAfterTest(Line.factory(this.instance.pool, properties)));
+	private TestTransactions jpa(Map<String, ?> properties) {
+		return this.instance.jpa(closeAfterTest(LineEntity.factory(this.instance.pool, properties)));
 	}
 
 }

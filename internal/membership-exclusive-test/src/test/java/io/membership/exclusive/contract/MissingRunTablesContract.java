@@ -28,12 +28,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
  * behavior.
  */
 @ExtendWith(OutputCaptureExtension.class)
-abstract class MissingRunTablesContract extends Contract {
+abstract class MissingRunTablesContract extends DatabaseContract {
 
 	private static final String[] TABLES = { "MEMBERSHIP_SESSION", "MEMBERSHIP_WORK", "MEMBERSHIP_CRON",
 			"MEMBERSHIP_TASK", "line" };
 
-	MissingRunTablesContract(Databases databases) {
+	MissingRunTablesContract(TestDatabaseFactory databases) {
 		super(databases);
 	}
 
@@ -41,11 +41,11 @@ abstract class MissingRunTablesContract extends Contract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RELEASED")
 	void oneWarningNamesTheScriptEvenAfterAReconnection(Setup setup, CapturedOutput output) {
 		TestDatabase own = newDatabase();
-		Instance application = applications(setup, own).get().start();
-		Transactions transactions = application.jdbc();
-		application.run(this.work, (lease) -> transactions.write());
-		assertThat(application.work().runs(this.work)).isEmpty();
-		assertThatIllegalStateException().isThrownBy(() -> application.work().requestRun(this.work, null));
+		ContractApplication application = applications(setup, own).get().start();
+		TestTransactions transactions = application.jdbc();
+		application.run(this.lockName, (lease) -> transactions.write());
+		assertThat(application.work().runs(this.lockName)).isEmpty();
+		assertThatIllegalStateException().isThrownBy(() -> application.work().requestRun(this.lockName, null));
 		assertThat(
 				output.getAll().lines().filter((line) -> line.contains("WARN") && !line.contains("in-memory database")))
 			.singleElement(InstanceOfAssertFactories.STRING)
@@ -58,7 +58,8 @@ abstract class MissingRunTablesContract extends Contract {
 			}
 		});
 		application.awaitHeartbeat();
-		application.runAndLose(this.work, (lease) -> transactions.writeAnd(() -> own.takeOver(this.work)));
+		application.runExpectingLeaseLost(this.lockName,
+				(lease) -> transactions.writeAnd(() -> own.takeOver(this.lockName)));
 		assertThat(hasFailed).isTrue();
 		assertThat(own.lines()).isOne();
 		assertThat(output).containsOnlyOnce(this.vendor.script("runs-"));
@@ -68,11 +69,11 @@ abstract class MissingRunTablesContract extends Contract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
 	void leaseStaysValidDuringAShutdown(Setup setup) {
 		TestDatabase own = newDatabase();
-		Instance application = applications(setup, own).get();
+		ContractApplication application = applications(setup, own).get();
 		CompletableFuture<Boolean> isValid = new CompletableFuture<>();
 		List<CompletableFuture<Void>> shutdown = new CopyOnWriteArrayList<>();
 		application.withJob(ScheduledJobs.FixedDelay.class, (valid) -> {
-			Transactions transactions = application.jdbc();
+			TestTransactions transactions = application.jdbc();
 			Lifecycle lifecycle = application.lifecycle();
 			shutdown.add(onAnotherThread(application::close));
 			eventually().until(() -> !lifecycle.isRunning());
@@ -88,9 +89,9 @@ abstract class MissingRunTablesContract extends Contract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
 	void fixedDelayCountsOnEachInstanceSeparately(Setup setup) {
 		TestDatabase own = newDatabase();
-		Supplier<Instance> applications = applications(setup, own);
+		Supplier<ContractApplication> applications = applications(setup, own);
 		for (int runs : List.of(1, 2)) {
-			try (Instance application = applications.get()) {
+			try (ContractApplication application = applications.get()) {
 				application.withJob(ScheduledJobs.FixedDelay.class, (valid) -> application.jdbc().write())
 					.start()
 					.triggerUntil(() -> own.lines() == runs);
@@ -102,19 +103,19 @@ abstract class MissingRunTablesContract extends Contract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
 	void cronTimeThatPassedWithoutAnInstanceIsCaughtUp(Setup setup) {
 		TestDatabase own = newDatabase();
-		Supplier<Instance> applications = applications(setup, own);
+		Supplier<ContractApplication> applications = applications(setup, own);
 		ZonedDateTime missed = ZonedDateTime.now(ZoneOffset.UTC).minusMinutes(10).truncatedTo(ChronoUnit.MINUTES);
-		Supplier<Instance> start = () -> {
-			Instance application = applications.get()
+		Supplier<ContractApplication> start = () -> {
+			ContractApplication application = applications.get()
 				.with("cron=0 %d %d * * *".formatted(missed.getMinute(), missed.getHour()));
 			return application.withJob(ScheduledJobs.Cron.class, (valid) -> application.jdbc().write()).start();
 		};
-		try (Instance first = start.get()) {
+		try (ContractApplication first = start.get()) {
 			eventually().until(() -> own.number("SELECT COUNT(*) FROM MEMBERSHIP_CRON") == 1);
 		}
 		assertThat(own.lines()).as("runs of a new job for a time before its deployment").isZero();
 		own.jdbc.update("UPDATE MEMBERSHIP_CRON SET DONE = ?", missed.minusDays(1).toInstant().toEpochMilli());
-		try (Instance second = start.get()) {
+		try (ContractApplication second = start.get()) {
 			eventually().until(() -> own.lines() > 0);
 		}
 		assertThat(own.lines()).isOne();
@@ -122,20 +123,21 @@ abstract class MissingRunTablesContract extends Contract {
 	}
 
 	/** Creates the released tables, and returns a factory for unstarted applications. */
-	private Supplier<Instance> applications(Setup setup, TestDatabase own) {
-		own.execute(new ClassPathResource(this.vendor.script(""), Version.RELEASED.loader));
+	private Supplier<ContractApplication> applications(Setup setup, TestDatabase own) {
+		own.execute(new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader));
 		if (setup == Setup.UNREADABLE_TABLES) {
 			own.execute(new ClassPathResource(this.vendor.script("runs-")));
 		}
 		if (setup == Setup.NO_CREATE_PRIVILEGE || setup == Setup.UNREADABLE_TABLES) {
 			String url = own.urlOfRestrictedUser(TABLES);
-			if (setup == Setup.UNREADABLE_TABLES && this.vendor == Vendor.POSTGRESQL) {
+			if (setup == Setup.UNREADABLE_TABLES && this.vendor == DatabaseVendor.POSTGRESQL) {
 				// The script then succeeds, because it finds nothing to create
 				own.jdbc.execute("GRANT CREATE ON SCHEMA public TO PUBLIC");
 			}
-			return () -> newInstance(Version.CURRENT, url);
+			return () -> newInstance(LibraryVersion.CURRENT, url);
 		}
-		return () -> newInstance((setup == Setup.RELEASED) ? Version.RELEASED : Version.CURRENT, own.url())
+		return () -> newInstance((setup == Setup.RELEASED) ? LibraryVersion.RELEASED : LibraryVersion.CURRENT,
+				own.url())
 			.with("membership.exclusive.initialize-schema=never");
 	}
 

@@ -33,21 +33,21 @@ import static org.assertj.core.api.Assertions.assertThat;
  * commit.
  */
 @ExtendWith(OutputCaptureExtension.class)
-abstract class OtherDatabaseContract extends Contract {
+abstract class OtherDatabaseContract extends DatabaseContract {
 
 	private static final String WARNING = "has no JDBC transaction in the database";
 
 	private static final ThreadLocal<Boolean> IS_TENANT = ThreadLocal.withInitial(() -> false);
 
-	OtherDatabaseContract(Databases databases) {
+	OtherDatabaseContract(TestDatabaseFactory databases) {
 		super(databases);
 	}
 
 	@Test
 	void holderCommitsWithOneWarningAndFormerHolderDoesNot(CapturedOutput output) {
 		TestDatabase other = newDatabase();
-		Transactions transactions = this.instance.jdbc("reports", other.unpooled());
-		runAndLose((lease) -> {
+		TestTransactions transactions = this.instance.jdbc("reports", other.unpooled());
+		runExpectingLeaseLost((lease) -> {
 			transactions.write();
 			transactions.write();
 			transactions.writeAnd(this::takeOver);
@@ -58,8 +58,8 @@ abstract class OtherDatabaseContract extends Contract {
 
 	@Test
 	void lockRowIsLookedUpInAnotherDatabaseOnlyOnce() {
-		ObservedPool pool = closeAfterTest(new ObservedPool(newDatabase().url()));
-		Transactions transactions = this.instance.jdbc("reports", pool);
+		InterceptingConnectionPool pool = closeAfterTest(new InterceptingConnectionPool(newDatabase().url()));
+		TestTransactions transactions = this.instance.jdbc("reports", pool);
 		run((lease) -> {
 			assertThat(pool.countChecks(transactions::write)).isOne();
 			assertThat(pool.countChecks(transactions::write)).isZero();
@@ -69,9 +69,9 @@ abstract class OtherDatabaseContract extends Contract {
 	@Test
 	void checkDoesNotReadTheSnapshotOfAnOpenTransactionOnTheLockDatabase() {
 		TestDatabase other = newDatabase();
-		Transactions outer = this.instance.jdbc().at(Isolation.REPEATABLE_READ);
-		Transactions inner = this.instance.jdbc("reports", other.unpooled());
-		runAndLose((lease) -> outer.execute(() -> {
+		TestTransactions outer = this.instance.jdbc().at(Isolation.REPEATABLE_READ);
+		TestTransactions inner = this.instance.jdbc("reports", other.unpooled());
+		runExpectingLeaseLost((lease) -> outer.execute(() -> {
 			new JdbcTemplate(this.instance.pool).queryForList("SELECT * FROM MEMBERSHIP_WORK");
 			inner.writeAnd(this::takeOver);
 		}));
@@ -80,21 +80,21 @@ abstract class OtherDatabaseContract extends Contract {
 
 	@Test
 	void commitMarksTheRunEvenIfAnOpenTransactionOnTheLockDatabaseRollsBack() {
-		Transactions outer = this.instance.jdbc();
-		Transactions inner = this.instance.jdbc("reports", newDatabase().unpooled());
+		TestTransactions outer = this.instance.jdbc();
+		TestTransactions inner = this.instance.jdbc("reports", newDatabase().unpooled());
 		run((lease) -> {
 			outer.template.executeWithoutResult((status) -> {
 				inner.write();
 				status.setRollbackOnly();
 			});
-			assertThat(this.instance.lastRun(this.work)).extracting(JobRun::outcome, JobRun::committed)
+			assertThat(this.instance.lastRun(this.lockName)).extracting(JobRun::outcome, JobRun::committed)
 				.containsExactly("running", true);
 		});
 	}
 
 	@Test
 	void onlyTheFirstCommitMarksTheRun() {
-		Transactions transactions = this.instance.jdbc("reports", newDatabase().unpooled());
+		TestTransactions transactions = this.instance.jdbc("reports", newDatabase().unpooled());
 		List<String> statements = new CopyOnWriteArrayList<>();
 		this.instance.pool.beforeStatement(statements::add);
 		run((lease) -> {
@@ -109,7 +109,7 @@ abstract class OtherDatabaseContract extends Contract {
 		TestDatabase locks = newDatabase();
 		locks.execute(new ClassPathResource(this.vendor.script("")));
 		TestDatabase other = newDatabase();
-		Instance application = newInstance(locks).with("membership.exclusive.initialize-schema=never");
+		ContractApplication application = newInstance(locks).with("membership.exclusive.initialize-schema=never");
 		List<Long> done = new ArrayList<>();
 		application.withJob(ScheduledJobs.Cron.class, (valid) -> {
 			application.jdbc("reports", other.unpooled()).write();
@@ -124,7 +124,7 @@ abstract class OtherDatabaseContract extends Contract {
 		TestDatabase tenant = newDatabase();
 		if (tenantHasTables) {
 			// The tenant's row has the same name and epoch, and another session
-			newInstance(tenant).start().run(this.work, (lease) -> assertThat(lease.epoch()).isOne());
+			newInstance(tenant).start().run(this.lockName, (lease) -> assertThat(lease.epoch()).isOne());
 		}
 		TestDatabase locks = newDatabase();
 		AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
@@ -144,10 +144,10 @@ abstract class OtherDatabaseContract extends Contract {
 	@ParameterizedTest
 	@ValueSource(strings = { "", "&autosave=always" })
 	void tenantSchemaCommitsAndTheDefaultSchemaIsStillFenced(String urlOptions) {
-		Assumptions.assumeTrue(urlOptions.isEmpty() || this.vendor == Vendor.POSTGRESQL);
+		Assumptions.assumeTrue(urlOptions.isEmpty() || this.vendor == DatabaseVendor.POSTGRESQL);
 		TestDatabase locks = newDatabase();
 		String schema = createSchema(locks);
-		Instance application = newInstance(locks)
+		ContractApplication application = newInstance(locks)
 			.withDataSource(switchingTo(schema, new DriverManagerDataSource(locks.url() + urlOptions)));
 		assertTenantIsCheckedAndDefaultIsFenced(application.start(), locks);
 		assertThat(locks.number("SELECT COUNT(*) FROM " + schema + ".line")).isOne();
@@ -156,31 +156,32 @@ abstract class OtherDatabaseContract extends Contract {
 	@Test
 	void tenantSchemaIsFencedIfTheLocksSchemaIsKnown(CapturedOutput output) {
 		TestDatabase locks = newDatabase();
-		Instance application = newInstance(locks).withDataSource(switchingTo(createSchema(locks), locks.unpooled()))
+		ContractApplication application = newInstance(locks)
+			.withDataSource(switchingTo(createSchema(locks), locks.unpooled()))
 			// On PostgreSQL, the schema is detected automatically
-			.with("membership.exclusive.table-prefix=" + ((this.vendor == Vendor.POSTGRESQL) ? ""
+			.with("membership.exclusive.table-prefix=" + ((this.vendor == DatabaseVendor.POSTGRESQL) ? ""
 					: (this.vendor.hasSchemas() ? "public" : locks.name) + ".") + "MEMBERSHIP_")
 			.start();
-		Transactions transactions = application.jdbc();
-		application.run(this.work, (lease) -> asTenant(
-				() -> transactions.writeAndAfterCheck(() -> assertThat(locks.isLocked(this.work)).isTrue())));
+		TestTransactions transactions = application.jdbc();
+		application.run(this.lockName, (lease) -> asTenant(
+				() -> transactions.writeAndAfterCheck(() -> assertThat(locks.isLocked(this.lockName)).isTrue())));
 		assertThat(output).doesNotContain(WARNING);
 	}
 
-	private void assertTenantIsCheckedAndDefaultIsFenced(Instance application, TestDatabase locks) {
-		Transactions transactions = application.jdbc();
-		application.runAndLose(this.work, (lease) -> {
+	private void assertTenantIsCheckedAndDefaultIsFenced(ContractApplication application, TestDatabase locks) {
+		TestTransactions transactions = application.jdbc();
+		application.runExpectingLeaseLost(this.lockName, (lease) -> {
 			asTenant(transactions::write);
-			assertThat(application.lastRun(this.work).committed()).isTrue();
-			transactions.writeAndAfterCheck(() -> assertThat(locks.isLocked(this.work)).isTrue());
-			asTenant(() -> transactions.writeAnd(() -> locks.takeOver(this.work)));
+			assertThat(application.lastRun(this.lockName).committed()).isTrue();
+			transactions.writeAndAfterCheck(() -> assertThat(locks.isLocked(this.lockName)).isTrue());
+			asTenant(() -> transactions.writeAnd(() -> locks.takeOver(this.lockName)));
 		});
 		assertThat(locks.lines()).isOne();
 	}
 
 	private String createSchema(TestDatabase parent) {
 		String name = "tenant_" + parent.name;
-		String schema = (this.vendor == Vendor.H2) ? name.toUpperCase(Locale.ROOT) : name;
+		String schema = (this.vendor == DatabaseVendor.H2) ? name.toUpperCase(Locale.ROOT) : name;
 		parent.jdbc.execute("CREATE SCHEMA " + schema);
 		parent.jdbc.execute("CREATE TABLE " + schema + ".line (id BIGINT)");
 		return schema;

@@ -26,11 +26,11 @@ import static org.assertj.core.api.Assertions.tuple;
 /**
  * Verifies what the database records about runs, and when it refuses to record a start.
  */
-abstract class RunHistoryContract extends Contract {
+abstract class RunHistoryContract extends DatabaseContract {
 
 	private static final int HISTORY_SIZE = 3;
 
-	RunHistoryContract(Databases databases) {
+	RunHistoryContract(TestDatabaseFactory databases) {
 		super(databases);
 		this.instance.with("membership.exclusive.history-size=" + HISTORY_SIZE);
 	}
@@ -38,7 +38,7 @@ abstract class RunHistoryContract extends Contract {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, HISTORY_SIZE })
 	void runIsRecordedAtItsStartItsFirstCommitAndItsEnd(int earlierRuns) {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		for (int i = 0; i < earlierRuns; i++) {
 			assertThatIllegalStateException().isThrownBy(() -> run((lease) -> {
 				transactions.write();
@@ -46,14 +46,14 @@ abstract class RunHistoryContract extends Contract {
 			}));
 		}
 		run((lease) -> {
-			assertThat(this.instance.lastRun(this.work))
+			assertThat(this.instance.lastRun(this.lockName))
 				.extracting(JobRun::triggerTime, JobRun::cause, JobRun::attempt, JobRun::epoch, JobRun::end,
 						JobRun::outcome, JobRun::reason, JobRun::committed)
 				.containsExactly(lease.triggerTime(), "call", 1, lease.epoch(), null, "running", null, false);
 			transactions.write();
-			assertThat(this.instance.lastRun(this.work).committed()).isTrue();
+			assertThat(this.instance.lastRun(this.lockName).committed()).isTrue();
 		});
-		JobRun run = this.instance.awaitEnd(this.work);
+		JobRun run = this.instance.awaitEnd(this.lockName);
 		assertThat(run).extracting(JobRun::outcome, JobRun::reason, JobRun::committed, JobRun::holder)
 			.containsExactly("completed", null, true,
 					this.database.jdbc.queryForObject("SELECT URI FROM MEMBERSHIP_SESSION", String.class));
@@ -63,39 +63,39 @@ abstract class RunHistoryContract extends Contract {
 	@Test
 	void failedRunIsRecordedWithTheClassOfItsException() {
 		assertThatIllegalStateException().isThrownBy(() -> run((lease) -> fail()));
-		assertThat(this.instance.awaitEnd(this.work)).extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
+		assertThat(this.instance.awaitEnd(this.lockName)).extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
 			.containsExactly("failed", IllegalStateException.class.getName(), false);
 	}
 
 	@Test
 	void commitMarkRollsBackWithItsTransactionAndTheNextCommitSetsIt() {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		run((lease) -> {
 			assertThatIllegalStateException().isThrownBy(() -> transactions.writeAndAfterCheck(this::fail));
-			assertThat(this.instance.lastRun(this.work).committed()).isFalse();
+			assertThat(this.instance.lastRun(this.lockName).committed()).isFalse();
 			transactions.write();
-			assertThat(this.instance.lastRun(this.work).committed()).isTrue();
+			assertThat(this.instance.lastRun(this.lockName).committed()).isTrue();
 		});
 	}
 
 	@Test
 	void commitMarksOnlyItsOwnRun() {
-		Transactions transactions = this.instance.jdbc();
-		String other = this.work + " other";
+		TestTransactions transactions = this.instance.jdbc();
+		String other = this.lockName + " other";
 		run(this::idle);
 		this.instance.run(other, this::idle);
 		this.instance.run(other, this::idle);
 		run((lease) -> transactions.write());
-		assertThat(this.instance.work().runs(this.work)).extracting(JobRun::committed).containsExactly(true, false);
+		assertThat(this.instance.work().runs(this.lockName)).extracting(JobRun::committed).containsExactly(true, false);
 		assertThat(this.instance.work().runs(other)).extracting(JobRun::committed).containsExactly(false, false);
 	}
 
 	@Test
 	void runCommitsAfterItsHistoryWasDeleted() {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		run((lease) -> {
 			this.database.jdbc.update("DELETE FROM MEMBERSHIP_RUN");
-			transactions.writeAndAfterCheck(() -> assertThat(this.database.isLocked(this.work)).isTrue());
+			transactions.writeAndAfterCheck(() -> assertThat(this.database.isLocked(this.lockName)).isTrue());
 		});
 		assertThat(this.database.lines()).isOne();
 	}
@@ -103,9 +103,9 @@ abstract class RunHistoryContract extends Contract {
 	@Test
 	void cronTimeIsDoneWithItsFirstCommit() {
 		TestDatabase own = newDatabase();
-		Instance application = newInstance(own);
+		ContractApplication application = newInstance(own);
 		application.withJob(ScheduledJobs.Cron.class, (valid) -> {
-			Transactions transactions = application.jdbc();
+			TestTransactions transactions = application.jdbc();
 			assertThatIllegalStateException().isThrownBy(() -> transactions.writeAndAfterCheck(this::fail));
 			assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isZero();
 			transactions.write();
@@ -126,11 +126,12 @@ abstract class RunHistoryContract extends Contract {
 	}
 
 	private List<@Nullable Integer> sequencesAfter(TestDatabase own, int historySize, int runs) {
-		try (Instance application = newInstance(own).with("membership.exclusive.history-size=" + historySize).start()) {
+		try (ContractApplication application = newInstance(own).with("membership.exclusive.history-size=" + historySize)
+			.start()) {
 			for (int i = 0; i < runs; i++) {
-				application.run(this.work, this::idle);
+				application.run(this.lockName, this::idle);
 			}
-			assertThat(application.work().runs(this.work)).hasSize(historySize)
+			assertThat(application.work().runs(this.lockName)).hasSize(historySize)
 				.isSortedAccordingTo(Comparator.comparing(JobRun::start).reversed());
 		}
 		return own.jdbc.queryForList("SELECT SEQ FROM MEMBERSHIP_RUN ORDER BY SEQ", Integer.class);
@@ -138,9 +139,10 @@ abstract class RunHistoryContract extends Contract {
 
 	@Test
 	void recordingAddsTwoStatementsToARunWhileTheHistoryGrowsAndWhenItIsFull() {
-		Instance application = newInstance(newDatabase()).with("membership.exclusive.history-size=3").start();
-		Transactions transactions = application.jdbc();
-		application.run(this.work, this::idle);
+		ContractApplication application = newInstance(newDatabase()).with("membership.exclusive.history-size=3")
+			.start();
+		TestTransactions transactions = application.jdbc();
+		application.run(this.lockName, this::idle);
 		List<String> statements = new CopyOnWriteArrayList<>();
 		application.pool.beforeStatement((sql) -> {
 			// Only the two heartbeat statements use this table
@@ -150,7 +152,7 @@ abstract class RunHistoryContract extends Contract {
 		});
 		for (int i = 0; i < 5; i++) {
 			statements.clear();
-			application.run(this.work, (lease) -> transactions.write());
+			application.run(this.lockName, (lease) -> transactions.write());
 			assertThat(statements).as("start, fencing check and end").hasSize(3);
 		}
 	}
@@ -158,7 +160,7 @@ abstract class RunHistoryContract extends Contract {
 	@Test
 	void instanceWithoutTheJobRequestsARunAndListsIt() {
 		TestDatabase own = newDatabase();
-		Instance holder = newInstance(own);
+		ContractApplication holder = newInstance(own);
 		holder.withJob(ScheduledJobs.Cron.class, (valid) -> holder.jdbc().write()).start();
 		ExclusiveWork operator = newInstance(own).start().work();
 		assertThat(operator.requestRun(ScheduledJobs.LOCK, "job.run")).isEqualTo("job.run");
@@ -174,8 +176,8 @@ abstract class RunHistoryContract extends Contract {
 	@CsvSource({ "EPOCH = EPOCH + 1, 1", "EPOCH = EPOCH + 1, " + HISTORY_SIZE, "SESSION_ID = 1, 1",
 			"SESSION_ID = 1, " + HISTORY_SIZE })
 	void startIsRefusedForAnOldEpochOrAnotherSession(String change, int earlierRuns) {
-		this.instance.run(this.work + " other", this::idle);
-		assertStartIsRefused(earlierRuns, () -> this.database.changeLock(this.work, change));
+		this.instance.run(this.lockName + " other", this::idle);
+		assertStartIsRefused(earlierRuns, () -> this.database.changeLock(this.lockName, change));
 	}
 
 	@Test
@@ -184,7 +186,7 @@ abstract class RunHistoryContract extends Contract {
 		taker.setAutoCommit(false);
 		taker.setRollbackBeforeClose(true);
 		assertStartIsRefused(1, () -> new JdbcTemplate(taker)
-			.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1, SESSION_ID = 1 WHERE NAME = ?", this.work));
+			.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1, SESSION_ID = 1 WHERE NAME = ?", this.lockName));
 	}
 
 	/**
@@ -195,7 +197,7 @@ abstract class RunHistoryContract extends Contract {
 		for (int i = 0; i < earlierRuns; i++) {
 			run(this::idle);
 		}
-		List<JobRun> before = this.instance.work().runs(this.work);
+		List<JobRun> before = this.instance.work().runs(this.lockName);
 		// A failed start would have ended the epoch and been retried unnoticed
 		assertThat(before).extracting(JobRun::epoch).containsOnly(1L);
 		AtomicBoolean hasTried = new AtomicBoolean();
@@ -205,22 +207,22 @@ abstract class RunHistoryContract extends Contract {
 			}
 		});
 		eventually().until(() -> {
-			assertThat(this.instance.work().run(this.work, this::idle)).as("the job ran").isFalse();
+			assertThat(this.instance.work().run(this.lockName, this::idle)).as("the job ran").isFalse();
 			return hasTried.get();
 		});
 		assertThat(eventually().ignoreExceptionsInstanceOf(DataAccessException.class)
-			.until(() -> this.instance.work().runs(this.work), Objects::nonNull)).isEqualTo(before);
+			.until(() -> this.instance.work().runs(this.lockName), Objects::nonNull)).isEqualTo(before);
 	}
 
 	@Test
 	void startOverwritesOnlyTheHistoryOfItsOwnJob() {
-		String other = this.work + " other";
+		String other = this.lockName + " other";
 		this.instance.run(other, this::idle);
 		for (int i = 0; i <= HISTORY_SIZE; i++) {
 			run(this::idle);
 		}
 		assertThat(this.instance.work().runs(other)).hasSize(1);
-		assertThat(this.instance.lastRun(this.work).epoch()).isOne();
+		assertThat(this.instance.lastRun(this.lockName).epoch()).isOne();
 	}
 
 	private void idle(Lease lease) {

@@ -11,9 +11,9 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Test jobs that work with every {@link Version}. Each passes {@link Lease#isValid()} to
- * the body that the test provides. By default, they are scheduled so rarely that only
- * {@link Instance#trigger()} calls them.
+ * Test jobs that work with every {@link LibraryVersion}. Each passes
+ * {@link Lease#isValid()} to the body that the test provides. By default, they are
+ * scheduled so rarely that only {@link ContractApplication#trigger()} calls them.
  */
 final class ScheduledJobs {
 

@@ -13,21 +13,21 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Verifies that lock statements do not make unrelated {@code SERIALIZABLE} jobs conflict.
  * Each job only inserts a row, so any conflict would come from those statements.
  */
-abstract class SerializableContract extends Contract {
+abstract class SerializableContract extends DatabaseContract {
 
-	SerializableContract(Databases databases) {
+	SerializableContract(TestDatabaseFactory databases) {
 		super(databases);
 		this.instance.pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
 	}
 
 	@Test
 	void unrelatedJobsCommitTogetherWhileAnotherLockFailsOver() {
-		String moving = this.work + " moving";
-		List<String> locks = List.of(this.work + " a", this.work + " b", this.work + " c");
+		String moving = this.lockName + " moving";
+		List<String> locks = List.of(this.lockName + " a", this.lockName + " b", this.lockName + " c");
 		Stream.concat(locks.stream(), Stream.of(moving))
 			.forEach((lock) -> this.instance.run(lock, (lease) -> this.instance.jdbc().write()));
 		this.database.jdbc.update("DELETE FROM line");
-		if (this.vendor == Vendor.POSTGRESQL) {
+		if (this.vendor == DatabaseVendor.POSTGRESQL) {
 			// With statistics, PostgreSQL scans the small tables and locks them as a
 			// whole
 			this.database.jdbc.execute("ANALYZE");
@@ -49,7 +49,7 @@ abstract class SerializableContract extends Contract {
 	}
 
 	private void commitTwice(String lock, Phaser together) {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		Runnable meet = together::arriveAndAwaitAdvance;
 		try {
 			this.instance.run(lock, (lease) -> transactions.afterCheck(meet, () -> {

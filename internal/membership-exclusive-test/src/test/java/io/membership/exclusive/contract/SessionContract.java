@@ -18,18 +18,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Verifies sessions on a database server, which has its own clock and time zone.
  */
-abstract class SessionContract extends Contract {
+abstract class SessionContract extends DatabaseContract {
 
-	SessionContract(Databases databases) {
+	SessionContract(TestDatabaseFactory databases) {
 		super(databases);
 		this.instance.pool.setConnectionInitSql(
-				(this.vendor == Vendor.POSTGRESQL) ? "SET TIME ZONE 'Etc/GMT-12'" : "SET time_zone = '+12:00'");
+				(this.vendor == DatabaseVendor.POSTGRESQL) ? "SET TIME ZONE 'Etc/GMT-12'" : "SET time_zone = '+12:00'");
 	}
 
 	@Test
 	void oneOfSeveralInstancesThatStartTogetherHoldsTheLockForLongerThanTheLease() {
 		TestDatabase own = newDatabase();
-		List<Instance> applications = Stream.generate(
+		List<ContractApplication> applications = Stream.generate(
 				() -> newInstance(own).with("membership.exclusive.lease=4s", "membership.exclusive.commit-timeout=1s"))
 			.limit(4)
 			.toList();
@@ -44,7 +44,7 @@ abstract class SessionContract extends Contract {
 		List<CompletableFuture<Void>> threads = applications.stream().map((application) -> onAnotherThread(() -> {
 			application.start();
 			together.arriveAndAwaitAdvance();
-			eventually().until(() -> isOver.get() || application.work().run(this.work, job));
+			eventually().until(() -> isOver.get() || application.work().run(this.lockName, job));
 		})).toList();
 		threads.forEach(CompletableFuture::join);
 		assertThat(epochs).containsExactly(1L);

@@ -23,13 +23,13 @@ final class TestDatabase implements AutoCloseable {
 
 	final String name;
 
-	private final Vendor vendor;
+	private final DatabaseVendor vendor;
 
 	private final UnaryOperator<String> urlOfUser;
 
 	private final SingleConnectionDataSource connection;
 
-	TestDatabase(Vendor vendor, String name, UnaryOperator<String> urlOfUser) {
+	TestDatabase(DatabaseVendor vendor, String name, UnaryOperator<String> urlOfUser) {
 		this.vendor = vendor;
 		this.name = name;
 		this.urlOfUser = urlOfUser;
@@ -54,7 +54,7 @@ final class TestDatabase implements AutoCloseable {
 	String urlOfRestrictedUser(String... tables) {
 		String user = "user_" + this.name;
 		this.jdbc.execute(this.vendor.createUser.formatted(user));
-		if (this.vendor == Vendor.POSTGRESQL) {
+		if (this.vendor == DatabaseVendor.POSTGRESQL) {
 			// This is the default from PostgreSQL 15 on
 			this.jdbc.execute("REVOKE CREATE ON SCHEMA public FROM PUBLIC");
 		}
@@ -69,17 +69,17 @@ final class TestDatabase implements AutoCloseable {
 	}
 
 	/** Changes a lock's row as another instance does when it takes the lock. */
-	void takeOver(String work) {
-		changeLock(work, "EPOCH = EPOCH + 1, SESSION_ID = 1");
+	void takeOver(String lockName) {
+		changeLock(lockName, "EPOCH = EPOCH + 1, SESSION_ID = 1");
 	}
 
-	void changeLock(String work, String assignments) {
-		assertThat(this.jdbc.update("UPDATE MEMBERSHIP_WORK SET " + assignments + " WHERE NAME = ?", work)).isOne();
+	void changeLock(String lockName, String assignments) {
+		assertThat(this.jdbc.update("UPDATE MEMBERSHIP_WORK SET " + assignments + " WHERE NAME = ?", lockName)).isOne();
 	}
 
 	/** Whether a takeover would have to wait for a transaction. */
-	boolean isLocked(String work) {
-		return this.jdbc.queryForList("SELECT 1 FROM MEMBERSHIP_WORK WHERE NAME = ? FOR UPDATE SKIP LOCKED", work)
+	boolean isLocked(String lockName) {
+		return this.jdbc.queryForList("SELECT 1 FROM MEMBERSHIP_WORK WHERE NAME = ? FOR UPDATE SKIP LOCKED", lockName)
 			.isEmpty();
 	}
 

@@ -29,13 +29,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  * simulates the other databases.
  */
 @ExtendWith(OutputCaptureExtension.class)
-class UnfencedSetupTests extends Contract {
+class UnfencedSetupTests extends DatabaseContract {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class));
 
 	UnfencedSetupTests() throws IOException {
-		super(Databases.start(Vendor.H2));
+		super(TestDatabaseFactory.start(DatabaseVendor.H2));
 	}
 
 	@Test
@@ -63,7 +63,7 @@ class UnfencedSetupTests extends Contract {
 			MySQL   | ('group_replication_single_primary_mode', 'ON')             | cannot read the tables
 			""")
 	void multiPrimaryReplicationIsRefused(String product, String variables, String message) {
-		DataSource server = pretending(product, variables, newDatabase().unpooled());
+		DataSource server = simulate(product, variables, newDatabase().unpooled());
 		this.runner.withBean(DataSource.class, () -> server)
 			.withPropertyValues("membership.exclusive.initialize-schema=never")
 			.withBean(Payouts.class)
@@ -72,15 +72,15 @@ class UnfencedSetupTests extends Contract {
 
 	@Test
 	void databaseOfAnotherVendorReceivesNoStatement(CapturedOutput output) {
-		ObservedPool pool = closeAfterTest(new ObservedPool(newDatabase().url()));
-		Transactions transactions = this.instance.jdbc("legacy", pretending("Oracle", "", pool));
+		InterceptingConnectionPool pool = closeAfterTest(new InterceptingConnectionPool(newDatabase().url()));
+		TestTransactions transactions = this.instance.jdbc("legacy", simulate("Oracle", "", pool));
 		run((lease) -> assertThat(pool.countChecks(transactions::write)).isZero());
 		assertThat(output).contains("'legacy' has no JDBC transaction");
 	}
 
 	@Test
 	void connectionInAutoCommitModeDoesNotCountAsFenced(CapturedOutput output) {
-		Transactions transactions = this.instance.jdbc();
+		TestTransactions transactions = this.instance.jdbc();
 		run((lease) -> transactions
 			.writeAnd(() -> new JdbcTemplate(this.instance.pool).execute((Connection connection) -> {
 				connection.setAutoCommit(true);
@@ -92,7 +92,7 @@ class UnfencedSetupTests extends Contract {
 	/**
 	 * Returns a data source that reports the given product name and server variables.
 	 */
-	private static DataSource pretending(String product, String variables, DataSource target) {
+	private static DataSource simulate(String product, String variables, DataSource target) {
 		return (DataSource) proxy(product, variables, target);
 	}
 

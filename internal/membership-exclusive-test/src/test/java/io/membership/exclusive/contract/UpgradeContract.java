@@ -24,31 +24,31 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  * Verifies that the release without a run history and the current version can share
  * tables and jobs.
  */
-abstract class UpgradeContract extends Contract {
+abstract class UpgradeContract extends DatabaseContract {
 
 	private static final String DONE = "SELECT DONE FROM MEMBERSHIP_CRON";
 
-	UpgradeContract(Databases databases) {
+	UpgradeContract(TestDatabaseFactory databases) {
 		super(databases);
 	}
 
 	/** Migration tools reject a script whose checksum has changed. */
 	@Test
 	void scriptOfTheLockTablesIsUnchanged() throws IOException {
-		assertThat(new ClassPathResource(this.vendor.script("")).getContentAsByteArray())
-			.isEqualTo(new ClassPathResource(this.vendor.script(""), Version.RELEASED.loader).getContentAsByteArray());
+		assertThat(new ClassPathResource(this.vendor.script("")).getContentAsByteArray()).isEqualTo(
+				new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader).getContentAsByteArray());
 	}
 
 	@ParameterizedTest
 	@EnumSource
-	void tablesOfOneVersionOpenUnchangedAndItsTriggerTimeIsNotRepeated(Version first) {
+	void tablesOfOneVersionOpenUnchangedAndItsTriggerTimeIsNotRepeated(LibraryVersion first) {
 		TestDatabase shared = newDatabase();
-		try (Instance before = writer(first, shared).start()) {
+		try (ContractApplication before = writer(first, shared).start()) {
 			before.triggerUntil(() -> shared.lines() > 0);
 		}
 		List<String> columns = columnsOfLockTables(shared);
 		long epoch = shared.number("SELECT EPOCH FROM MEMBERSHIP_WORK");
-		Instance after = writer(first.other(), shared).start();
+		ContractApplication after = writer(first.other(), shared).start();
 		after.triggerUntil(() -> shared.number("SELECT EPOCH FROM MEMBERSHIP_WORK") > epoch);
 		after.trigger();
 		assertThat(shared.lines()).isOne();
@@ -61,8 +61,8 @@ abstract class UpgradeContract extends Contract {
 		writer(first.other(), shared).start().triggerUntil(() -> shared.lines() == 2);
 	}
 
-	private Instance writer(Version version, TestDatabase shared) {
-		Instance application = newInstance(version, shared.url());
+	private ContractApplication writer(LibraryVersion version, TestDatabase shared) {
+		ContractApplication application = newInstance(version, shared.url());
 		return application.withJob(ScheduledJobs.Cron.class, (valid) -> application.jdbc().write());
 	}
 
@@ -77,12 +77,12 @@ abstract class UpgradeContract extends Contract {
 
 	@ParameterizedTest
 	@EnumSource
-	void otherVersionWaitsForARunAndReplacesAPausedHolderThatThenCommitsNothing(Version first) {
+	void otherVersionWaitsForARunAndReplacesAPausedHolderThatThenCommitsNothing(LibraryVersion first) {
 		TestDatabase shared = newDatabase();
 		CompletableFuture<@Nullable Void> paused = new CompletableFuture<>();
 		CompletableFuture<@Nullable Void> resumed = new CompletableFuture<>();
 		CompletableFuture<@Nullable Throwable> failure = new CompletableFuture<>();
-		Instance holder = newInstance(first, shared.url());
+		ContractApplication holder = newInstance(first, shared.url());
 		holder.withJob(ScheduledJobs.Cron.class,
 				(valid) -> failure.complete(catchThrowable(() -> holder.jdbc().writeAnd(() -> {
 					paused.complete(null);
@@ -93,7 +93,7 @@ abstract class UpgradeContract extends Contract {
 		try {
 			eventually().until(paused::isDone);
 			long session = shared.number("SELECT SESSION_ID FROM MEMBERSHIP_WORK");
-			Instance successor = writer(first.other(), shared).start();
+			ContractApplication successor = writer(first.other(), shared).start();
 			successor.trigger();
 			assertThat(shared.lines()).isZero();
 			shared.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent' WHERE ID = ?", session);
@@ -116,9 +116,10 @@ abstract class UpgradeContract extends Contract {
 		TestDatabase shared = newDatabase();
 		AtomicInteger running = new AtomicInteger();
 		List<Commit> commits = new CopyOnWriteArrayList<>();
-		Instance previous = null;
-		for (Version version : List.of(Version.RELEASED, Version.CURRENT, Version.RELEASED, Version.CURRENT)) {
-			Instance next = newInstance(version, shared.url()).with("cron=* * * * * *");
+		ContractApplication previous = null;
+		for (LibraryVersion version : List.of(LibraryVersion.RELEASED, LibraryVersion.CURRENT, LibraryVersion.RELEASED,
+				LibraryVersion.CURRENT)) {
+			ContractApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
 			next.withJob(ScheduledJobs.Cron.class, (valid) -> {
 				int concurrent = running.incrementAndGet();
 				try {
@@ -145,7 +146,7 @@ abstract class UpgradeContract extends Contract {
 		assertThat(all).extracting(Commit::concurrentRuns).containsOnly(1);
 	}
 
-	private record Commit(Version version, long triggerTime, int concurrentRuns) {
+	private record Commit(LibraryVersion version, long triggerTime, int concurrentRuns) {
 	}
 
 }

@@ -1,7 +1,7 @@
 /**
  * Contract tests for exclusive jobs, which must pass on every supported database. Each
- * abstract {@code ...Contract} class covers one subject, and {@code ContractTests} runs
- * them on each database.
+ * abstract {@code ...Contract} class covers one subject, and
+ * {@code DatabaseContractTests} runs them on each database.
  */
 @NullMarked
 package io.membership.exclusive.contract;

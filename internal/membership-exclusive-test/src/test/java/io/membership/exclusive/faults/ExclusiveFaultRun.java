@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.membership.exclusive.DatabaseServer;
-import io.membership.exclusive.faults.CommitLog.Commit;
+import io.membership.exclusive.faults.DatabaseLogReader.Commit;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.logging.LogLevel;
@@ -57,12 +57,13 @@ public final class ExclusiveFaultRun {
 			.valueOf(System.getProperty("database", "postgresql").toUpperCase(Locale.ROOT));
 		try (DatabaseServer database = new DatabaseServer(product, "0.0.0.0").start()) {
 			JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(database.url("127.0.0.1")));
-			new Ledger(jdbc).createTables();
-			CommitLog log = new CommitLog(jdbc, product == DatabaseServer.Product.POSTGRESQL);
+			new CommittedStepTable(jdbc).createTables();
+			DatabaseLogReader log = new DatabaseLogReader(jdbc, product == DatabaseServer.Product.POSTGRESQL);
 			log.start();
-			new WorkerProcess(0, 1, 1, database, new Journal()).archiveClasses();
-			List<Team> teams = IntStream.rangeClosed(1, Integer.getInteger("teams", 1))
-				.mapToObj((number) -> new Team(number, Integer.getInteger("processes", 5), database, this.seed))
+			new WorkerProcess(0, 1, 1, database, new InvocationJournal()).archiveClasses();
+			List<WorkerCluster> teams = IntStream.rangeClosed(1, Integer.getInteger("teams", 1))
+				.mapToObj(
+						(number) -> new WorkerCluster(number, Integer.getInteger("processes", 5), database, this.seed))
 				.toList();
 			CompletableFuture<Void> all = CompletableFuture.allOf(teams.stream()
 				.map((team) -> CompletableFuture.runAsync(() -> exercise(team), (task) -> new Thread(task).start()))
@@ -75,7 +76,7 @@ public final class ExclusiveFaultRun {
 		}
 	}
 
-	private void exercise(Team team) {
+	private void exercise(WorkerCluster team) {
 		try {
 			team.start();
 			while (this.restartsLeft.getAndDecrement() > 0) {
@@ -95,22 +96,22 @@ public final class ExclusiveFaultRun {
 		}
 	}
 
-	private static boolean report(List<Team> teams, Map<String, List<Commit>> commits) throws IOException {
-		GapTable gaps = new GapTable();
-		Report report = new Report();
-		for (Team team : teams) {
-			for (Job job : Job.values()) {
-				JobHistory history = team.history(job, commits);
+	private static boolean report(List<WorkerCluster> teams, Map<String, List<Commit>> commits) throws IOException {
+		FailoverGapReport gaps = new FailoverGapReport();
+		FaultRunReport report = new FaultRunReport();
+		for (WorkerCluster team : teams) {
+			for (WorkerJobType job : WorkerJobType.values()) {
+				JobEvidence history = team.history(job, commits);
 				report.add(job.lock(team.name), history);
-				if (job == Job.FREQUENT) {
+				if (job == WorkerJobType.FREQUENT) {
 					gaps.add(history.incidents(), history.steps(), team.shedLockSteps());
 				}
 			}
 		}
-		List<Incident> incidents = teams.stream().flatMap((team) -> team.incidents().stream()).toList();
+		List<FaultIncident> incidents = teams.stream().flatMap((team) -> team.incidents().stream()).toList();
 		System.out.printf("%nFaults: %d, rolling restarts: %d%n",
 				incidents.stream().filter((incident) -> incident.fault() != null).count(),
-				incidents.stream().filter(Incident::isRollingRestart).count());
+				incidents.stream().filter(FaultIncident::isRollingRestart).count());
 		gaps.print();
 		report.print();
 		Assert.state(!incidents.isEmpty(), "No fault was injected. Raise -Dseconds.");

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-import io.membership.exclusive.faults.Breakpoint.Place;
+import io.membership.exclusive.faults.FaultBreakpoint.Place;
 import org.jspecify.annotations.Nullable;
 
 /**

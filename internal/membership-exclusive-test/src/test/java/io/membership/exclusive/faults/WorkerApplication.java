@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -30,7 +31,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 public class WorkerApplication {
 
 	/** One thread for each scheduled method. */
-	private static final int THREADS = Job.values().length + 1;
+	private static final int THREADS = WorkerJobType.values().length + 1;
 
 	public static void main(String[] args) throws Exception {
 		ConfigurableApplicationContext context = start(args);
@@ -63,7 +64,7 @@ public class WorkerApplication {
 			emptyPool(pool);
 		}
 		catch (SQLException empty) {
-			Commands.sleep(3000);
+			ExternalCommands.sleep(3000);
 		}
 	}
 

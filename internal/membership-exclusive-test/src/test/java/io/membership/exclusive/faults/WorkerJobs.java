@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+
 import javax.sql.DataSource;
 
-import io.membership.exclusive.faults.Breakpoint.Place;
-import io.membership.exclusive.faults.Journal.Event;
+import io.membership.exclusive.faults.FaultBreakpoint.Place;
+import io.membership.exclusive.faults.InvocationJournal.Event;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.Lease;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
@@ -23,14 +24,14 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The scheduled methods of a worker: each {@link Job}, and the frequent job once more
- * under ShedLock.
+ * The scheduled methods of a worker: each {@link WorkerJobType}, and the frequent job
+ * once more under ShedLock.
  */
 class WorkerJobs {
 
 	private static final int STEP_MILLIS = 40;
 
-	/** The formatted {@link Breakpoint} that the next run stops at. */
+	/** The formatted {@link FaultBreakpoint} that the next run stops at. */
 	static final AtomicReference<@Nullable String> breakpoint = new AtomicReference<>();
 
 	/** The name of the job whose next repeated run ends this process. */
@@ -61,7 +62,7 @@ class WorkerJobs {
 		return new JdbcTransactionManager(pool) {
 			@Override
 			protected void doCommit(DefaultTransactionStatus status) {
-				pass(status.getTransactionName());
+				delayAtBreakpoint(status.getTransactionName());
 				super.doCommit(status);
 			}
 		};
@@ -70,45 +71,45 @@ class WorkerJobs {
 	/**
 	 * Delays the run if the point is the current breakpoint, and returns whether it did.
 	 */
-	private static boolean pass(String point) {
+	private static boolean delayAtBreakpoint(String point) {
 		String wanted = breakpoint.get();
 		if (point.equals(wanted) && breakpoint.compareAndSet(wanted, null)) {
 			System.err.println(point);
-			Commands.sleep(100);
+			ExternalCommands.sleep(100);
 			return true;
 		}
 		return false;
 	}
 
-	@Scheduled(fixedDelay = Job.FREQUENT_DELAY)
+	@Scheduled(fixedDelay = WorkerJobType.FREQUENT_DELAY)
 	@Exclusive("${team}-frequent")
 	void frequent() {
-		run(Job.FREQUENT);
+		run(WorkerJobType.FREQUENT);
 	}
 
-	@Scheduled(cron = "*/" + Job.LOOP_SECONDS + " * * * * *")
+	@Scheduled(cron = "*/" + WorkerJobType.LOOP_SECONDS + " * * * * *")
 	@Exclusive("${team}-loop")
 	void loop() {
-		run(Job.LOOP);
+		run(WorkerJobType.LOOP);
 	}
 
-	@Scheduled(fixedDelay = Job.RESUMABLE_DELAY)
+	@Scheduled(fixedDelay = WorkerJobType.RESUMABLE_DELAY)
 	@Exclusive(value = "${team}-resumable", resumable = true)
 	void resumable() {
-		run(Job.RESUMABLE);
+		run(WorkerJobType.RESUMABLE);
 	}
 
 	@Scheduled(fixedDelayString = "${shedlock-delay}")
 	void withShedLock() {
 		this.shedLock.executeWithLock(
-				(Runnable) () -> commitStep(Ledger.shedLock(this.team), new RunId(0, 1, 0), 0, "", ""),
+				(Runnable) () -> commitStep(CommittedStepTable.shedLock(this.team), new RunId(0, 1, 0), 0, "", ""),
 				new LockConfiguration(Instant.now(), this.team, Duration.ofMinutes(1), Duration.ZERO));
 	}
 
-	private void run(Job job) {
+	private void run(WorkerJobType job) {
 		Lease lease = Lease.current();
 		RunId run = new RunId(lease.triggerTime().toEpochMilli(), lease.attempt(), lease.epoch());
-		System.err.println(Journal.line(job, run, Event.BEGAN));
+		System.err.println(InvocationJournal.line(job, run, Event.BEGAN));
 		if (run.attempt() > 1 && job.name().equals(crashInRetry.get())) {
 			Runtime.getRuntime().halt(1);
 		}
@@ -117,21 +118,21 @@ class WorkerJobs {
 			end = commitSteps(job, run, lease);
 		}
 		finally {
-			System.err.println(Journal.line(job, run, end));
+			System.err.println(InvocationJournal.line(job, run, end));
 		}
 	}
 
-	private Event commitSteps(Job job, RunId run, Lease lease) {
+	private Event commitSteps(WorkerJobType job, RunId run, Lease lease) {
 		for (int step = firstStep(job, run); step < job.steps; step++) {
-			if (pass(new Breakpoint(job, step, Place.BETWEEN_STEPS).format())) {
+			if (delayAtBreakpoint(new FaultBreakpoint(job, step, Place.BETWEEN_STEPS).format())) {
 				// After a pause, the heartbeat needs a moment to notice the takeover
-				Commands.sleep(300);
+				ExternalCommands.sleep(300);
 			}
-			if (job == Job.LOOP && !lease.isValid()) {
+			if (job == WorkerJobType.LOOP && !lease.isValid()) {
 				return Event.STOPPED;
 			}
-			commitStep(job.lock(this.team), run, step, new Breakpoint(job, step, Place.RUN).format(),
-					new Breakpoint(job, step, Place.COMMIT).format());
+			commitStep(job.lock(this.team), run, step, new FaultBreakpoint(job, step, Place.RUN).format(),
+					new FaultBreakpoint(job, step, Place.COMMIT).format());
 		}
 		return Event.FINISHED;
 	}
@@ -141,8 +142,9 @@ class WorkerJobs {
 	 * resumes earlier progress, so any other run that should not have started commits a
 	 * step twice, which a check detects.
 	 */
-	private int firstStep(Job job, RunId run) {
-		return (run.attempt() > 1 && job.steps > 1) ? Ledger.countSteps(this.jdbc, job.lock(this.team), run) : 0;
+	private int firstStep(WorkerJobType job, RunId run) {
+		return (run.attempt() > 1 && job.steps > 1) ? CommittedStepTable.countSteps(this.jdbc, job.lock(this.team), run)
+				: 0;
 	}
 
 	private void commitStep(String lock, RunId run, int step, String inRun, String inCommit) {
@@ -150,9 +152,10 @@ class WorkerJobs {
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
 		transaction.setName(inCommit);
 		transaction.executeWithoutResult((status) -> {
-			Commands.sleep(STEP_MILLIS);
-			pass(inRun);
-			Ledger.insert(this.jdbc, lock, new Ledger.Step(run, step, new Interval(began, System.currentTimeMillis())));
+			ExternalCommands.sleep(STEP_MILLIS);
+			delayAtBreakpoint(inRun);
+			CommittedStepTable.insert(this.jdbc, lock,
+					new CommittedStepTable.Step(run, step, new TimeInterval(began, System.currentTimeMillis())));
 		});
 	}
 

@@ -27,7 +27,7 @@ final class WorkerProcess {
 
 	final String databaseHost;
 
-	private final Journal journal;
+	private final InvocationJournal journal;
 
 	private final List<String> arguments;
 
@@ -35,7 +35,7 @@ final class WorkerProcess {
 
 	private @Nullable Process process;
 
-	WorkerProcess(int team, int number, int teamSize, DatabaseServer database, Journal journal) {
+	WorkerProcess(int team, int number, int teamSize, DatabaseServer database, InvocationJournal journal) {
 		this.host = "127.0." + team + "." + number;
 		this.databaseHost = "127.1." + team + "." + number;
 		this.journal = journal;
@@ -46,7 +46,7 @@ final class WorkerProcess {
 				"--logging.level.net.javacrumbs=off", "--team=team" + team,
 				// Every process runs the ShedLock job, so scale its delay to match the
 				// frequent job's rate
-				"--shedlock-delay=" + teamSize * Job.FREQUENT_DELAY,
+				"--shedlock-delay=" + teamSize * WorkerJobType.FREQUENT_DELAY,
 				"--url=" + database.url(this.databaseHost) + "&socketTimeout=" + timeout,
 				"--membership.address=" + this.host, "--membership.advertise.host=" + this.host,
 				"--membership.seeds=127.0." + team + ".1:3301,127.0." + team + ".2:3301",
@@ -57,7 +57,7 @@ final class WorkerProcess {
 	/** Writes a class data archive, which halves the CPU time of each later start. */
 	void archiveClasses() {
 		start("-XX:ArchiveClassesAtExit=worker.jsa");
-		Commands.sleep(1000);
+		ExternalCommands.sleep(1000);
 		end("TERM");
 	}
 
@@ -83,7 +83,7 @@ final class WorkerProcess {
 	}
 
 	private void receive(String line) {
-		if (line.startsWith(Journal.PREFIX)) {
+		if (line.startsWith(InvocationJournal.PREFIX)) {
 			this.journal.add(line);
 		}
 		else {
@@ -107,12 +107,12 @@ final class WorkerProcess {
 	}
 
 	/** Makes the next repeated run of a job end the process; {@code null} cancels it. */
-	void crashInRetry(@Nullable Job job) {
+	void crashInRetry(@Nullable WorkerJobType job) {
 		send("crash-in-retry " + job);
 	}
 
 	/** Waits until a run is at a breakpoint, and returns whether one arrived there. */
-	boolean reaches(Breakpoint breakpoint) {
+	boolean reaches(FaultBreakpoint breakpoint) {
 		send("break " + breakpoint.format());
 		return awaitReply(breakpoint.format(), 3 + breakpoint.job().interval / 1000);
 	}
@@ -134,7 +134,7 @@ final class WorkerProcess {
 
 	void pause(long millis) {
 		signal("STOP");
-		Commands.sleep(millis);
+		ExternalCommands.sleep(millis);
 		signal("CONT");
 	}
 
@@ -145,8 +145,8 @@ final class WorkerProcess {
 	 */
 	void feignCrash(long millis) {
 		signal("STOP");
-		Commands.run("ss", "--kill", "--tcp", "dst", this.host);
-		Commands.sleep(millis);
+		ExternalCommands.run("ss", "--kill", "--tcp", "dst", this.host);
+		ExternalCommands.sleep(millis);
 		signal("CONT");
 	}
 
@@ -160,7 +160,7 @@ final class WorkerProcess {
 	}
 
 	private void signal(String name) {
-		Commands.run("kill", "-" + name, String.valueOf(process().pid()));
+		ExternalCommands.run("kill", "-" + name, String.valueOf(process().pid()));
 	}
 
 	private Process process() {

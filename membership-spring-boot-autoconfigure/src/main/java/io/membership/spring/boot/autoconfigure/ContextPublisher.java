@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
-import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.support.AbstractApplicationContext;
@@ -19,7 +19,7 @@ import org.springframework.util.ErrorHandler;
 @Deprecated
 public final class ContextPublisher implements MembershipListener, ApplicationEventPublisher {
 
-	private final TreePublisher publisher;
+	private final ContextHierarchyEventPublisher publisher;
 
 	/**
 	 * Creates a publisher.
@@ -27,7 +27,7 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 	 * @param errorHandler the handler for exceptions that listeners throw
 	 */
 	public ContextPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
-		this.publisher = new TreePublisher(context, errorHandler);
+		this.publisher = new ContextHierarchyEventPublisher(context, errorHandler);
 	}
 
 	@Override

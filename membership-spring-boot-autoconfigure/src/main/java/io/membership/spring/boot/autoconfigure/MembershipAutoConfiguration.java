@@ -6,13 +6,13 @@ import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.Seed;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.internal.node.BeanNames;
+import io.membership.spring.boot.autoconfigure.internal.node.BeanRenamingPostProcessor;
+import io.membership.spring.boot.autoconfigure.internal.node.DnsSrvRuntimeHints;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
-import io.membership.spring.boot.autoconfigure.internal.node.ServiceRecordsRuntimeHints;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -43,18 +43,18 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(MembershipProperties.class)
 @Import(MembershipBinder.class)
-@ImportRuntimeHints({ OptionsFactory.Hints.class, ServiceRecordsRuntimeHints.class })
+@ImportRuntimeHints({ MembershipOptionsFactory.Hints.class, DnsSrvRuntimeHints.class })
 public final class MembershipAutoConfiguration {
 
 	@Bean("membership.beanNames")
-	static BeanNames membershipBeanNames() {
-		return new BeanNames();
+	static BeanRenamingPostProcessor membershipBeanNames() {
+		return new BeanRenamingPostProcessor();
 	}
 
 	@Bean("membership.connectionDetails")
 	@ConditionalOnMissingBean
 	MembershipConnectionDetails membershipConnectionDetails(MembershipProperties properties) {
-		List<Seed> seeds = ListProperties.seeds(properties);
+		List<Seed> seeds = ListPropertyParser.seeds(properties);
 		return () -> seeds;
 	}
 

@@ -4,7 +4,7 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.Subscription;
-import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ public final class MembershipEventPublisher {
 
 	private final Membership membership;
 
-	private final TreePublisher listeners;
+	private final ContextHierarchyEventPublisher listeners;
 
 	private final MembershipObserver observer;
 
@@ -49,7 +49,7 @@ public final class MembershipEventPublisher {
 		Assert.isInstanceOf(AbstractApplicationContext.class, context);
 		this.membership = membership;
 		this.observer = observer;
-		this.listeners = new TreePublisher((AbstractApplicationContext) context, this::listenerFailed);
+		this.listeners = new ContextHierarchyEventPublisher((AbstractApplicationContext) context, this::listenerFailed);
 	}
 
 	private void listenerFailed(Throwable failure) {
@@ -75,7 +75,7 @@ public final class MembershipEventPublisher {
 		if (this.subscription != null) {
 			this.subscription.close();
 			this.subscription = null;
-			this.listeners.forgetState();
+			this.listeners.clearState();
 		}
 	}
 

@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
-import io.membership.spring.boot.autoconfigure.internal.actuator.UnprintedBodyAdvice;
-import io.membership.spring.boot.autoconfigure.internal.actuator.UnprintedBodyDecoder;
+import io.membership.spring.boot.autoconfigure.internal.actuator.KeyMaskingJsonDecoder;
+import io.membership.spring.boot.autoconfigure.internal.actuator.KeyMaskingRequestBodyAdvice;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -32,11 +32,11 @@ public final class MembershipKeysManagementContextConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 	@ConditionalOnClass(DispatcherServlet.class)
-	static class Servlet {
+	static class ServletConfiguration {
 
 		@Bean("membership.unprintedBodyAdvice")
-		UnprintedBodyAdvice membershipUnprintedBodyAdvice() {
-			return new UnprintedBodyAdvice();
+		KeyMaskingRequestBodyAdvice membershipUnprintedBodyAdvice() {
+			return new KeyMaskingRequestBodyAdvice();
 		}
 
 	}
@@ -47,7 +47,7 @@ public final class MembershipKeysManagementContextConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
 	@ConditionalOnClass({ DispatcherHandler.class, JsonMapper.class })
-	static class Reactive {
+	static class ReactiveConfiguration {
 
 		@Bean("membership.unprintedBodyDecoder")
 		static BeanPostProcessor membershipUnprintedBodyDecoder(ObjectProvider<JsonMapper> mapper) {
@@ -58,7 +58,7 @@ public final class MembershipKeysManagementContextConfiguration {
 					if (bean instanceof ServerCodecConfigurer configurer) {
 						configurer.customCodecs()
 							.registerWithDefaultConfig(
-									new UnprintedBodyDecoder(mapper.getIfUnique(JsonMapper::shared)));
+									new KeyMaskingJsonDecoder(mapper.getIfUnique(JsonMapper::shared)));
 					}
 					return bean;
 				}

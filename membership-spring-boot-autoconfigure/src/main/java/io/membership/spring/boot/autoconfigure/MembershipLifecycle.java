@@ -11,12 +11,12 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipState;
 import io.membership.NoAdvertisableAddressException;
 import io.membership.UnroutableAddressException;
+import io.membership.net.AdvertisedHostValidator;
 import io.membership.net.Platform;
-import io.membership.net.SelfCheck;
-import io.membership.spring.boot.autoconfigure.internal.node.HeldTcpPort;
+import io.membership.spring.boot.autoconfigure.internal.node.HeldTcpPortPropertySource;
 import io.membership.spring.boot.autoconfigure.internal.node.LocalMembershipPortPropertySource;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
-import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHost;
+import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHostConfigurer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 
 	private final Membership membership;
 
-	private final AdvertisedHost advertised;
+	private final AdvertisedHostConfigurer advertisedHost;
 
 	private final int phase;
 
@@ -62,7 +62,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 			ConfigurableEnvironment environment) {
 		this.platform = platform;
 		this.membership = membership;
-		this.advertised = AdvertisedHost.of(properties);
+		this.advertisedHost = AdvertisedHostConfigurer.of(properties);
 		this.phase = properties.getLifecycle().getPhase();
 		this.connectionDetails = connectionDetails;
 		this.publisher = publisher;
@@ -71,15 +71,15 @@ public final class MembershipLifecycle implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		HeldTcpPort.forget(this.environment);
-		this.advertised.checkResolves(this.platform.names());
+		HeldTcpPortPropertySource.clear(this.environment);
+		this.advertisedHost.checkResolves(this.platform.names());
 		this.publisher.start();
 		try {
 			this.membership.start();
 		}
 		catch (RuntimeException ex) {
 			this.publisher.stop();
-			throw explained(ex);
+			throw translateFailure(ex);
 		}
 		this.environment.getPropertySources().addFirst(new LocalMembershipPortPropertySource(this.membership));
 		this.running = true;
@@ -97,26 +97,26 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	 * Translates a startup failure into an exception that names the responsible property,
 	 * if there is such a property.
 	 */
-	private RuntimeException explained(RuntimeException failure) {
+	private RuntimeException translateFailure(RuntimeException failure) {
 		if (failure instanceof InvalidPayloadException payload) {
 			return MembershipFactory.invalidPayload(payload);
 		}
-		if (failure instanceof NoAdvertisableAddressException none) {
-			return this.advertised.missing(none);
+		if (failure instanceof NoAdvertisableAddressException noAddress) {
+			return this.advertisedHost.noAddressFailure(noAddress);
 		}
 		if (failure instanceof UnroutableAddressException unroutable) {
-			return this.advertised.unroutable(unroutable);
+			return this.advertisedHost.unroutableFailure(unroutable);
 		}
 		return failure;
 	}
 
 	private void logStart(MembershipState state) {
 		InetSocketAddress address = state.boundAddress();
-		String bound = (address != null) ? text(address) : "nothing";
+		String bound = (address != null) ? formatAddress(address) : "nothing";
 		MembershipCipher cipher = this.membership.isEncrypted() ? this.membership.encryption().cipher()
 				: MembershipCipher.NONE;
 		MemberUri self = this.membership.myself().uri();
-		SelfCheck check = new SelfCheck(this.platform);
+		AdvertisedHostValidator check = new AdvertisedHostValidator(this.platform);
 		List<InetAddress> resolved = check.addresses(self.host());
 		logger.info("Membership node started: bound={} advertised={} resolved={} seeds={} cipher={}", bound, self,
 				resolved.stream().map(InetAddress::getHostAddress).toList(), this.connectionDetails.getSeeds(), cipher);
@@ -140,14 +140,14 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		}
 	}
 
-	private static String text(InetSocketAddress address) {
+	private static String formatAddress(InetSocketAddress address) {
 		return MemberUri.of(address.getAddress().getHostAddress(), address.getPort()).toString();
 	}
 
 	@Override
 	public void stop() {
 		try {
-			HeldTcpPort.remember(this.membership, this.environment);
+			HeldTcpPortPropertySource.store(this.membership, this.environment);
 			this.membership.close();
 		}
 		finally {

@@ -2,8 +2,8 @@ package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipRefresher;
-import io.membership.spring.boot.autoconfigure.internal.node.Refresh;
-import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.node.PropertyRefreshListener;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -23,7 +23,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnClass(EnvironmentChangeEvent.class)
 @ConditionalOnBean({ Membership.class, MembershipProperties.class })
-@Import(Refresh.class)
+@Import(PropertyRefreshListener.class)
 public final class MembershipRefreshAutoConfiguration {
 
 	/**
@@ -32,9 +32,10 @@ public final class MembershipRefreshAutoConfiguration {
 	 */
 	@Bean("membership.refresher")
 	@Lazy(false)
-	Refresh.Participant membershipRefresher(Membership membership, MembershipProperties properties,
+	PropertyRefreshListener.Participant membershipRefresher(Membership membership, MembershipProperties properties,
 			Environment environment, ObjectProvider<MembershipOptionsCustomizer> optionsCustomizers) {
-		return new MembershipRefresher(membership, properties, environment, new OptionsFactory(optionsCustomizers))
+		return new MembershipRefresher(membership, properties, environment,
+				new MembershipOptionsFactory(optionsCustomizers))
 			.participant();
 	}
 

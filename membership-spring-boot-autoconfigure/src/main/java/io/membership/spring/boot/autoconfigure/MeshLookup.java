@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import io.membership.Member;
-import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
+import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 @Deprecated
 public final class MeshLookup {
 
-	private final EarlyLookup lookup;
+	private final BootstrapMemberLookup lookup;
 
 	/**
 	 * Creates a lookup.
@@ -28,7 +28,7 @@ public final class MeshLookup {
 	 * @param handler the bind handler, which may decrypt property values
 	 */
 	public MeshLookup(Binder binder, BindHandler handler) {
-		this.lookup = new EarlyLookup(binder, handler);
+		this.lookup = new BootstrapMemberLookup(binder, handler);
 	}
 
 	/**
@@ -41,12 +41,12 @@ public final class MeshLookup {
 
 	/**
 	 * Queries the seeds until a matching member is found.
-	 * @param wanted the filter for members
-	 * @param patience the maximum time to wait for a matching member
+	 * @param filter the filter for members
+	 * @param timeout the maximum time to wait for a matching member
 	 * @return the matching members that are known when the first match is found
 	 */
-	public List<Member> find(Predicate<Member> wanted, Duration patience) {
-		return this.lookup.find(wanted, patience);
+	public List<Member> find(Predicate<Member> filter, Duration timeout) {
+		return this.lookup.find(filter, timeout);
 	}
 
 }

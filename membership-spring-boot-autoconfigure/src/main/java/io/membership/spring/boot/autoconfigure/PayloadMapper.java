@@ -79,7 +79,7 @@ public final class PayloadMapper {
 	 * type
 	 */
 	public <T> T read(Object value, Class<T> type) {
-		return this.jsonMapper.convertValue(plain(value), type);
+		return this.jsonMapper.convertValue(unwrapBinaries(value), type);
 	}
 
 	/**
@@ -89,7 +89,7 @@ public final class PayloadMapper {
 	 * @throws tools.jackson.core.JacksonException if the object cannot be converted
 	 */
 	public Object toValue(Object object) {
-		return this.jsonMapper.convertValue(plain(object), Object.class);
+		return this.jsonMapper.convertValue(unwrapBinaries(object), Object.class);
 	}
 
 	/**
@@ -116,7 +116,7 @@ public final class PayloadMapper {
 	public void write(Object value) {
 		JavaType map = this.jsonMapper.getTypeFactory()
 			.constructMapType(LinkedHashMap.class, String.class, Object.class);
-		Map<String, @Nullable Object> entries = this.jsonMapper.convertValue(plain(value), map);
+		Map<String, @Nullable Object> entries = this.jsonMapper.convertValue(unwrapBinaries(value), map);
 		this.membership.setPayload(entries);
 	}
 
@@ -124,17 +124,17 @@ public final class PayloadMapper {
 	 * Recursively replaces {@link Binary} values with byte arrays, which Jackson
 	 * supports.
 	 */
-	private static @Nullable Object plain(@Nullable Object value) {
+	private static @Nullable Object unwrapBinaries(@Nullable Object value) {
 		if (value instanceof Binary binary) {
 			return binary.toByteArray();
 		}
 		if (value instanceof Map<?, ?> map) {
 			Map<Object, @Nullable Object> result = new LinkedHashMap<>();
-			map.forEach((key, element) -> result.put(key, plain(element)));
+			map.forEach((key, element) -> result.put(key, unwrapBinaries(element)));
 			return result;
 		}
 		if (value instanceof Collection<?> collection) {
-			return collection.stream().map(PayloadMapper::plain).toList();
+			return collection.stream().map(PayloadMapper::unwrapBinaries).toList();
 		}
 		return value;
 	}

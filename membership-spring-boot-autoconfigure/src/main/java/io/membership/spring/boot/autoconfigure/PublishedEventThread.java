@@ -65,13 +65,13 @@ public final class PublishedEventThread
 
 	@Override
 	public void onPublished(PublishedEvent event) {
-		ClassLoader before = ClassUtils.overrideThreadContextClassLoader(this.classLoader);
+		ClassLoader previousClassLoader = ClassUtils.overrideThreadContextClassLoader(this.classLoader);
 		try {
 			this.listener.onPublished(event);
 		}
 		finally {
-			if (before != null) {
-				Thread.currentThread().setContextClassLoader(before);
+			if (previousClassLoader != null) {
+				Thread.currentThread().setContextClassLoader(previousClassLoader);
 			}
 		}
 	}

@@ -9,14 +9,15 @@
  * <li>Startup: {@code MembershipAutoConfiguration}, {@code MembershipFactory} and {@code
  * MembershipLifecycle}.</li>
  * <li>Membership events: {@code MembershipEventPublisher} subscribes a {@code
- * TreePublisher} to the node, and that publisher calls the application's event
- * listeners.</li>
- * <li>Cluster events: {@code EventSender} on the sending side, and {@code EventReceiver}
- * and {@code TreePublisher} on the receiving side.</li>
+ * ContextHierarchyEventPublisher} to the node, and that publisher calls the application's
+ * event listeners.</li>
+ * <li>Cluster events: {@code ClusterEventSender} on the sending side, and
+ * {@code ClusterEventReceiver} and {@code ContextHierarchyEventPublisher} on the
+ * receiving side.</li>
  * <li>Invalid configuration: {@code InvalidMembershipPropertyException} and its
  * package.</li>
- * <li>Changed properties: {@code Refresh} and its participants.</li>
- * <li>Counters: {@code Tally}.</li>
+ * <li>Changed properties: {@code PropertyRefreshListener} and its participants.</li>
+ * <li>Counters: {@code CounterDefinition}.</li>
  * <li>Service metadata for discovery: {@code ServiceDescription}.</li>
  * </ul>
  */

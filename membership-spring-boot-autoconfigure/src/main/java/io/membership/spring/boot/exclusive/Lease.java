@@ -20,7 +20,7 @@ public interface Lease {
 	 * @throws IllegalStateException if the thread is not running an exclusive job
 	 */
 	static Lease current() {
-		Lease lease = CurrentLease.get();
+		Lease lease = CurrentLease.get(Lease.class);
 		if (lease == null) {
 			throw new IllegalStateException(
 					"This thread is not running an exclusive job. @Exclusive applies only to calls through the bean's proxy.");

@@ -77,7 +77,7 @@ public final class MembershipHistory implements MembershipListener {
 		else if (event instanceof MemberRemovedEvent removal) {
 			add(removal, removal.member().status(), null);
 		}
-		else if (event.evidence().restarted() && !isRemembered(event)) {
+		else if (event.evidence().restarted() && !isAlreadyRecorded(event)) {
 			add(event, event.member().status(), event.member().status());
 		}
 	}
@@ -86,7 +86,7 @@ public final class MembershipHistory implements MembershipListener {
 	 * Detects a duplicate: a restart that changes both status and payload produces two
 	 * events.
 	 */
-	private synchronized boolean isRemembered(MembershipEvent event) {
+	private synchronized boolean isAlreadyRecorded(MembershipEvent event) {
 		MembershipChange last = this.changes.peekLast();
 		return last != null && last.uri().equals(event.member().uri())
 				&& last.incarnation() == event.member().incarnation() && last.evidence().equals(event.evidence());

@@ -36,15 +36,18 @@ class CheckpointTests {
 			throws IOException {
 		// The JDK opens a permanent socket when it creates its first channel, so trigger
 		// that first
-		LoopbackMesh.builder().start().close();
+		LoopbackCluster.builder().start().close();
 		Set<String> before = descriptors(directory);
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
-			.withPropertyValues(LoopbackMesh.properties("membership.transport=" + transport,
+			.withPropertyValues(LoopbackCluster.properties("membership.transport=" + transport,
 					"membership.snapshot-file=" + directory.resolve("snapshot")))
 			.run((context) -> {
 				Membership node = context.getBean(Membership.class);
-				try (Membership peer = LoopbackMesh.builder().transport(transport).seeds(node.myself().uri()).start()) {
-					LoopbackMesh.awaitStatus(node, peer.myself().uri(), MemberStatus.ALIVE);
+				try (Membership peer = LoopbackCluster.builder()
+					.transport(transport)
+					.seeds(node.myself().uri())
+					.start()) {
+					LoopbackCluster.awaitStatus(node, peer.myself().uri(), MemberStatus.ALIVE);
 					assertThat(descriptors(directory)).anyMatch((open) -> !before.contains(open));
 					context.stop();
 				}

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.actuate.autoconfigure.endpoint.jackson.JacksonEndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.endpoint.jackson.EndpointJsonMapper;
-import org.springframework.boot.actuate.autoconfigure.endpoint.jackson.JacksonEndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -73,7 +73,7 @@ class CompatibilityTests {
 	@Test
 	void metersKeepTheirNamesAndTags() throws IOException {
 		SimpleMeterRegistry registry = new SimpleMeterRegistry();
-		try (Membership membership = LoopbackMesh.builder().build()) {
+		try (Membership membership = LoopbackCluster.builder().build()) {
 			new MembershipMetrics(() -> membership).bindTo(registry);
 			assertNothingIsMissing("meters.txt", registry.getMeters().stream().flatMap(CompatibilityTests::describe));
 		}
@@ -97,14 +97,15 @@ class CompatibilityTests {
 		given(membership.members()).willReturn(Map.of(URI, member));
 		given(membership.options()).willReturn(MembershipOptions.DEFAULTS);
 		given(membership.state()).willReturn(new MembershipState(false, null, Duration.ZERO, null, 0, 0, 0, false, 0));
-		EvidenceDescriptor why = new EvidenceDescriptor("", "", "", 0, 0, 0, List.of(""), List.of(""), Duration.ZERO);
+		EvidenceDescriptor evidenceDescriptor = new EvidenceDescriptor("", "", "", 0, 0, 0, List.of(""), List.of(""),
+				Duration.ZERO);
 
 		Set<String> fields = new TreeSet<>();
-		BiConsumer<String, Object> collect = (name, answer) -> collect(name, mapper().valueToTree(answer), fields);
+		BiConsumer<String, Object> collect = (name, response) -> collect(name, mapper().valueToTree(response), fields);
 		collect.accept("membership", new MembershipEndpoint(membership, 0, List.of(), Show.ALWAYS).membership());
 		collect.accept("membership (action)", new ActionDescriptor("", "", Duration.ZERO, "", 0));
-		collect.accept("membershiphistory",
-				new HistoryDescriptor(0, 0, List.of(new ChangeDescriptor(0, Instant.EPOCH, "", "", "", 0, why))));
+		collect.accept("membershiphistory", new HistoryDescriptor(0, 0,
+				List.of(new ChangeDescriptor(0, Instant.EPOCH, "", "", "", 0, evidenceDescriptor))));
 		collect.accept("membershipkeys", new KeysDescriptor("", Set.of(""), List.of(""), Map.of("uri", List.of(""))));
 		collect.accept("health", new MembershipHealthIndicator(membership).health().getDetails());
 		assertNothingIsMissing("endpoints.txt", fields.stream());
@@ -129,9 +130,9 @@ class CompatibilityTests {
 		}
 	}
 
-	private static void assertNothingIsMissing(String file, Stream<String> today) throws IOException {
+	private static void assertNothingIsMissing(String file, Stream<String> current) throws IOException {
 		Path earlier = Path.of("..", "compatibility", file);
-		Set<String> lines = new TreeSet<>(today.toList());
+		Set<String> lines = new TreeSet<>(current.toList());
 		if (Boolean.getBoolean("membership.compatibility.update")) {
 			Files.write(earlier, lines);
 		}

@@ -142,24 +142,24 @@ class ConfigurationMetadataTests {
 	}
 
 	private static String table() throws IOException {
-		Map<String, Property> left = new TreeMap<>();
-		properties().forEach((property) -> left.put(property.name(), property));
+		Map<String, Property> remaining = new TreeMap<>();
+		properties().forEach((property) -> remaining.put(property.name(), property));
 		StringBuilder table = new StringBuilder("\n\n## Needed\n\n");
-		table.append(item(left.remove("membership.seeds"))).append("\n## Usual\n\n");
-		USUAL.forEach((name) -> table.append(item(left.remove("membership." + name))));
+		table.append(item(remaining.remove("membership.seeds"))).append("\n## Usual\n\n");
+		USUAL.forEach((name) -> table.append(item(remaining.remove("membership." + name))));
 		table.append("\n## Rare\n\n");
 		StringBuilder families = new StringBuilder();
 		FAMILIES.forEach((pattern, title) -> {
-			List<Property> family = left.values()
+			List<Property> family = remaining.values()
 				.stream()
 				.filter((property) -> property.name().matches(pattern))
 				.toList();
-			left.values().removeAll(family);
+			remaining.values().removeAll(family);
 			families.append(family.stream()
 				.map(ConfigurationMetadataTests::nameAndDefault)
 				.collect(Collectors.joining(",\n", "\n" + title + ":\n", ".\n")));
 		});
-		left.values().forEach((property) -> table.append(item(property)));
+		remaining.values().forEach((property) -> table.append(item(property)));
 		return table.append(families).append('\n').toString();
 	}
 

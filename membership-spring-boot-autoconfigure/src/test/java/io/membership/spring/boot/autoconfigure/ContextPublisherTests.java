@@ -39,7 +39,7 @@ class ContextPublisherTests {
 
 	private static final Evidence EVIDENCE = Evidence.own(Evidence.Cause.REQUESTED);
 
-	private final List<Object> heard = new CopyOnWriteArrayList<>();
+	private final List<Object> received = new CopyOnWriteArrayList<>();
 
 	private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
@@ -62,7 +62,7 @@ class ContextPublisherTests {
 
 		this.publisher.publishEvent("news");
 
-		assertThat(this.heard).containsExactly("shared", "root", "child", "grandchild");
+		assertThat(this.received).containsExactly("shared", "root", "child", "grandchild");
 		assertThat(this.failures).hasSize(1);
 	}
 
@@ -78,23 +78,23 @@ class ContextPublisherTests {
 		child.addApplicationListener(named("second"));
 
 		this.publisher.publishEvent("news");
-		child.addApplicationListener(TransactionalApplicationListener.forPayload(this.heard::add));
+		child.addApplicationListener(TransactionalApplicationListener.forPayload(this.received::add));
 		this.publisher.publishEvent("news");
 
-		assertThat(this.heard).containsExactly("second", "stored");
+		assertThat(this.received).containsExactly("second", "stored");
 	}
 
 	@Test
 	void childWithItsOwnNodeReceivesNoEvents() {
 		GenericApplicationContext child = new GenericApplicationContext(this.context);
-		child.registerBean(Membership.class, () -> new FakeMesh().join());
+		child.registerBean(Membership.class, () -> new FakeEventCluster().join());
 		child.addApplicationListener(named("child"));
 		child.refresh();
 		start(child, named("grandchild"));
 
 		this.publisher.publishEvent("news");
 
-		assertThat(this.heard).isEmpty();
+		assertThat(this.received).isEmpty();
 	}
 
 	@Test
@@ -105,10 +105,10 @@ class ContextPublisherTests {
 		this.publisher.onEvent(status(1, MemberStatus.ALIVE, MemberStatus.SUSPECT));
 		this.publisher.onEvent(new MemberRemovedEvent(status(2, null, MemberStatus.ALIVE).member(), EVIDENCE));
 
-		start(this.context, ApplicationListener.forPayload(this.heard::add));
+		start(this.context, ApplicationListener.forPayload(this.received::add));
 		this.publisher.onEvent(death);
 
-		assertThat(this.heard).containsExactly(status(1, null, MemberStatus.SUSPECT), death);
+		assertThat(this.received).containsExactly(status(1, null, MemberStatus.SUSPECT), death);
 	}
 
 	@Test
@@ -116,27 +116,27 @@ class ContextPublisherTests {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 					MembershipOwnershipAutoConfiguration.class))
-			.withPropertyValues(LoopbackMesh.properties("membership.ownership.roles=queue"))
+			.withPropertyValues(LoopbackCluster.properties("membership.ownership.roles=queue"))
 			.withInitializer((parent) -> parent.addApplicationListener(roles("parent")))
 			.run((parent) -> {
-				await().until(() -> this.heard.contains("parent true"));
+				await().until(() -> this.received.contains("parent true"));
 				start(parent.getSourceApplicationContext(), roles("child"));
-				await().until(() -> this.heard.contains("child true"));
+				await().until(() -> this.received.contains("child true"));
 			});
 
-		assertThat(this.heard).containsExactly("parent true", "child true", "parent false", "child false");
+		assertThat(this.received).containsExactly("parent true", "child true", "parent false", "child false");
 	}
 
 	private ApplicationListener<?> roles(String name) {
 		return ApplicationListener.forPayload((event) -> {
 			if (event instanceof OwnershipChangedEvent change) {
-				this.heard.add(name + " " + change.isMine());
+				this.received.add(name + " " + change.isMine());
 			}
 		});
 	}
 
 	private ApplicationListener<?> named(String name) {
-		return ApplicationListener.forPayload((event) -> this.heard.add(name));
+		return ApplicationListener.forPayload((event) -> this.received.add(name));
 	}
 
 	private static MembershipEvent status(int port, MemberStatus from, MemberStatus to) {
@@ -156,7 +156,7 @@ class ContextPublisherTests {
 
 		@Override
 		public void multicastEvent(ApplicationEvent event) {
-			ContextPublisherTests.this.heard.add("stored");
+			ContextPublisherTests.this.received.add("stored");
 		}
 
 	}

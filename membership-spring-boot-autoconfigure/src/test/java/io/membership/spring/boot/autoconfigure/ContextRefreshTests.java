@@ -39,7 +39,7 @@ class ContextRefreshTests {
 	@TempDir
 	private Path directory;
 
-	private final LoopbackMesh mesh = new LoopbackMesh();
+	private final LoopbackCluster cluster = new LoopbackCluster();
 
 	private final List<MembershipEvent> seenByPeer = new CopyOnWriteArrayList<>();
 
@@ -51,7 +51,7 @@ class ContextRefreshTests {
 
 	@BeforeEach
 	void start() throws IOException {
-		this.peer = this.mesh.start();
+		this.peer = this.cluster.start();
 		write("membership.payload.zone=a");
 		this.application = TestApplication
 			.builder(WebApplicationType.NONE, "test.needs=cloud", "membership.seeds=" + this.peer.myself().uri(),
@@ -59,8 +59,8 @@ class ContextRefreshTests {
 					"spring.cloud.config.enabled=false", "spring.config.location=" + this.directory.toUri())
 			.run();
 		this.membership = this.application.getBean(Membership.class);
-		LoopbackMesh.awaitStatus(this.peer, uri(), MemberStatus.ALIVE);
-		LoopbackMesh.awaitStatus(this.membership, this.peer.myself().uri(), MemberStatus.ALIVE);
+		LoopbackCluster.awaitStatus(this.peer, uri(), MemberStatus.ALIVE);
+		LoopbackCluster.awaitStatus(this.membership, this.peer.myself().uri(), MemberStatus.ALIVE);
 		Awaitility.await().until(() -> this.peer.member(uri()).orElseThrow().incarnation() == incarnation());
 		this.peer.subscribe(this.seenByPeer::add);
 	}
@@ -68,7 +68,7 @@ class ContextRefreshTests {
 	@AfterEach
 	void stop() {
 		this.application.close();
-		this.mesh.close();
+		this.cluster.close();
 	}
 
 	private void write(String... lines) throws IOException {
@@ -166,7 +166,7 @@ class ContextRefreshTests {
 		awaitPayloadAtPeer("zone", "b");
 		this.application.stop();
 		this.application.start();
-		LoopbackMesh.awaitStatus(this.peer, uri, MemberStatus.ALIVE);
+		LoopbackCluster.awaitStatus(this.peer, uri, MemberStatus.ALIVE);
 		assertThat(payloadAtPeer()).containsEntry("zone", "b");
 		assertThat(this.membership.options().indirectProbes()).isEqualTo(5);
 		refresh("membership.payload.zone=c");

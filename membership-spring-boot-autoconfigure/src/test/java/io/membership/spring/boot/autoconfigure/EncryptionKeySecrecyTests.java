@@ -75,7 +75,7 @@ class EncryptionKeySecrecyTests {
 	}
 
 	private String get(String endpoint) {
-		String answer = TestApplication.client(this.application)
+		String response = TestApplication.client(this.application)
 			.get()
 			.uri("/actuator/" + endpoint)
 			.exchange()
@@ -84,8 +84,8 @@ class EncryptionKeySecrecyTests {
 			.expectBody(String.class)
 			.returnResult()
 			.getResponseBody();
-		assertThat(answer).isNotNull();
-		return answer;
+		assertThat(response).isNotNull();
+		return response;
 	}
 
 	@Test

@@ -20,10 +20,10 @@ import com.jayway.jsonpath.JsonPath;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.property.PropertyNames;
-import io.membership.spring.boot.autoconfigure.internal.property.PropertySpellingHandler;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
+import io.membership.spring.boot.autoconfigure.internal.property.ValueCheckingBindHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,14 +51,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Tries common formatting mistakes on every property in the metadata, so that new
  * properties are covered automatically. Each case binds the properties class in the same
- * way as its bean is bound. {@link PropertySpellingTests} covers real files and complete
- * contexts.
+ * way as its bean is bound. {@link PropertyFormattingTests} covers real files and
+ * complete contexts.
  */
 class EveryPropertyTests {
 
 	private static final DocumentContext METADATA = metadata();
 
-	private static final PropertyNames NAMES = PropertyNames.ofMetadata();
+	private static final PropertyNameChecker NAMES = PropertyNameChecker.ofMetadata();
 
 	/** The properties classes by prefix, with the longest matching prefix first. */
 	private static final Map<String, Class<?>> BEANS = beans();
@@ -73,7 +73,7 @@ class EveryPropertyTests {
 	 */
 	private static final Set<String> VERBATIM = Set.of("membership.accept-cluster-names", "membership.encryption.keys");
 
-	private static final List<String> AROUND = List.of("\"a\"", "'a'", "a ", "\u00a0a", "\ufeffa\r\n");
+	private static final List<String> DECORATED_VALUES = List.of("\"a\"", "'a'", "a ", "\u00a0a", "\ufeffa\r\n");
 
 	private final List<String> warnings = new ArrayList<>();
 
@@ -86,15 +86,16 @@ class EveryPropertyTests {
 	void switches(String name) {
 		Map.of(true, List.of("yes", "on", "1", "TRUE", "\"true\"", "true\u00a0", "true "), false,
 				List.of("no", "off", "0", "'false'"))
-			.forEach((meant, texts) -> texts.forEach((text) -> {
-				assertThat(read(name, text)).as(text).isEqualTo(meant);
-				assertThat(MembershipBinder.isOn(binder(variable(name, text)), name, !meant)).as(text).isEqualTo(meant);
+			.forEach((expected, texts) -> texts.forEach((text) -> {
+				assertThat(read(name, text)).as(text).isEqualTo(expected);
+				assertThat(MembershipBinder.isEnabled(binder(variable(name, text)), name, !expected)).as(text)
+					.isEqualTo(expected);
 			}));
 		assertThat(read(name, "")).isEqualTo(value(bind(name), name));
 		for (String text : List.of("enabled", "${ON}")) {
-			assertThat(said(name, text)).contains(name, text, "'true' or 'false'");
+			assertThat(diagnostics(name, text)).contains(name, text, "'true' or 'false'");
 			assertThatExceptionOfType(BindException.class)
-				.isThrownBy(() -> MembershipBinder.isOn(binder(variable(name, text)), name, true));
+				.isThrownBy(() -> MembershipBinder.isEnabled(binder(variable(name, text)), name, true));
 		}
 	}
 
@@ -122,19 +123,20 @@ class EveryPropertyTests {
 	void lists(String name) {
 		List<String> elements = ELEMENTS.getOrDefault(name, List.of("prices", "users"));
 		UnaryOperator<String> typed = (form) -> form.replace("<", elements.get(0)).replace(">", elements.get(1));
-		Object meant = read(name, typed.apply("<,>"));
-		assertThat((Collection<?>) meant).hasSize(2);
+		Object expected = read(name, typed.apply("<,>"));
+		assertThat((Collection<?>) expected).hasSize(2);
 		assertThat(this.warnings).isEmpty();
 		for (String form : List.of("\"<, >\"", "'<', '>'", "<,\u00a0>", "\ufeff<,\n>,\n")) {
 			if (VERBATIM.contains(name)) {
-				assertThat(said(name, typed.apply(form))).as(form).contains(name);
+				assertThat(diagnostics(name, typed.apply(form))).as(form).contains(name);
 			}
 			else {
-				assertThat(read(name, typed.apply(form))).as(form).isEqualTo(meant);
+				assertThat(read(name, typed.apply(form))).as(form).isEqualTo(expected);
 			}
 		}
 		for (String form : List.of("[<,>]", "[\"<\", \">\"]", "<;>", "<\n>", "< # >", "${LIST}")) {
-			assertThat(said(name, typed.apply(form))).as(form).contains(name, VERBATIM.contains(name) ? "" : "invalid");
+			assertThat(diagnostics(name, typed.apply(form))).as(form)
+				.contains(name, VERBATIM.contains(name) ? "" : "invalid");
 		}
 	}
 
@@ -145,10 +147,10 @@ class EveryPropertyTests {
 	@ParameterizedTest
 	@MethodSource
 	void texts(String name) {
-		for (String text : AROUND) {
-			assertThat(said(name, text)).as(text)
-				.satisfiesAnyOf((said) -> assertThat(said).contains(name),
-						(said) -> assertThat(read(name, text)).hasToString("a"));
+		for (String text : DECORATED_VALUES) {
+			assertThat(diagnostics(name, text)).as(text)
+				.satisfiesAnyOf((diagnostics) -> assertThat(diagnostics).contains(name),
+						(diagnostics) -> assertThat(read(name, text)).hasToString("a"));
 		}
 	}
 
@@ -178,7 +180,7 @@ class EveryPropertyTests {
 			.hasSize(3)
 			.allSatisfy((warning) -> assertThat(warning).containsPattern("(Did you mean|Use|Set) (one of )?'" + name));
 		if (!BEANS.containsKey(name)) {
-			assertThat(said(name, "true")).contains("a group of properties", "'" + name + ".");
+			assertThat(diagnostics(name, "true")).contains("a group of properties", "'" + name + ".");
 		}
 	}
 
@@ -194,19 +196,19 @@ class EveryPropertyTests {
 		MembershipProperties properties = new MembershipProperties();
 		properties.setPort(4000);
 		properties.setSeeds(List.of("app1", "10.0.0.5", "[::1]", "app2:1"));
-		assertThat(ListProperties.seeds(properties)).hasToString("[app1:4000, 10.0.0.5:4000, [::1]:4000, app2:1]");
+		assertThat(ListPropertyParser.seeds(properties)).hasToString("[app1:4000, 10.0.0.5:4000, [::1]:4000, app2:1]");
 		properties.getAdvertise().setPort(5000);
-		assertThat(ListProperties.seeds(properties)).first().hasToString("app1:5000");
-		assertThat(said("membership.seeds", "app1:3301,3302")).contains("membership.seeds[1]", "host:port");
+		assertThat(ListPropertyParser.seeds(properties)).first().hasToString("app1:5000");
+		assertThat(diagnostics("membership.seeds", "app1:3301,3302")).contains("membership.seeds[1]", "host:port");
 	}
 
 	@Test
 	void keyAndKeyringOverrideEachOther() {
 		PropertySource<?> key = file("membership.encryption.key", "old");
-		PropertySource<?> ring = file("membership.encryption.keys[0]", "new");
-		assertThat(bind("membership.encryption", ring, key)).extracting("encryption.key", "encryption.keys")
+		PropertySource<?> keyring = file("membership.encryption.keys[0]", "new");
+		assertThat(bind("membership.encryption", keyring, key)).extracting("encryption.key", "encryption.keys")
 			.containsExactly(null, List.of("new"));
-		assertThat(bind("membership.encryption", key, ring)).extracting("encryption.key", "encryption.keys")
+		assertThat(bind("membership.encryption", key, keyring)).extracting("encryption.key", "encryption.keys")
 			.containsExactly("old", List.of());
 	}
 
@@ -214,13 +216,13 @@ class EveryPropertyTests {
 	 * Returns the error message for a rejected value, or the warnings for an accepted
 	 * value.
 	 */
-	private String said(String name, String text) {
+	private String diagnostics(String name, String text) {
 		try {
 			if (bind(name, variable(name, text)) instanceof MembershipProperties properties
 					&& this.warnings.isEmpty()) {
-				ListProperties.seeds(properties);
-				ListProperties.allowedMembers(properties);
-				ListProperties.allowedNetworks(properties);
+				ListPropertyParser.seeds(properties);
+				ListPropertyParser.allowedMembers(properties);
+				ListPropertyParser.allowedNetworks(properties);
 				EncryptionFactory.create(properties.getEncryption());
 			}
 			return String.join("\n", this.warnings);
@@ -241,7 +243,7 @@ class EveryPropertyTests {
 	private Object bind(String name, PropertySource<?>... sources) {
 		this.warnings.clear();
 		return binder(sources).bindOrCreate(prefix(name), Bindable.of(BEANS.get(prefix(name))),
-				new PropertySpellingHandler(BindHandler.DEFAULT, this.warnings::add));
+				new ValueCheckingBindHandler(BindHandler.DEFAULT, this.warnings::add));
 	}
 
 	private static Object value(Object bean, String name) {

@@ -67,7 +67,7 @@ class MembershipAutoConfigurationTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void startsANodeAndExposesItsPort() {
@@ -85,7 +85,7 @@ class MembershipAutoConfigurationTests {
 	@Test
 	void whenDisabledDoesNotStartEngine() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
-			.run((context) -> assertThat(beansOfOurs(context)).isEmpty());
+			.run((context) -> assertThat(libraryBeans(context)).isEmpty());
 	}
 
 	@Test
@@ -123,14 +123,14 @@ class MembershipAutoConfigurationTests {
 
 	@Test
 	void whenUserDefinesConnectionDetailsContactsTheirSeeds() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			MembershipConnectionDetails details = () -> List.of(peer.myself().uri());
 			this.contextRunner.withPropertyValues("membership.seeds=unused.invalid:1")
 				.withBean(MembershipConnectionDetails.class, () -> details)
 				.run((context) -> {
 					assertThat(context).hasSingleBean(MembershipConnectionDetails.class);
-					LoopbackMesh.awaitStatus(context.getBean(Membership.class), peer.myself().uri(),
+					LoopbackCluster.awaitStatus(context.getBean(Membership.class), peer.myself().uri(),
 							MemberStatus.ALIVE);
 				});
 		}
@@ -138,47 +138,48 @@ class MembershipAutoConfigurationTests {
 
 	@Test
 	void contactsSeeds() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				Membership membership = context.getBean(Membership.class);
-				LoopbackMesh.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
-				LoopbackMesh.awaitStatus(peer, membership.myself().uri(), MemberStatus.ALIVE);
+				LoopbackCluster.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
+				LoopbackCluster.awaitStatus(peer, membership.myself().uri(), MemberStatus.ALIVE);
 			});
 		}
 	}
 
 	@Test
 	void looksUpSeedsByName() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner
 				.withPropertyValues("membership.seeds=unused.invalid:1, dns:///localhost:" + boundPort(peer))
-				.run((context) -> LoopbackMesh.awaitStatus(context.getBean(Membership.class), peer.myself().uri(),
+				.run((context) -> LoopbackCluster.awaitStatus(context.getBean(Membership.class), peer.myself().uri(),
 						MemberStatus.ALIVE));
 		}
 	}
 
 	@Test
 	void seedProvidersAreUsedInAdditionToConnectionDetails() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			List<Membership> peers = List.of(mesh.start(), mesh.start(), mesh.start());
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			List<Membership> peers = List.of(cluster.start(), cluster.start(), cluster.start());
 			List<MemberUri> uris = peers.stream().map((peer) -> peer.myself().uri()).toList();
 			this.contextRunner.withPropertyValues("membership.seeds=" + uris.get(0))
 				.withBean("first", SeedProvider.class, () -> () -> List.of(uris.get(1)))
 				.withBean("second", SeedProvider.class, () -> () -> List.of(uris.get(2)))
-				.run((context) -> uris.forEach(
-						(uri) -> LoopbackMesh.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.ALIVE)));
+				.run((context) -> uris.forEach((uri) -> LoopbackCluster.awaitStatus(context.getBean(Membership.class),
+						uri, MemberStatus.ALIVE)));
 		}
 	}
 
 	@Test
 	void seedProviderMayDependOnTheNode() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			MemberUri uri = mesh.start().myself().uri();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			MemberUri uri = cluster.start().myself().uri();
 			this.contextRunner.withBean(MemberUri.class, () -> uri)
 				.withBean(DependentSeedProvider.class)
-				.run((context) -> LoopbackMesh.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.ALIVE));
+				.run((context) -> LoopbackCluster.awaitStatus(context.getBean(Membership.class), uri,
+						MemberStatus.ALIVE));
 		}
 	}
 
@@ -270,29 +271,29 @@ class MembershipAutoConfigurationTests {
 
 	@Test
 	void encryptionKeyEnablesEncryption() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start(LoopbackMesh.builder().encryptionKey(LoopbackMesh.KEY));
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start(LoopbackCluster.builder().encryptionKey(LoopbackCluster.KEY));
 			this.contextRunner
-				.withPropertyValues("membership.encryption.key=" + LoopbackMesh.KEY,
+				.withPropertyValues("membership.encryption.key=" + LoopbackCluster.KEY,
 						"membership.seeds=" + peer.myself().uri())
 				.run((context) -> {
 					Membership membership = context.getBean(Membership.class);
 					assertThat(membership.isEncrypted()).isTrue();
-					LoopbackMesh.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
+					LoopbackCluster.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
 				});
 		}
 	}
 
 	@Test
 	void unlistedMemberIsRemovedWhenItDies() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			MemberUri uri = peer.myself().uri();
 			this.contextRunner
 				.withPropertyValues("membership.seeds=" + uri, "membership.allowed-members=allowed.invalid:3301")
 				.run((context) -> {
 					Membership membership = context.getBean(Membership.class);
-					LoopbackMesh.awaitStatus(membership, uri, MemberStatus.ALIVE);
+					LoopbackCluster.awaitStatus(membership, uri, MemberStatus.ALIVE);
 					peer.crash();
 					Awaitility.await().until(() -> membership.member(uri).isEmpty());
 				});
@@ -346,7 +347,7 @@ class MembershipAutoConfigurationTests {
 	void blankAddressBindsAllAddresses() {
 		this.contextRunner
 			.withPropertyValues("membership.address=", "membership.advertise.host=127.0.0.1",
-					"membership.encryption.key=" + LoopbackMesh.KEY)
+					"membership.encryption.key=" + LoopbackCluster.KEY)
 			.run((context) -> assertThat(
 					Objects.requireNonNull(context.getBean(Membership.class).state().boundAddress())
 						.getAddress()
@@ -368,19 +369,19 @@ class MembershipAutoConfigurationTests {
 
 	@Test
 	void callsBeforeStartupTakeEffectAtStartup() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner.withBean(MemberUri.class, () -> peer.myself().uri())
-				.withBean(EarlyUser.class)
+				.withBean(BeanThatUsesTheNodeBeforeStartup.class)
 				.run((context) -> {
-					EarlyUser user = context.getBean(EarlyUser.class);
+					BeanThatUsesTheNodeBeforeStartup user = context.getBean(BeanThatUsesTheNodeBeforeStartup.class);
 					Membership membership = context.getBean(Membership.class);
-					assertThat(user.membersBeforeTheStart).hasSize(1);
-					assertThat(user.probeBeforeTheStart).isInstanceOf(ProbeResult.NotSent.class);
-					LoopbackMesh.awaitStatus(peer, membership.myself().uri(), MemberStatus.ALIVE);
+					assertThat(user.membersBeforeStartup).hasSize(1);
+					assertThat(user.probeBeforeStartup).isInstanceOf(ProbeResult.NotSent.class);
+					LoopbackCluster.awaitStatus(peer, membership.myself().uri(), MemberStatus.ALIVE);
 					assertThat(peer.member(membership.myself().uri()).orElseThrow().payload()).containsEntry("early",
 							true);
-					LoopbackMesh.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
+					LoopbackCluster.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
 					Awaitility.await()
 						.untilAsserted(() -> assertThat(user.events.stream().map((event) -> event.member().uri()))
 							.contains(membership.myself().uri(), peer.myself().uri()));
@@ -434,7 +435,7 @@ class MembershipAutoConfigurationTests {
 	void whenEncryptedBeyondLoopbackDoesNotWarn(CapturedOutput output) {
 		this.contextRunner
 			.withPropertyValues("membership.address=0.0.0.0", "membership.advertise.host=127.0.0.1",
-					"membership.encryption.key=" + LoopbackMesh.KEY)
+					"membership.encryption.key=" + LoopbackCluster.KEY)
 			.run((context) -> assertThat(output).doesNotContain("WARN"));
 	}
 
@@ -464,7 +465,7 @@ class MembershipAutoConfigurationTests {
 		return Objects.requireNonNull(membership.state().boundAddress()).getPort();
 	}
 
-	private static List<String> beansOfOurs(AssertableApplicationContext context) {
+	private static List<String> libraryBeans(AssertableApplicationContext context) {
 		return List.of(context.getBeanDefinitionNames())
 			.stream()
 			.filter((name) -> String.valueOf(context.getType(name)).contains("io.membership."))
@@ -488,7 +489,7 @@ class MembershipAutoConfigurationTests {
 
 	}
 
-	static class EarlyUser {
+	static class BeanThatUsesTheNodeBeforeStartup {
 
 		private final Membership membership;
 
@@ -496,19 +497,19 @@ class MembershipAutoConfigurationTests {
 
 		private final List<MembershipEvent> events = new CopyOnWriteArrayList<>();
 
-		private Map<MemberUri, Member> membersBeforeTheStart = Map.of();
+		private Map<MemberUri, Member> membersBeforeStartup = Map.of();
 
-		private ProbeResult probeBeforeTheStart;
+		private ProbeResult probeBeforeStartup;
 
-		EarlyUser(Membership membership, MemberUri peer) {
+		BeanThatUsesTheNodeBeforeStartup(Membership membership, MemberUri peer) {
 			this.membership = membership;
 			this.peer = peer;
 		}
 
 		@PostConstruct
 		void use() {
-			this.membersBeforeTheStart = this.membership.members();
-			this.probeBeforeTheStart = this.membership.probeUri(this.peer).join();
+			this.membersBeforeStartup = this.membership.members();
+			this.probeBeforeStartup = this.membership.probeUri(this.peer).join();
 			this.membership.setPayload("early", true);
 			this.membership.addMember(this.peer);
 			this.membership.subscribe(this.events::add);

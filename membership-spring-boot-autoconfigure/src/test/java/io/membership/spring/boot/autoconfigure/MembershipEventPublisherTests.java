@@ -53,12 +53,12 @@ class MembershipEventPublisherTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void publishesFromTheBeginningOfStartToTheEndOfStop() {
-		Events events = new Events();
-		this.contextRunner.withBean(Events.class, () -> events).run((context) -> {
+		RecordingListener events = new RecordingListener();
+		this.contextRunner.withBean(RecordingListener.class, () -> events).run((context) -> {
 			Membership membership = context.getBean(Membership.class);
 			membership.setPayload("key", "value");
 			ConfigurableApplicationContext source = context
@@ -77,8 +77,8 @@ class MembershipEventPublisherTests {
 
 	@Test
 	void publishesEachEventOnceAndInOrder() {
-		Events events = new Events();
-		this.contextRunner.withBean(Events.class, () -> events).run((context) -> {
+		RecordingListener events = new RecordingListener();
+		this.contextRunner.withBean(RecordingListener.class, () -> events).run((context) -> {
 			Membership membership = context.getBean(Membership.class);
 			List<Object> expected = new ArrayList<>();
 			for (long i = 0; i < 200; i++) {
@@ -92,16 +92,16 @@ class MembershipEventPublisherTests {
 
 	@Test
 	void publishesStatusChangesOfOtherMembers() {
-		Events events = new Events();
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		RecordingListener events = new RecordingListener();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			MemberUri uri = peer.myself().uri();
 			this.contextRunner.withPropertyValues("membership.seeds=" + uri)
-				.withBean(Events.class, () -> events)
+				.withBean(RecordingListener.class, () -> events)
 				.run((context) -> {
-					LoopbackMesh.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.ALIVE);
+					LoopbackCluster.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.ALIVE);
 					peer.crash();
-					LoopbackMesh.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.DEAD);
+					LoopbackCluster.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.DEAD);
 				});
 			assertThat(events.statuses).filteredOn((event) -> event.member().uri().equals(uri))
 				.extracting(MemberStatusChangedEvent::previous, MemberStatusChangedEvent::status)
@@ -114,9 +114,9 @@ class MembershipEventPublisherTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void failingListenerIsLoggedAndCountedAndOtherListenersAreCalled(CapturedOutput output) {
 		AtomicInteger failures = new AtomicInteger();
-		Events events = new Events();
-		this.contextRunner.withUserConfiguration(Failing.class)
-			.withBean(Events.class, () -> events)
+		RecordingListener events = new RecordingListener();
+		this.contextRunner.withUserConfiguration(FailingListenersConfiguration.class)
+			.withBean(RecordingListener.class, () -> events)
 			.withBean(MembershipObserver.class, () -> new MembershipObserver() {
 				@Override
 				public void listenerFailed() {
@@ -167,9 +167,9 @@ class MembershipEventPublisherTests {
 
 	@Test
 	void customMulticasterDeliversTheEvents() {
-		Events events = new Events();
+		RecordingListener events = new RecordingListener();
 		this.contextRunner.withUserConfiguration(MulticasterConfiguration.class)
-			.withBean(Events.class, () -> events)
+			.withBean(RecordingListener.class, () -> events)
 			.run((context) -> {
 				context.getBean(Membership.class).setPayload("key", "value");
 				await().untilAsserted(() -> assertThat(events.texts).containsExactly("null->alive", "payload"));
@@ -180,12 +180,12 @@ class MembershipEventPublisherTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void failureInACustomMulticasterIsLoggedAndDeliveryContinues(CapturedOutput output) {
-		Events events = new Events();
+		RecordingListener events = new RecordingListener();
 		this.contextRunner
 			.withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class,
 					SimpleApplicationEventMulticaster::new)
-			.withBean(Events.class, () -> events)
-			.withUserConfiguration(FailingLast.class)
+			.withBean(RecordingListener.class, () -> events)
+			.withUserConfiguration(FailingLastListenerConfiguration.class)
 			.run((context) -> {
 				context.getBean(Membership.class).setPayload("key", "value");
 				await().untilAsserted(() -> assertThat(events.texts).containsExactly("null->alive", "payload"));
@@ -198,10 +198,10 @@ class MembershipEventPublisherTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void slowListenerIsNamedInTheLog(CapturedOutput output) {
 		CountDownLatch release = new CountDownLatch(1);
-		this.contextRunner.withBean(Slow.class, () -> new Slow(release)).run((context) -> {
+		this.contextRunner.withBean(SlowListener.class, () -> new SlowListener(release)).run((context) -> {
 			context.getBean(Membership.class).setPayload("key", "value");
 			await().untilAsserted(() -> assertThat(output).contains("A listener is slow: listener="
-					+ Slow.class.getName() + ".take(io.membership.MembershipEvent) elapsed=5s waiting=1"
+					+ SlowListener.class.getName() + ".take(io.membership.MembershipEvent) elapsed=5s waiting=1"
 					+ " event=MemberStatusChangedEvent", "CountDownLatch.await"));
 			release.countDown();
 		});
@@ -211,22 +211,23 @@ class MembershipEventPublisherTests {
 	void eventsAreDeliveredWithLazyInitialization() {
 		this.contextRunner.withInitializer((context) -> {
 			context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
-		}).withBean(Events.class).run((context) -> {
+		}).withBean(RecordingListener.class).run((context) -> {
 			assertThat(context.getBean(Membership.class).state().running()).isTrue();
-			await().untilAsserted(() -> assertThat(context.getBean(Events.class).texts).containsExactly("null->alive"));
+			await().untilAsserted(
+					() -> assertThat(context.getBean(RecordingListener.class).texts).containsExactly("null->alive"));
 		});
 	}
 
 	@Test
 	void publishesToTheParentAsWell() {
 		try (AnnotationConfigApplicationContext parent = new AnnotationConfigApplicationContext()) {
-			Events parentEvents = new Events();
-			Events events = new Events();
-			parent.registerBean(Events.class, () -> parentEvents);
-			parent.register(Failing.class);
+			RecordingListener parentEvents = new RecordingListener();
+			RecordingListener events = new RecordingListener();
+			parent.registerBean(RecordingListener.class, () -> parentEvents);
+			parent.register(FailingListenersConfiguration.class);
 			parent.refresh();
 			this.contextRunner.withParent(parent)
-				.withBean("events", Events.class, () -> events)
+				.withBean("events", RecordingListener.class, () -> events)
 				.run((context) -> await().untilAsserted(() -> {
 					assertThat(events.texts).containsExactly("null->alive");
 					assertThat(parentEvents.texts).containsExactly("null->alive");
@@ -238,11 +239,11 @@ class MembershipEventPublisherTests {
 
 	@Test
 	void managementContextDoesNotDuplicateEvents() {
-		Events events = new Events();
+		RecordingListener events = new RecordingListener();
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.SERVLET)
 			.initializers((target) -> target.getBeanFactory().registerSingleton("events", events))
-			.properties(LoopbackMesh.properties("server.port=0", "management.server.port=0",
+			.properties(LoopbackCluster.properties("server.port=0", "management.server.port=0",
 					"membership.discovery.enabled=false"))
 			.run()) {
 			assertThat(context.getBean(Application.class).servers).hasValue(2);
@@ -253,7 +254,7 @@ class MembershipEventPublisherTests {
 		assertThat(events.texts).containsExactly("null->alive", "payload", "alive->left");
 	}
 
-	static class Events {
+	static class RecordingListener {
 
 		private final List<String> texts = new CopyOnWriteArrayList<>();
 
@@ -286,7 +287,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class Failing {
+	static class FailingListenersConfiguration {
 
 		@EventListener
 		@Order(1)
@@ -312,7 +313,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class FailingLast {
+	static class FailingLastListenerConfiguration {
 
 		@EventListener
 		@Order(20)
@@ -339,11 +340,11 @@ class MembershipEventPublisherTests {
 
 	}
 
-	static class Slow {
+	static class SlowListener {
 
 		private final CountDownLatch release;
 
-		Slow(CountDownLatch release) {
+		SlowListener(CountDownLatch release) {
 			this.release = release;
 		}
 

@@ -30,7 +30,7 @@ class MembershipHistoryAutoConfigurationTests {
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 				MembershipHistoryAutoConfiguration.class, MembershipHistoryEndpointAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties("management.endpoints.web.exposure.include=membershiphistory"));
+		.withPropertyValues(LoopbackCluster.properties("management.endpoints.web.exposure.include=membershiphistory"));
 
 	@Test
 	void keepsTheLast256ChangesByDefault() {
@@ -95,12 +95,12 @@ class MembershipHistoryAutoConfigurationTests {
 
 	@Test
 	void reportsOverHttpWhyAMemberIsDead() {
-		try (LoopbackMesh mesh = new LoopbackMesh();
+		try (LoopbackCluster cluster = new LoopbackCluster();
 				ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",
 						"management.endpoints.web.exposure.include=membershiphistory")) {
 			Membership membership = application.getBean(Membership.class);
-			Membership peer = mesh.start(LoopbackMesh.builder().seeds(membership.myself().uri()));
-			LoopbackMesh.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
+			Membership peer = cluster.start(LoopbackCluster.builder().seeds(membership.myself().uri()));
+			LoopbackCluster.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
 			peer.crash();
 			MembershipHistory history = application.getBean(MembershipHistory.class);
 			await().until(() -> !history.changes((change) -> change.to() == MemberStatus.DEAD).isEmpty());

@@ -31,7 +31,7 @@ class MembershipKeysEndpointAutoConfigurationTests {
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipKeysEndpointAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties("management.endpoints.web.exposure.include=*"));
+		.withPropertyValues(LoopbackCluster.properties("management.endpoints.web.exposure.include=*"));
 
 	@Test
 	void endpointIsDisabledByDefault() {
@@ -63,7 +63,7 @@ class MembershipKeysEndpointAutoConfigurationTests {
 	}
 
 	private static String post(RestTestClient client, String path, Map<String, String> body) {
-		String answer = client.post()
+		String response = client.post()
 			.uri(PATH + path)
 			.contentType(MediaType.APPLICATION_JSON)
 			.body(body)
@@ -73,8 +73,8 @@ class MembershipKeysEndpointAutoConfigurationTests {
 			.expectBody(String.class)
 			.returnResult()
 			.getResponseBody();
-		assertThat(answer).isNotNull();
-		return answer;
+		assertThat(response).isNotNull();
+		return response;
 	}
 
 }

@@ -48,7 +48,7 @@ class MembershipKeysManagementContextConfigurationTests {
 	void logShowsTheRequestButNotTheKey(WebApplicationType type, String level, String port, CapturedOutput output)
 			throws Exception {
 		try (ConfigurableApplicationContext application = TestApplication
-			.builder(type, "test.needs=actuator,json", "membership.encryption.key=" + LoopbackMesh.KEY,
+			.builder(type, "test.needs=actuator,json", "membership.encryption.key=" + LoopbackCluster.KEY,
 					"management.endpoints.web.exposure.include=membershipkeys",
 					"management.endpoint.membershipkeys.access=unrestricted", "logging.level.web=" + level)
 			.properties(port.equals("management") ? "management.server.port=0" : "management.server.port=")

@@ -43,7 +43,7 @@ class MembershipLifecycleTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void joinsAfterTheWebServerStartedAndLeavesBeforeItShutsDown() {
@@ -77,20 +77,20 @@ class MembershipLifecycleTests {
 
 	@Test
 	void contextCanBeStoppedAndStartedAnyNumberOfTimes() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				ConfigurableApplicationContext source = context
 					.getSourceApplicationContext(ConfigurableApplicationContext.class);
 				Membership membership = context.getBean(Membership.class);
 				MemberUri uri = membership.myself().uri();
 				for (int round = 1; round <= 3; round++) {
-					LoopbackMesh.awaitStatus(peer, uri, MemberStatus.ALIVE);
+					LoopbackCluster.awaitStatus(peer, uri, MemberStatus.ALIVE);
 					assertThat(source.isRunning()).isTrue();
 					assertThat(context.getEnvironment().getProperty("local.membership.port", Integer.class))
 						.isEqualTo(uri.port());
 					source.stop();
-					LoopbackMesh.awaitStatus(peer, uri, MemberStatus.LEFT);
+					LoopbackCluster.awaitStatus(peer, uri, MemberStatus.LEFT);
 					assertThat(source.isRunning()).isFalse();
 					assertThat(context.getBean(MembershipLifecycle.class).isRunning()).isFalse();
 					assertThat(threadsOf(uri)).isEmpty();
@@ -99,7 +99,7 @@ class MembershipLifecycleTests {
 					assertThat(membership.myself().uri()).isEqualTo(uri);
 					assertThat(membership.myself().incarnation()).isGreaterThan(round);
 				}
-				LoopbackMesh.awaitStatus(peer, uri, MemberStatus.ALIVE);
+				LoopbackCluster.awaitStatus(peer, uri, MemberStatus.ALIVE);
 				assertThat(peer.member(uri).map(Member::incarnation).orElseThrow()).isGreaterThanOrEqualTo(4);
 			});
 		}
@@ -107,8 +107,8 @@ class MembershipLifecycleTests {
 
 	@Test
 	void afterRestartPeersSeeItAliveWithinTwoPeriods() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner
 				.withPropertyValues("membership.protocol-period=1s", "membership.suspect-timeout=3s",
 						"membership.anti-entropy-period=10s", "membership.seeds=" + peer.myself().uri())
@@ -116,9 +116,9 @@ class MembershipLifecycleTests {
 					ConfigurableApplicationContext source = context
 						.getSourceApplicationContext(ConfigurableApplicationContext.class);
 					MemberUri uri = context.getBean(Membership.class).myself().uri();
-					LoopbackMesh.awaitStatus(peer, uri, MemberStatus.ALIVE);
+					LoopbackCluster.awaitStatus(peer, uri, MemberStatus.ALIVE);
 					source.stop();
-					LoopbackMesh.awaitStatus(peer, uri, MemberStatus.LEFT);
+					LoopbackCluster.awaitStatus(peer, uri, MemberStatus.LEFT);
 					source.start();
 					await().atMost(Duration.ofSeconds(2))
 						.until(() -> peer.member(uri).orElseThrow().status() == MemberStatus.ALIVE);
@@ -128,29 +128,29 @@ class MembershipLifecycleTests {
 
 	@Test
 	void whenContextClosesLeavesAndNoThreadRemains() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			AtomicReference<MemberUri> uri = new AtomicReference<>();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				uri.set(context.getBean(Membership.class).myself().uri());
-				LoopbackMesh.awaitStatus(peer, uri.get(), MemberStatus.ALIVE);
+				LoopbackCluster.awaitStatus(peer, uri.get(), MemberStatus.ALIVE);
 				assertThat(threadsOf(uri.get())).isNotEmpty();
 			});
-			LoopbackMesh.awaitStatus(peer, uri.get(), MemberStatus.LEFT);
+			LoopbackCluster.awaitStatus(peer, uri.get(), MemberStatus.LEFT);
 			assertThat(threadsOf(uri.get())).isEmpty();
 		}
 	}
 
 	@Test
 	void whenListenerBlocksLeavesImmediatelyAndStopsInTime() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			CountDownLatch blocked = new CountDownLatch(1);
 			CountDownLatch release = new CountDownLatch(1);
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				Membership membership = context.getBean(Membership.class);
 				MemberUri uri = membership.myself().uri();
-				LoopbackMesh.awaitStatus(peer, uri, MemberStatus.ALIVE);
+				LoopbackCluster.awaitStatus(peer, uri, MemberStatus.ALIVE);
 				membership.subscribe((event) -> {
 					blocked.countDown();
 					awaitUninterruptibly(release);
@@ -159,7 +159,7 @@ class MembershipLifecycleTests {
 				assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
 				CountDownLatch stopped = new CountDownLatch(1);
 				new Thread(() -> context.getBean(MembershipLifecycle.class).stop(stopped::countDown)).start();
-				LoopbackMesh.awaitStatus(peer, uri, MemberStatus.LEFT);
+				LoopbackCluster.awaitStatus(peer, uri, MemberStatus.LEFT);
 				assertThat(stopped.getCount()).as("stop is still running when the peer sees the node leave").isOne();
 				assertThat(stopped.await(3, TimeUnit.SECONDS)).isTrue();
 				release.countDown();
@@ -169,16 +169,16 @@ class MembershipLifecycleTests {
 
 	@Test
 	void whenListenerClosesTheContextShutdownCompletesInOrder() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			for (boolean isDirect : new boolean[] { true, false }) {
 				List<String> order = new CopyOnWriteArrayList<>();
 				this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri())
-					.withBean("later", Later.class, () -> new Later(order))
+					.withBean("later", SlowStoppingLifecycle.class, () -> new SlowStoppingLifecycle(order))
 					.run((context) -> {
 						Membership membership = context.getBean(Membership.class);
 						MemberUri uri = membership.myself().uri();
-						LoopbackMesh.awaitStatus(peer, uri, MemberStatus.ALIVE);
+						LoopbackCluster.awaitStatus(peer, uri, MemberStatus.ALIVE);
 						ConfigurableApplicationContext source = context
 							.getSourceApplicationContext(ConfigurableApplicationContext.class);
 						MembershipListener closing = (event) -> {
@@ -197,7 +197,7 @@ class MembershipLifecycleTests {
 						membership.setPayload("any", "event");
 						await().until(() -> order.size() == 2);
 						assertThat(order).containsExactly("later, interrupted false", "closed, interrupted false");
-						LoopbackMesh.awaitStatus(peer, uri, MemberStatus.LEFT);
+						LoopbackCluster.awaitStatus(peer, uri, MemberStatus.LEFT);
 						await().until(() -> threadsOf(uri).isEmpty());
 					});
 			}
@@ -255,13 +255,13 @@ class MembershipLifecycleTests {
 	/**
 	 * A lifecycle bean that takes longer to stop than the node waits for its listeners.
 	 */
-	private static final class Later implements SmartLifecycle {
+	private static final class SlowStoppingLifecycle implements SmartLifecycle {
 
 		private final List<String> order;
 
 		private volatile boolean running;
 
-		Later(List<String> order) {
+		SlowStoppingLifecycle(List<String> order) {
 			this.order = order;
 		}
 

@@ -27,7 +27,7 @@ class MembershipRefreshAutoConfigurationTests {
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipRefreshAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void changedPropertiesAreApplied() {

@@ -41,17 +41,17 @@ class PayloadMapperAutoConfigurationTests {
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 				PayloadMapperAutoConfiguration.class, JacksonAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void peerReadsTheValueThatANodeWrites() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				PayloadMapper mapper = context.getBean(PayloadMapper.class);
 				MemberUri uri = context.getBean(Membership.class).myself().uri();
 				mapper.write("service", SERVICE);
-				LoopbackMesh.awaitStatus(peer, uri, MemberStatus.ALIVE);
+				LoopbackCluster.awaitStatus(peer, uri, MemberStatus.ALIVE);
 				await().until(() -> peer.member(uri).orElseThrow().payload().containsKey("service"));
 				Service read = mapper.read(peer.member(uri).orElseThrow(), "service", Service.class);
 				assertThat(read).usingRecursiveComparison().isEqualTo(SERVICE);
@@ -155,7 +155,7 @@ class PayloadMapperAutoConfigurationTests {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class))
-			.withPropertyValues(LoopbackMesh.properties())
+			.withPropertyValues(LoopbackCluster.properties())
 			.run((context) -> assertThat(context).hasSingleBean(Membership.class).doesNotHaveBean("payloadMapper"));
 	}
 

@@ -12,7 +12,7 @@ import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpointWeb
 import io.membership.spring.boot.actuate.endpoint.MembershipHistoryEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
 import io.membership.spring.boot.autoconfigure.dashboard.MembershipDashboardAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.node.ServiceRecordsRuntimeHints;
+import io.membership.spring.boot.autoconfigure.internal.node.DnsSrvRuntimeHints;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
@@ -62,20 +62,20 @@ class RuntimeHintsTests {
 	@ValueSource(classes = { MembershipEndpoint.class, MembershipExclusiveEndpoint.class,
 			MembershipHistoryEndpoint.class, MembershipKeysEndpoint.class })
 	void endpointResponsesCanBeSerialized(Class<?> endpoint) {
-		List<Class<?>> answers = Arrays.stream(endpoint.getDeclaredClasses()).filter(Class::isRecord).toList();
-		assertThat(answers).isNotEmpty();
-		answers.forEach(RuntimeHintsTests::assertCanBeWritten);
+		List<Class<?>> responseTypes = Arrays.stream(endpoint.getDeclaredClasses()).filter(Class::isRecord).toList();
+		assertThat(responseTypes).isNotEmpty();
+		responseTypes.forEach(RuntimeHintsTests::assertCanBeSerialized);
 	}
 
 	@Test
 	void optionsCanBeSerialized() {
-		assertCanBeWritten(MembershipOptions.class);
+		assertCanBeSerialized(MembershipOptions.class);
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { WorkStatus.class, JobStatus.class, JobRun.class })
 	void locksJobsAndRunsCanBeSerialized(Class<?> type) {
-		assertCanBeWritten(type);
+		assertCanBeSerialized(type);
 	}
 
 	@Test
@@ -84,10 +84,10 @@ class RuntimeHintsTests {
 			.onMethodInvocation(MembershipExclusiveEndpointWebExtension.class, "requestRun")).accepts(hints);
 	}
 
-	private static void assertCanBeWritten(Class<?> answer) {
-		for (RecordComponent component : answer.getRecordComponents()) {
+	private static void assertCanBeSerialized(Class<?> responseType) {
+		for (RecordComponent component : responseType.getRecordComponents()) {
 			assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(component.getAccessor()))
-				.as(answer.getSimpleName() + "." + component.getName())
+				.as(responseType.getSimpleName() + "." + component.getName())
 				.accepts(hints);
 		}
 	}
@@ -108,7 +108,7 @@ class RuntimeHintsTests {
 	@Test
 	void dnsSrvRecordsCanBeResolved() {
 		assertThat(RuntimeHintsPredicates.reflection()
-			.onType(TypeReference.of(ServiceRecordsRuntimeHints.FACTORY))
+			.onType(TypeReference.of(DnsSrvRuntimeHints.FACTORY))
 			.withMemberCategory(MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS)).accepts(hints);
 	}
 

@@ -46,7 +46,7 @@ class StartupFailureTests {
 		this.environment = context.getEnvironment();
 	})
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void portInUse() throws Exception {

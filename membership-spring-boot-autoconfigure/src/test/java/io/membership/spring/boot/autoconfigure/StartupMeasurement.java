@@ -54,23 +54,23 @@ final class StartupMeasurement {
 
 	private static String without(String classPath) {
 		return Arrays.stream(classPath.split(File.pathSeparator, -1))
-			.filter((entry) -> !entry.contains("msgpack") && !isOurs(Path.of(entry)))
+			.filter((entry) -> !entry.contains("msgpack") && !isLibraryEntry(Path.of(entry)))
 			.collect(Collectors.joining(File.pathSeparator));
 	}
 
-	private static boolean isOurs(Path entry) {
+	private static boolean isLibraryEntry(Path entry) {
 		return entry.endsWith("classes") || entry.getFileName().toString().startsWith("membership-");
 	}
 
 	private static Cost start(String classPath) throws IOException, InterruptedException {
 		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-				classPath, Started.class.getName(), "--server.port=0", "--membership.address=127.0.0.1",
+				classPath, MeasuredApplication.class.getName(), "--server.port=0", "--membership.address=127.0.0.1",
 				"--membership.port=0", "--spring.main.banner-mode=off", "--logging.level.root=error")
 			.redirectError(ProcessBuilder.Redirect.INHERIT)
 			.start();
 		try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
 			return output.lines()
-				.filter((line) -> line.startsWith(Started.COST))
+				.filter((line) -> line.startsWith(MeasuredApplication.COST))
 				.findFirst()
 				.map(Cost::parse)
 				.orElseThrow();
@@ -89,7 +89,7 @@ final class StartupMeasurement {
 	private record Cost(double elapsed, double cpu) {
 
 		static Cost parse(String line) {
-			String[] parts = line.substring(Started.COST.length()).split(" ", -1);
+			String[] parts = line.substring(MeasuredApplication.COST.length()).split(" ", -1);
 			return new Cost(Double.parseDouble(parts[0]), Double.parseDouble(parts[1]));
 		}
 
@@ -111,7 +111,7 @@ final class StartupMeasurement {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
-	static class Started {
+	static class MeasuredApplication {
 
 		private static final String COST = "cost: ";
 
@@ -120,7 +120,7 @@ final class StartupMeasurement {
 		 * @param arguments the command-line properties
 		 */
 		public static void main(String[] arguments) {
-			SpringApplication.run(Started.class, arguments);
+			SpringApplication.run(MeasuredApplication.class, arguments);
 			long elapsed = ManagementFactory.getRuntimeMXBean().getUptime();
 			long cpu = ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
 			System.out.println(COST + elapsed + " " + cpu / 1_000_000);

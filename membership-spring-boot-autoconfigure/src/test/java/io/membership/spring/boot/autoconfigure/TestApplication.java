@@ -34,7 +34,7 @@ public class TestApplication {
 	 */
 	public static SpringApplicationBuilder builder(WebApplicationType type, String... properties) {
 		return new SpringApplicationBuilder(TestApplication.class).web(type)
-			.properties(LoopbackMesh.properties("server.port=0"))
+			.properties(LoopbackCluster.properties("server.port=0"))
 			.properties(properties);
 	}
 

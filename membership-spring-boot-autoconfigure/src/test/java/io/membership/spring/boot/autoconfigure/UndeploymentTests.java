@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
 import org.junit.jupiter.api.Test;
 
@@ -27,10 +27,13 @@ class UndeploymentTests {
 		new ApplicationContextRunner().withClassLoader(loader)
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 					MembershipDiscoveryAutoConfiguration.class, MembershipOwnershipAutoConfiguration.class))
-			.withPropertyValues(LoopbackMesh.properties("membership.ownership.roles=queue"))
+			.withPropertyValues(LoopbackCluster.properties("membership.ownership.roles=queue"))
 			.run((context) -> {
-				context.getBean(ContextTimer.class).named("membership-test").apply(Duration.ofHours(1)).execute(() -> {
-				});
+				context.getBean(DelayedTaskScheduler.class)
+					.delayedExecutors("membership-test")
+					.apply(Duration.ofHours(1))
+					.execute(() -> {
+					});
 
 				assertThat(threads(loader)).contains("membership-timer");
 			});

@@ -42,11 +42,11 @@ public final class TestMembershipAutoConfiguration {
 	@ConditionalOnMissingBean
 	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership, MembershipProperties properties,
 			ConfigurableBeanFactory beans) {
-		ApplicationWork work = new ApplicationWork(membership);
+		OwnershipCandidacySwitch candidacy = new OwnershipCandidacySwitch(membership);
 		// Registered manually: as a bean, it would create the node before the other
 		// post-processors exist
-		beans.addBeanPostProcessor(work);
-		return new TestMesh(network, host, membership, work, beans.getBeanProvider(ExclusiveWorkSwitch.class),
+		beans.addBeanPostProcessor(candidacy);
+		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(ExclusiveWorkSwitch.class),
 				properties.getClusterName());
 	}
 

@@ -46,12 +46,12 @@ public final class TestMesh {
 	static final String APPLICATION = "app";
 
 	/** The minimum timeout for a condition, in virtual time. */
-	private static final Duration LIMIT = Duration.ofMinutes(10);
+	private static final Duration MIN_TIMEOUT = Duration.ofMinutes(10);
 
-	private static final int PERIODS = 100;
+	private static final int TIMEOUT_PERIODS = 100;
 
 	/** How long a node that finds no other member waits before it takes ownership. */
-	private static final Duration HAND_OVER = Duration.ofSeconds(10);
+	private static final Duration HANDOVER_DELAY = Duration.ofSeconds(10);
 
 	/**
 	 * The increment of virtual time between listener runs, for cases in which listeners
@@ -60,7 +60,7 @@ public final class TestMesh {
 	private static final Duration STEP = Duration.ofMillis(100);
 
 	/** How long to wait for listeners, in real time. */
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(30);
 
 	private final VirtualNetwork network;
 
@@ -68,7 +68,7 @@ public final class TestMesh {
 
 	private final Membership application;
 
-	private final ApplicationWork work;
+	private final OwnershipCandidacySwitch candidacy;
 
 	private final Iterable<ExclusiveWorkSwitch> exclusive;
 
@@ -80,12 +80,12 @@ public final class TestMesh {
 
 	private boolean wasRunning;
 
-	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, ApplicationWork work,
+	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, OwnershipCandidacySwitch candidacy,
 			Iterable<ExclusiveWorkSwitch> exclusive, String clusterName) {
 		this.network = network;
 		this.host = host;
 		this.application = application;
-		this.work = work;
+		this.candidacy = candidacy;
 		this.exclusive = exclusive;
 		this.clusterName = clusterName;
 	}
@@ -189,10 +189,10 @@ public final class TestMesh {
 	 * @throws AssertionError if the application does not declare the peers dead
 	 */
 	public void partition(String... uris) {
-		List<TestPeer> island = Stream.of(uris).map(this::peer).toList();
-		this.network.isolate(island.stream().map(TestPeer::host).toList());
-		await(island + " are declared dead by the application",
-				() -> island.stream().allMatch((peer) -> status(peer.uri()) == MemberStatus.DEAD));
+		List<TestPeer> isolated = Stream.of(uris).map(this::peer).toList();
+		this.network.isolate(isolated.stream().map(TestPeer::host).toList());
+		await(isolated + " are declared dead by the application",
+				() -> isolated.stream().allMatch((peer) -> status(peer.uri()) == MemberStatus.DEAD));
 	}
 
 	/**
@@ -213,7 +213,7 @@ public final class TestMesh {
 	 * @see Ownership
 	 */
 	public void ownAll() {
-		this.work.giveBack();
+		this.candidacy.restore();
 		allowExclusiveWork(true);
 		awaitHandOver();
 	}
@@ -223,13 +223,13 @@ public final class TestMesh {
 	 * or the test method ends. An exclusive job that is running can no longer commit.
 	 */
 	public void ownNothing() {
-		this.work.takeAway();
+		this.candidacy.withdraw();
 		allowExclusiveWork(false);
 		awaitListeners();
 	}
 
 	private void allowExclusiveWork(boolean allowed) {
-		this.exclusive.forEach((one) -> one.setAllowed(allowed));
+		this.exclusive.forEach((lockSwitch) -> lockSwitch.setAllowed(allowed));
 	}
 
 	/**
@@ -238,7 +238,7 @@ public final class TestMesh {
 	 */
 	private void awaitHandOver() {
 		if (this.application.myself().payload().containsKey(Ownership.PAYLOAD_KEY)) {
-			run(HAND_OVER.plus(this.application.options().protocolPeriod()));
+			run(HANDOVER_DELAY.plus(this.application.options().protocolPeriod()));
 		}
 	}
 
@@ -266,7 +266,7 @@ public final class TestMesh {
 	 * protocol periods of virtual time, whichever is longer
 	 */
 	public void runUntil(BooleanSupplier condition) {
-		Duration end = this.network.elapsed().plus(limit());
+		Duration end = this.network.elapsed().plus(timeout());
 		awaitListeners();
 		while (!condition.getAsBoolean()) {
 			if (this.network.elapsed().compareTo(end) > 0) {
@@ -282,25 +282,25 @@ public final class TestMesh {
 	 */
 	void await(String expectation, BooleanSupplier condition) {
 		awaitListeners();
-		if (!this.network.runUntil(condition, limit())) {
+		if (!this.network.runUntil(condition, timeout())) {
 			throw failure(expectation);
 		}
 		awaitListeners();
 	}
 
-	private Duration limit() {
-		Duration periods = this.application.options().protocolPeriod().multipliedBy(PERIODS);
-		return (periods.compareTo(LIMIT) > 0) ? periods : LIMIT;
+	private Duration timeout() {
+		Duration periods = this.application.options().protocolPeriod().multipliedBy(TIMEOUT_PERIODS);
+		return (periods.compareTo(MIN_TIMEOUT) > 0) ? periods : MIN_TIMEOUT;
 	}
 
 	private void awaitListeners() {
-		if (!this.host.awaitListeners(PATIENCE)) {
-			throw new AssertionError("A membership event listener did not return within " + PATIENCE);
+		if (!this.host.awaitListeners(LISTENER_TIMEOUT)) {
+			throw new AssertionError("A membership event listener did not return within " + LISTENER_TIMEOUT);
 		}
 	}
 
 	private AssertionError failure(String expectation) {
-		return new AssertionError("Timed out after " + limit() + " of virtual time waiting until " + expectation
+		return new AssertionError("Timed out after " + timeout() + " of virtual time waiting until " + expectation
 				+ ". The application's member list:\n"
 				+ String.join("\n", describe(this.application.members().values())));
 	}
@@ -319,8 +319,8 @@ public final class TestMesh {
 	}
 
 	boolean knowsPayload(TestPeer peer) {
-		Map<String, Object> said = peer.membership().myself().payload();
-		return this.application.member(peer.uri()).filter((known) -> known.payload().equals(said)).isPresent();
+		Map<String, Object> advertised = peer.membership().myself().payload();
+		return this.application.member(peer.uri()).filter((known) -> known.payload().equals(advertised)).isPresent();
 	}
 
 	private boolean isKnownToAll(TestPeer peer) {
@@ -337,14 +337,14 @@ public final class TestMesh {
 	void begin() {
 		awaitListeners();
 		this.payloadBefore = this.application.myself().payload();
-		this.work.begin();
+		this.candidacy.beginTestMethod();
 		this.wasRunning = this.application.state().running();
 		awaitHandOver();
 	}
 
 	/** Removes all peers and restores the application's recorded state. */
 	void reset() {
-		this.peers.values().forEach(TestPeer::vanish);
+		this.peers.values().forEach(TestPeer::crash);
 		this.peers.clear();
 		this.network.loseDatagrams();
 		this.network.heal();
@@ -357,16 +357,16 @@ public final class TestMesh {
 			.stream()
 			.filter((uri) -> !uri.equals(self))
 			.forEach(this.application::removeMember);
-		this.application.setPayload(payloadChangesBack());
+		this.application.setPayload(payloadRestoringChanges());
 		allowExclusiveWork(true);
 		awaitListeners();
 	}
 
-	private Map<String, @Nullable Object> payloadChangesBack() {
+	private Map<String, @Nullable Object> payloadRestoringChanges() {
 		Map<String, @Nullable Object> changes = new HashMap<>();
 		this.application.myself().payload().keySet().forEach((key) -> changes.put(key, null));
 		changes.putAll(this.payloadBefore);
-		changes.put(Ownership.PAYLOAD_KEY, this.work.end());
+		changes.put(Ownership.PAYLOAD_KEY, this.candidacy.endTestMethod());
 		return changes;
 	}
 

@@ -60,7 +60,7 @@ public final class TestPeer {
 	 * @throws AssertionError if the application does not receive the change
 	 */
 	public TestPeer payload(String key, @Nullable Object value) {
-		checkRuns();
+		assertRunning();
 		this.membership.setPayload(key, value);
 		this.mesh.await("the payload of " + uri() + " is known", () -> this.mesh.knowsPayload(this));
 		return this;
@@ -75,7 +75,7 @@ public final class TestPeer {
 	 * @throws AssertionError if the application does not suspect the peer
 	 */
 	public TestPeer suspect() {
-		checkRuns();
+		assertRunning();
 		this.frozen = true;
 		this.host.freeze();
 		return awaitStatus(MemberStatus.SUSPECT);
@@ -89,7 +89,7 @@ public final class TestPeer {
 	 * @throws AssertionError if the application does not see the peer as alive
 	 */
 	public TestPeer recover() {
-		checkRuns();
+		assertRunning();
 		this.frozen = false;
 		this.host.thaw();
 		return awaitStatus(MemberStatus.ALIVE);
@@ -102,8 +102,8 @@ public final class TestPeer {
 	 * @throws AssertionError if the application does not declare the peer dead
 	 */
 	public void kill() {
-		checkRuns();
-		vanish();
+		assertRunning();
+		crash();
 		awaitStatus(MemberStatus.DEAD);
 	}
 
@@ -114,12 +114,12 @@ public final class TestPeer {
 	 * @throws AssertionError if the application does not observe the leave
 	 */
 	public void leave() {
-		checkRuns();
+		assertRunning();
 		this.membership.close();
 		awaitStatus(MemberStatus.LEFT);
 	}
 
-	private void checkRuns() {
+	private void assertRunning() {
 		if (!isRunning()) {
 			throw new IllegalStateException(this + " is not running. Add it again with TestMesh.addPeer.");
 		}
@@ -135,7 +135,7 @@ public final class TestPeer {
 	}
 
 	/** Stops this peer abruptly, without waiting for the application to notice. */
-	void vanish() {
+	void crash() {
 		this.membership.crash();
 	}
 

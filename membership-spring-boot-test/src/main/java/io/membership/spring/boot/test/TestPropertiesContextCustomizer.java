@@ -22,7 +22,7 @@ record TestPropertiesContextCustomizer(Map<String, Object> properties) implement
 
 	@Override
 	public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-		context.addBeanFactoryPostProcessor(new StandInProperties(context.getEnvironment()));
+		context.addBeanFactoryPostProcessor(new UnresolvedPropertyReplacer(context.getEnvironment()));
 		MutablePropertySources sources = context.getEnvironment().getPropertySources();
 		MapPropertySource source = new MapPropertySource(NAME, this.properties);
 		if (sources.contains(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME)) {

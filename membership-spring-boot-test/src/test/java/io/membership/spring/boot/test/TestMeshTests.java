@@ -46,7 +46,7 @@ class TestMeshTests {
 	private Neighbours neighbours;
 
 	@BeforeEach
-	void forgetEvents() {
+	void clearEvents() {
 		this.neighbours.events().clear();
 	}
 
@@ -74,7 +74,7 @@ class TestMeshTests {
 	}
 
 	@Test
-	void eventsAreThoseOfTheEngine() {
+	void publishesRealEngineEvents() {
 		this.mesh.addPeer("b:3301", Map.of("zone", "y"));
 		this.mesh.kill("b:3301");
 		List<MembershipEvent> events = this.neighbours.events()
@@ -95,10 +95,10 @@ class TestMeshTests {
 	@Test
 	void killIsIndependentOfKillsInEarlierTests() {
 		for (int i = 0; i < 3; i++) {
-			eventsAreThoseOfTheEngine();
+			publishesRealEngineEvents();
 			this.mesh.reset();
 			this.mesh.begin();
-			forgetEvents();
+			clearEvents();
 		}
 	}
 

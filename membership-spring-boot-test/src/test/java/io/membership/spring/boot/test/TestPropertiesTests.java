@@ -86,7 +86,7 @@ class TestPropertiesTests {
 	@SpringBootTest(classes = NeighboursApplication.class, properties = "membership.port=3307")
 	@TestPropertySource(properties = "membership.advertise.host=app7.example.com")
 	@AutoConfigureTestMembership
-	class WithPropertiesOfItsOwn {
+	class WithTestProperties {
 
 		@Test
 		void testPropertiesTakePrecedence(@Autowired TestMesh mesh) {
@@ -112,7 +112,7 @@ class TestPropertiesTests {
 	@Nested
 	@SpringBootTest(classes = NoApplication.class, properties = "spring.config.name=production")
 	@AutoConfigureTestMembership
-	class WithoutTheVariablesOfProduction {
+	class WithoutProductionVariables {
 
 		@Test
 		void unresolvedPropertiesGetFallbackValues(@Autowired TestMesh mesh, @Autowired Membership membership) {
@@ -135,7 +135,7 @@ class TestPropertiesTests {
 	@CsvSource({ "key, '', base64:", "keys[0], ${NO_SUCH_KEY}, base64:", "key, of-the-test, of-the-test" })
 	void replacesOnlyMissingKey(String name, String value, String key) {
 		MockEnvironment environment = new MockEnvironment().withProperty("membership.encryption." + name, value);
-		new StandInProperties(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
+		new UnresolvedPropertyReplacer(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
 		MembershipEncryptionProperties encryption = MembershipBinder
 			.bind(Binder.get(environment), "membership.encryption", Bindable.of(MembershipEncryptionProperties.class))
 			.get();

@@ -17,7 +17,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
-import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
+import io.membership.spring.boot.autoconfigure.internal.MemberStatusCounts;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
@@ -48,7 +48,7 @@ public class MembershipEndpoint {
 	 * The maximum wait for a probe. It is far longer than an ack timeout, to allow for
 	 * slow DNS lookups.
 	 */
-	private static final Duration PROBE_PATIENCE = Duration.ofSeconds(10);
+	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
 	private final Membership membership;
 
@@ -80,13 +80,13 @@ public class MembershipEndpoint {
 	 */
 	@ReadOperation
 	public MembershipDescriptor membership() {
-		return membership(isShownToAnybody());
+		return membership(isShownWithoutAuthentication());
 	}
 
 	MembershipDescriptor membership(boolean showUnsanitized) {
 		Map<MemberUri, Member> members = this.membership.members();
 		return new MembershipDescriptor(describe(this.membership.myself(), showUnsanitized),
-				StatusCounts.of(members.values()), this.membership.options(), this.membership.isEncrypted(),
+				MemberStatusCounts.of(members.values()), this.membership.options(), this.membership.isEncrypted(),
 				members.values()
 					.stream()
 					.sorted((left, right) -> left.uri().compareTo(right.uri()))
@@ -101,7 +101,7 @@ public class MembershipEndpoint {
 	 */
 	@ReadOperation
 	public @Nullable MemberDescriptor member(@Selector String uri) {
-		return member(uri, isShownToAnybody());
+		return member(uri, isShownWithoutAuthentication());
 	}
 
 	@Nullable MemberDescriptor member(String uri, boolean showUnsanitized) {
@@ -154,7 +154,7 @@ public class MembershipEndpoint {
 	}
 
 	private ActionDescriptor probe(String action, MemberUri uri) {
-		ProbeResult result = await(uri);
+		ProbeResult result = probeAndWait(uri);
 		if (result instanceof ProbeResult.Alive alive) {
 			return new ActionDescriptor(action, "alive", alive.roundTripTime(), null, null);
 		}
@@ -164,9 +164,9 @@ public class MembershipEndpoint {
 		return new ActionDescriptor(action, "no-response", null, null, null);
 	}
 
-	private ProbeResult await(MemberUri uri) {
+	private ProbeResult probeAndWait(MemberUri uri) {
 		try {
-			return this.membership.probeUri(uri).get(PROBE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+			return this.membership.probeUri(uri).get(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (TimeoutException ex) {
 			return new ProbeResult.NotSent("The host name did not resolve in time");
@@ -181,11 +181,11 @@ public class MembershipEndpoint {
 	}
 
 	private ActionDescriptor add(String action, MemberUri uri) {
-		boolean alive = this.membership.member(uri)
+		boolean alreadyMember = this.membership.member(uri)
 			.filter((member) -> member.status() != MemberStatus.LEFT)
 			.isPresent();
 		this.membership.addMember(uri);
-		return ActionDescriptor.of(action, !alive);
+		return ActionDescriptor.of(action, !alreadyMember);
 	}
 
 	/**
@@ -203,7 +203,7 @@ public class MembershipEndpoint {
 		return member.isPresent();
 	}
 
-	private boolean isShownToAnybody() {
+	private boolean isShownWithoutAuthentication() {
 		return this.showValues.isShown(SecurityContext.NONE, Set.of());
 	}
 
@@ -221,9 +221,9 @@ public class MembershipEndpoint {
 		}
 	}
 
-	private static InvalidEndpointRequestException unknownAction(String action, String known) {
-		return new InvalidEndpointRequestException("Unknown action '" + action + "': use one of " + known,
-				"Unknown action: use one of " + known);
+	private static InvalidEndpointRequestException unknownAction(String action, String supportedActions) {
+		return new InvalidEndpointRequestException("Unknown action '" + action + "': use one of " + supportedActions,
+				"Unknown action: use one of " + supportedActions);
 	}
 
 	private MemberDescriptor describe(Member member, boolean showUnsanitized) {

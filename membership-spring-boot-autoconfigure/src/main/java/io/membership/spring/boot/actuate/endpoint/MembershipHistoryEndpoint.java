@@ -47,7 +47,7 @@ public class MembershipHistoryEndpoint {
 	 */
 	@ReadOperation
 	public HistoryDescriptor history(@Nullable String uri, @Nullable String since) {
-		Predicate<MembershipChange> filter = isAbout(uri).and(isAfter(since));
+		Predicate<MembershipChange> filter = memberFilter(uri).and(sinceFilter(since));
 		// Read the id before the changes, so that a client that polls with it cannot miss
 		// a concurrent change
 		long lastId = this.history.lastId();
@@ -55,7 +55,7 @@ public class MembershipHistoryEndpoint {
 		return new HistoryDescriptor(this.history.size(), lastId, changes);
 	}
 
-	private static Predicate<MembershipChange> isAbout(@Nullable String uri) {
+	private static Predicate<MembershipChange> memberFilter(@Nullable String uri) {
 		if (uri == null) {
 			return (change) -> true;
 		}
@@ -66,7 +66,7 @@ public class MembershipHistoryEndpoint {
 		return (change) -> change.uri().equals(parsed);
 	}
 
-	private static Predicate<MembershipChange> isAfter(@Nullable String since) {
+	private static Predicate<MembershipChange> sinceFilter(@Nullable String since) {
 		if (since == null) {
 			return (change) -> true;
 		}

@@ -46,7 +46,7 @@ public class MembershipKeysEndpoint {
 	private static final Logger logger = LoggerFactory.getLogger(MembershipKeysEndpoint.class);
 
 	/** The maximum number of members that an error message lists. */
-	private static final int MOST_NAMES = 10;
+	private static final int MAX_LISTED_MEMBERS = 10;
 
 	private final Membership membership;
 
@@ -65,14 +65,14 @@ public class MembershipKeysEndpoint {
 	@ReadOperation
 	public KeysDescriptor keys() {
 		Encryption encryption = this.membership.encryption();
-		List<String> ring = encryption.keys().stream().map(EncryptionKey::fingerprint).toList();
+		List<String> fingerprints = encryption.keys().stream().map(EncryptionKey::fingerprint).toList();
 		Map<String, List<String>> members = new LinkedHashMap<>();
 		this.membership.keyFingerprints().forEach((uri, keys) -> members.put(uri.toString(), keys));
 		Map<String, String> ciphers = new LinkedHashMap<>();
 		this.membership.ciphers().forEach((uri, cipher) -> ciphers.put(uri.toString(), cipher.toString()));
 		return new KeysDescriptor(encryption.cipher().toString(),
 				encryption.accepted().stream().map(String::valueOf).collect(Collectors.toCollection(TreeSet::new)),
-				ring, members, ciphers);
+				fingerprints, members, ciphers);
 	}
 
 	/**
@@ -83,7 +83,8 @@ public class MembershipKeysEndpoint {
 	@WriteOperation
 	public KeysDescriptor install(String key) {
 		if (key.contains("${")) {
-			throw refusal("The key contains a placeholder, which this endpoint does not resolve. Send the key itself.");
+			throw invalidRequest(
+					"The key contains a placeholder, which this endpoint does not resolve. Send the key itself.");
 		}
 		return change((encryption) -> encryption.install(EncryptionKey.of(key)));
 	}
@@ -110,11 +111,11 @@ public class MembershipKeysEndpoint {
 	@WriteOperation
 	public KeysDescriptor use(@Selector String fingerprint, String action, @Nullable Boolean force) {
 		if (!action.equals("use")) {
-			throw refusal("Unknown action. The only supported action is 'use'.");
+			throw invalidRequest("Unknown action. The only supported action is 'use'.");
 		}
 		requireInstalled(fingerprint);
 		if (!Boolean.TRUE.equals(force)) {
-			refuseFor(living((keys) -> !keys.contains(fingerprint)),
+			rejectIfAny(liveMembersWithKeys((keys) -> !keys.contains(fingerprint)),
 					"These members lack the key and could not decrypt this node's packets",
 					"Install the key on them first");
 		}
@@ -142,7 +143,7 @@ public class MembershipKeysEndpoint {
 	public KeysDescriptor remove(@Selector String fingerprint, @Nullable Boolean force) {
 		requireInstalled(fingerprint);
 		if (!Boolean.TRUE.equals(force)) {
-			refuseFor(living((keys) -> keys.get(0).equals(fingerprint)),
+			rejectIfAny(liveMembersWithKeys((keys) -> keys.get(0).equals(fingerprint)),
 					"These members still encrypt with the key, and this node could not decrypt their packets",
 					"Switch them to another key first");
 		}
@@ -156,7 +157,7 @@ public class MembershipKeysEndpoint {
 	private void requireInstalled(String fingerprint) {
 		List<String> installed = keys().keys();
 		if (!installed.contains(fingerprint)) {
-			throw refusal("No installed key has this fingerprint. Installed keys: " + installed);
+			throw invalidRequest("No installed key has this fingerprint. Installed keys: " + installed);
 		}
 	}
 
@@ -164,33 +165,34 @@ public class MembershipKeysEndpoint {
 	 * Returns the alive or suspect members whose reported key fingerprints match the
 	 * predicate.
 	 */
-	private List<String> living(Predicate<List<String>> keys) {
+	private List<String> liveMembersWithKeys(Predicate<List<String>> keys) {
 		return this.membership.keyFingerprints()
 			.entrySet()
 			.stream()
 			.filter((member) -> keys.test(member.getValue()))
 			.map(Map.Entry::getKey)
-			.filter((uri) -> this.membership.member(uri).filter(MembershipKeysEndpoint::isLiving).isPresent())
+			.filter((uri) -> this.membership.member(uri).filter(MembershipKeysEndpoint::isLive).isPresent())
 			.map(MemberUri::toString)
 			.toList();
 	}
 
-	private static boolean isLiving(Member member) {
+	private static boolean isLive(Member member) {
 		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
 	}
 
-	private static void refuseFor(List<String> members, String reason, String remedy) {
+	private static void rejectIfAny(List<String> members, String reason, String remedy) {
 		if (!members.isEmpty()) {
-			String some = String.join(", ", members.subList(0, Math.min(members.size(), MOST_NAMES)))
-					+ ((members.size() > MOST_NAMES) ? " and " + (members.size() - MOST_NAMES) + " more" : "");
-			throw refusal(reason + ": " + some + ". " + remedy
+			String listedMembers = String.join(", ", members.subList(0, Math.min(members.size(), MAX_LISTED_MEMBERS)))
+					+ ((members.size() > MAX_LISTED_MEMBERS) ? " and " + (members.size() - MAX_LISTED_MEMBERS) + " more"
+							: "");
+			throw invalidRequest(reason + ": " + listedMembers + ". " + remedy
 					+ ", and allow a few seconds for the change to reach this"
 					+ " node. Set 'force' to true to proceed anyway, which partitions the cluster until all members"
 					+ " have the same keys.");
 		}
 	}
 
-	private static InvalidEndpointRequestException refusal(String reason) {
+	private static InvalidEndpointRequestException invalidRequest(String reason) {
 		return new InvalidEndpointRequestException(reason, reason);
 	}
 
@@ -199,7 +201,7 @@ public class MembershipKeysEndpoint {
 			this.membership.updateEncryption(change);
 		}
 		catch (IllegalArgumentException ex) {
-			throw refusal(String.valueOf(ex.getMessage()));
+			throw invalidRequest(String.valueOf(ex.getMessage()));
 		}
 		KeysDescriptor changed = keys();
 		logger.info(

@@ -39,7 +39,7 @@ public class MembershipKeysEndpointWebExtension {
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> install(String key) {
-		return answer(() -> this.delegate.install(key));
+		return respond(() -> this.delegate.install(key));
 	}
 
 	/**
@@ -51,7 +51,7 @@ public class MembershipKeysEndpointWebExtension {
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> use(@Selector String fingerprint, String action, @Nullable Boolean force) {
-		return answer(() -> this.delegate.use(fingerprint, action, force));
+		return respond(() -> this.delegate.use(fingerprint, action, force));
 	}
 
 	/**
@@ -62,10 +62,10 @@ public class MembershipKeysEndpointWebExtension {
 	 */
 	@DeleteOperation
 	public WebEndpointResponse<Object> remove(@Selector String fingerprint, @Nullable Boolean force) {
-		return answer(() -> this.delegate.remove(fingerprint, force));
+		return respond(() -> this.delegate.remove(fingerprint, force));
 	}
 
-	private static WebEndpointResponse<Object> answer(Supplier<KeysDescriptor> operation) {
+	private static WebEndpointResponse<Object> respond(Supplier<KeysDescriptor> operation) {
 		try {
 			return new WebEndpointResponse<>(operation.get());
 		}

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import io.membership.Binary;
-import io.membership.spring.boot.autoconfigure.internal.service.DescriptionReader;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescriptionReader;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;
@@ -42,7 +42,7 @@ final class PayloadSanitizer {
 		if (value instanceof Collection<?> list) {
 			return isHidden(path, list) ? SanitizableData.SANITIZED_VALUE : sanitizeList(path, list, showUnsanitized);
 		}
-		return this.sanitizer.sanitize(new SanitizableData(null, path, presentable(value)), showUnsanitized);
+		return this.sanitizer.sanitize(new SanitizableData(null, path, toJsonValue(value)), showUnsanitized);
 	}
 
 	/**
@@ -56,7 +56,7 @@ final class PayloadSanitizer {
 	private Map<String, @Nullable Object> sanitizeMap(String path, Map<?, ?> map, boolean showUnsanitized) {
 		Map<String, @Nullable Object> result = new LinkedHashMap<>();
 		map.forEach((key, value) -> {
-			String name = String.valueOf(presentable(key));
+			String name = String.valueOf(toJsonValue(key));
 			result.put(name, sanitize(path + "." + name, value, showUnsanitized));
 		});
 		return result;
@@ -70,14 +70,14 @@ final class PayloadSanitizer {
 		return result;
 	}
 
-	private static @Nullable Object presentable(@Nullable Object value) {
+	private static @Nullable Object toJsonValue(@Nullable Object value) {
 		if (value == null || value instanceof Number || value instanceof Boolean) {
 			return value;
 		}
 		if (value instanceof Binary binary) {
 			return Base64.getEncoder().encodeToString(binary.toByteArray());
 		}
-		return DescriptionReader.printable(value);
+		return ServiceDescriptionReader.sanitize(value);
 	}
 
 }

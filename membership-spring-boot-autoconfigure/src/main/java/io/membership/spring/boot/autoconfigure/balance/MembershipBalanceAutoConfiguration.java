@@ -6,7 +6,7 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAuto
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClient;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
@@ -44,37 +44,38 @@ public final class MembershipBalanceAutoConfiguration {
 	 */
 	@Bean("membership.warmUp")
 	@ConditionalOnMissingBean
-	WarmUp membershipWarmUp(MembershipDiscoveryProperties properties, Membership membership,
+	InstanceWarmUp membershipWarmUp(MembershipDiscoveryProperties properties, Membership membership,
 			ObjectProvider<Platform> platform) {
-		return new WarmUp(properties.getWarmUp(), membership, platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
+		return new InstanceWarmUp(properties.getWarmUp(), membership,
+				platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
 	}
 
 	/** Configuration for applications that use Spring Cloud LoadBalancer. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(LoadBalancerClientFactory.class)
 	@ConditionalOnBean(MembershipLoadBalancerAutoConfiguration.class)
-	static class Choosing {
+	static class LoadBalancerConfiguration {
 
 		private static final String BALANCE_ZONES = "membership.discovery.balance-zones";
 
 		@Bean("membership.balanceDefaults")
 		static LoadBalancerClientSpecification membershipBalanceDefaults() {
 			return new LoadBalancerClientSpecification("default." + MembershipBalanceAutoConfiguration.class.getName(),
-					new Class<?>[] { RoundRobinReplacement.class });
+					new Class<?>[] { RoundRobinReplacingPostProcessor.class });
 		}
 
 		@Bean("membership.blockingCallAttributes")
 		@ConditionalOnClass(name = "org.springframework.web.client.RestClient")
 		@ConditionalOnProperty("membership.discovery.affinity.attribute")
-		static BlockingCallAttributes membershipBlockingCallAttributes(ListableBeanFactory beans) {
-			return new BlockingCallAttributes(beans);
+		static RequestAttributesPropagator membershipBlockingCallAttributes(ListableBeanFactory beans) {
+			return new RequestAttributesPropagator(beans);
 		}
 
 		@Bean("membership.callers")
 		@ConditionalOnMissingBean
 		@ConditionalOnMembershipSwitch(name = BALANCE_ZONES)
-		Callers membershipCallers(Membership membership, LoadBalancerZoneConfig config, Environment environment,
-				ContextTimer threads) {
+		CallerZoneTracker membershipCallers(Membership membership, LoadBalancerZoneConfig config,
+				Environment environment, DelayedTaskScheduler timer) {
 			String zone = config.getZone();
 			if (!StringUtils.hasText(zone)) {
 				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true, "This application has no zone.",
@@ -86,20 +87,22 @@ public final class MembershipBalanceAutoConfiguration {
 						"The zone-preference configuration hides instances in other zones from the load balancer.",
 						"Remove 'spring.cloud.loadbalancer.configurations'.");
 			}
-			return new Callers(membership, environment.getProperty("spring.application.name", "application"), zone,
-					threads.named("membership-callers"));
+			return new CallerZoneTracker(membership, environment.getProperty("spring.application.name", "application"),
+					zone, timer.delayedExecutors("membership-callers"));
 		}
 
 		@Bean("membership.loadBalancers")
 		@ConditionalOnMissingBean
 		@Lazy(false)
-		MeshLoadBalancers membershipLoadBalancers(MembershipDiscoveryProperties properties, Membership membership,
-				WarmUp warmUp, @Nullable Callers callers, ObjectProvider<Platform> platform,
-				ObjectProvider<MembershipDiscoveryClient> discovery) {
-			CallKey keys = new CallKey(properties.getAffinity());
+		MembershipLoadBalancerRegistry membershipLoadBalancers(MembershipDiscoveryProperties properties,
+				Membership membership, InstanceWarmUp warmUp, @Nullable CallerZoneTracker callerTracker,
+				ObjectProvider<Platform> platform, ObjectProvider<MembershipDiscoveryClient> discovery) {
+			AffinityKeyExtractor keyExtractor = new AffinityKeyExtractor(properties.getAffinity());
 			Platform clock = platform.getIfAvailable(() -> Platform.REAL);
-			return new MeshLoadBalancers(warmUp.isOn() || callers != null || keys.isOn(), keys,
-					(service) -> new BalancePolicy(service, membership, clock::nanoTime, warmUp, callers), discovery);
+			return new MembershipLoadBalancerRegistry(
+					warmUp.isEnabled() || callerTracker != null || keyExtractor.isEnabled(), keyExtractor,
+					(service) -> new LoadBalancingPolicy(service, membership, clock::nanoTime, warmUp, callerTracker),
+					discovery);
 		}
 
 	}

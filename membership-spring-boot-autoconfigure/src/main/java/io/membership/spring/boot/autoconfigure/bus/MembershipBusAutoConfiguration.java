@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -40,46 +40,49 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 @ConditionalOnMembershipSwitch(name = MembershipBusProperties.PREFIX + ".enabled", matchIfMissing = true)
 @ConditionalOnMissingBean(BusBridge.class)
 @EnableConfigurationProperties({ MembershipBusProperties.class, BusProperties.class })
-@Import(MeshTracing.class)
+@Import(ClusterTracing.class)
 public final class MembershipBusAutoConfiguration {
 
 	@Bean("membership.busBridge")
-	MeshBusBridge membershipBusBridge(ObjectProvider<BusMesh> mesh, ObjectProvider<Turns> turns,
-			ObjectProvider<BusConsumer> consumer, ObjectProvider<JsonMapper> jsonMapper, BusProperties properties) {
-		return new MeshBusBridge(mesh, turns, consumer, jsonMapper.getIfUnique(JsonMapper::new), properties);
+	MembershipBusBridge membershipBusBridge(ObjectProvider<ClusterBusTransport> transport,
+			ObjectProvider<RollingRefreshCoordinator> rollingRefresh, ObjectProvider<BusConsumer> consumer,
+			ObjectProvider<JsonMapper> jsonMapper, BusProperties properties) {
+		return new MembershipBusBridge(transport, rollingRefresh, consumer, jsonMapper.getIfUnique(JsonMapper::new),
+				properties);
 	}
 
 	@Bean("membership.busMesh")
 	@ConditionalOnBean(Membership.class)
-	BusMesh membershipBusMesh(Membership membership, MembershipBusProperties properties, BusProperties busProperties,
-			MeshTracing tracing) {
-		return new BusMesh(membership, properties, busProperties, tracing);
+	ClusterBusTransport membershipBusMesh(Membership membership, MembershipBusProperties properties,
+			BusProperties busProperties, ClusterTracing tracing) {
+		return new ClusterBusTransport(membership, properties, busProperties, tracing);
 	}
 
 	@Bean("membership.busReceiver")
 	@ConditionalOnBean(Membership.class)
 	@Lazy(false)
-	BusReceiver membershipBusReceiver(BusMesh mesh, @Qualifier("busJsonConverter") MessageConverter converter,
-			ServiceMatcher matcher, AbstractApplicationContext context) {
-		return new BusReceiver(mesh, converter, matcher, context);
+	BusEventReceiver membershipBusReceiver(ClusterBusTransport transport,
+			@Qualifier("busJsonConverter") MessageConverter converter, ServiceMatcher matcher,
+			AbstractApplicationContext context) {
+		return new BusEventReceiver(transport, converter, matcher, context);
 	}
 
 	@Bean("membership.busTurns")
 	@ConditionalOnBean(Membership.class)
 	@ConditionalOnMembershipSwitch(name = MembershipBusProperties.PREFIX + ".in-turn")
 	@Lazy(false)
-	Turns membershipBusTurns(BusMesh mesh, MembershipBusProperties properties) {
-		return new Turns(mesh, properties.getTurnTimeout());
+	RollingRefreshCoordinator membershipBusTurns(ClusterBusTransport transport, MembershipBusProperties properties) {
+		return new RollingRefreshCoordinator(transport, properties.getTurnTimeout());
 	}
 
 	/** Configuration for applications that can expose the bus endpoints over HTTP. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(ControllerAdvice.class)
-	static class Web {
+	static class WebConfiguration {
 
 		@Bean("membership.busRefusalAdvice")
-		BusRefusalAdvice membershipBusRefusalAdvice() {
-			return new BusRefusalAdvice();
+		BusEndpointExceptionHandler membershipBusRefusalAdvice() {
+			return new BusEndpointExceptionHandler();
 		}
 
 	}

@@ -6,10 +6,10 @@ import java.util.List;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -42,24 +42,25 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		beforeName = "org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration")
-@Conditional(MembershipCacheAutoConfiguration.OnCaches.class)
+@Conditional(MembershipCacheAutoConfiguration.OnEvictedCachesCondition.class)
 @ConditionalOnBean(Membership.class)
 @EnableConfigurationProperties({ MembershipCacheProperties.class, MembershipProperties.class })
-@Import({ ContextTimer.class, MeshTracing.class, Tally.Counting.class })
-@ImportRuntimeHints(CacheKeysRuntimeHints.class)
+@Import({ DelayedTaskScheduler.class, ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
+@ImportRuntimeHints(CacheEvictionRuntimeHints.class)
 public final class MembershipCacheAutoConfiguration {
 
 	private static final String EVICT = MembershipCacheProperties.PREFIX + ".evict";
 
 	@Bean("membership.cacheManagerPostProcessor")
-	static CacheManagerPostProcessor membershipCacheManagerPostProcessor(Environment environment, BeanFactory beans) {
-		return new CacheManagerPostProcessor(names(environment), beans);
+	static BroadcastingCacheManagerPostProcessor membershipCacheManagerPostProcessor(Environment environment,
+			BeanFactory beans) {
+		return new BroadcastingCacheManagerPostProcessor(names(environment), beans);
 	}
 
 	@Bean("membership.cacheInterceptorPostProcessor")
-	static DeclaringInterceptor.PostProcessor membershipCacheInterceptorPostProcessor(Environment environment,
+	static OperationAwareCacheInterceptor.PostProcessor membershipCacheInterceptorPostProcessor(Environment environment,
 			BeanFactory beans) {
-		return new DeclaringInterceptor.PostProcessor(names(environment), beans);
+		return new OperationAwareCacheInterceptor.PostProcessor(names(environment), beans);
 	}
 
 	private static List<String> names(Environment environment) {
@@ -68,41 +69,44 @@ public final class MembershipCacheAutoConfiguration {
 
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
-	EvictionMail membershipEvictionMail(ContextTimer threads, ObjectProvider<Membership> membership, BeanFactory beans,
-			MeshTracing tracing, MembershipProperties properties) {
-		return new EvictionMail(membership, threads.named("membership-cache-mail"), beans, tracing,
+	CacheEvictionPublisher membershipEvictionMail(DelayedTaskScheduler timer, ObjectProvider<Membership> membership,
+			BeanFactory beans, ClusterTracing tracing, MembershipProperties properties) {
+		return new CacheEvictionPublisher(membership, timer.delayedExecutors("membership-cache-mail"), beans, tracing,
 				properties.getLifecycle().getPhase());
 	}
 
 	@Bean("membership.evictions")
 	@ConditionalOnMissingBean
-	Evictions membershipEvictions(EvictionMail mail, ContextTimer threads, MeshTracing tracing) {
-		return new Evictions(mail, new Evictor(threads.named("membership-cache-watch"), tracing));
+	CacheEvictionCoordinator membershipEvictions(CacheEvictionPublisher publisher, DelayedTaskScheduler timer,
+			ClusterTracing tracing) {
+		return new CacheEvictionCoordinator(publisher,
+				new NonBlockingCacheEvictor(timer.delayedExecutors("membership-cache-watch"), tracing));
 	}
 
 	@Bean("membership.listedCaches")
 	@ConditionalOnMissingBean
-	ListedCaches membershipListedCaches(AbstractApplicationContext context, Evictions evictions) {
-		return new ListedCaches(context, evictions);
+	ClusteredCacheRegistry membershipListedCaches(AbstractApplicationContext context,
+			CacheEvictionCoordinator coordinator) {
+		return new ClusteredCacheRegistry(context, coordinator);
 	}
 
 	@Bean("membership.remoteEvictions")
-	@ConditionalOnBean(value = ListedCaches.class, search = SearchStrategy.CURRENT)
+	@ConditionalOnBean(value = ClusteredCacheRegistry.class, search = SearchStrategy.CURRENT)
 	@Lazy(false)
-	RemoteEvictions membershipRemoteEvictions(Membership membership, ListedCaches listed, Evictions evictions,
-			BeanFactory beans, MeshTracing tracing) {
-		return new RemoteEvictions(membership, listed, evictions, beans, tracing);
+	CacheEvictionReceiver membershipRemoteEvictions(Membership membership, ClusteredCacheRegistry registry,
+			CacheEvictionCoordinator coordinator, BeanFactory beans, ClusterTracing tracing) {
+		return new CacheEvictionReceiver(membership, registry, coordinator, beans, tracing);
 	}
 
 	/** Configuration that preserves Spring Boot's cache metrics for decorated caches. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass({ MeterRegistry.class, CacheMeterBinderProvider.class })
-	static class CacheMetrics {
+	static class CacheMetricsConfiguration {
 
 		@Bean("membership.cacheMeterBinderProvider")
-		AnnouncingCacheMeterBinderProvider membershipCacheMeterBinderProvider(
+		BroadcastingCacheMeterBinderProvider membershipCacheMeterBinderProvider(
 				ObjectProvider<CacheMeterBinderProvider<?>> providers) {
-			return new AnnouncingCacheMeterBinderProvider(
+			return new BroadcastingCacheMeterBinderProvider(
 					() -> (Collection<CacheMeterBinderProvider<?>>) providers.orderedStream().toList());
 		}
 
@@ -112,9 +116,9 @@ public final class MembershipCacheAutoConfiguration {
 	 * Matches if {@code membership.cache.evict} is set. A list property has several
 	 * notations, so {@code @ConditionalOnProperty} is not sufficient.
 	 */
-	static final class OnCaches extends OnPropertyListCondition {
+	static final class OnEvictedCachesCondition extends OnPropertyListCondition {
 
-		OnCaches() {
+		OnEvictedCachesCondition() {
 			super(EVICT, () -> ConditionMessage.forCondition("Membership Cache Eviction"));
 		}
 

@@ -33,7 +33,7 @@ record DashboardAsset(byte[] content, String type) {
 	 * Returns a copy of this HTML page whose asset links point into the given folder,
 	 * which must end with a slash.
 	 */
-	DashboardAsset withFilesIn(String folder) {
+	DashboardAsset withAssetsIn(String folder) {
 		String page = new String(this.content, StandardCharsets.UTF_8).replace("=\"dashboard.",
 				"=\"" + folder + "dashboard.");
 		return new DashboardAsset(page.getBytes(StandardCharsets.UTF_8), this.type);

@@ -15,13 +15,13 @@ abstract class DashboardClient {
 
 	final Logger logger = LoggerFactory.getLogger(getClass());
 
-	private final Cursor cursor;
+	private final FrameCursor cursor;
 
 	private final DashboardFeed feed;
 
 	private boolean closed;
 
-	DashboardClient(DashboardFeed feed, Cursor cursor) {
+	DashboardClient(DashboardFeed feed, FrameCursor cursor) {
 		this.feed = feed;
 		this.cursor = cursor;
 	}
@@ -41,11 +41,11 @@ abstract class DashboardClient {
 	/**
 	 * Writes pending frames, or closes the connection if the client has missed frames.
 	 */
-	final synchronized void wakeUp() {
+	final synchronized void writePending() {
 		if (this.closed) {
 			return;
 		}
-		if (this.cursor.isLost()) {
+		if (this.cursor.hasMissedFrames()) {
 			this.logger.debug("Disconnecting a dashboard client that has fallen too far behind");
 			close();
 			return;
@@ -54,7 +54,7 @@ abstract class DashboardClient {
 			write();
 		}
 		catch (IOException | IllegalStateException ex) {
-			failed(ex);
+			closeAfterFailure(ex);
 		}
 	}
 
@@ -62,35 +62,35 @@ abstract class DashboardClient {
 	 * Closes the connection if frames are pending and the client has read none within the
 	 * timeout.
 	 */
-	final synchronized void endIfStuck(Duration patience) {
-		if (!this.closed && this.cursor.waiting() > patience.toNanos()) {
-			this.logger.debug("Disconnecting a dashboard client that has not read any data for {}", patience);
+	final synchronized void closeIfStalled(Duration timeout) {
+		if (!this.closed && this.cursor.stalledNanos() > timeout.toNanos()) {
+			this.logger.debug("Disconnecting a dashboard client that has not read any data for {}", timeout);
 			close();
 		}
 	}
 
 	/** Writes pending frames and closes the connection. */
-	final synchronized void end() {
-		wakeUp();
+	final synchronized void flushAndClose() {
+		writePending();
 		close();
 	}
 
-	final void failed(Throwable failure) {
+	final void closeAfterFailure(Throwable failure) {
 		this.logger.debug("Lost the connection to a dashboard client", failure);
 		close();
 	}
 
 	final synchronized void close() {
 		if (!this.closed) {
-			forget();
+			unregister();
 			complete();
 		}
 	}
 
 	/** Marks this client as closed and removes it from the feed. */
-	final synchronized void forget() {
+	final synchronized void unregister() {
 		this.closed = true;
-		this.feed.closed(this);
+		this.feed.removeClient(this);
 	}
 
 }

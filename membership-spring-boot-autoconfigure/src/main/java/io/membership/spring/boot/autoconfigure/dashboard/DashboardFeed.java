@@ -25,7 +25,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
 import org.jspecify.annotations.Nullable;
@@ -51,42 +51,42 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
 
 	/** Changes within this window are batched into one frame. */
-	private static final Duration BATCH = Duration.ofMillis(100);
+	private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
 	/**
 	 * How often round-trip times and routes are polled. They change without a membership
 	 * event.
 	 */
-	private static final Duration ANSWERS = Duration.ofSeconds(5);
+	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
 
 	/**
 	 * The delay between this node's leave and the publication of the full state. If the
 	 * node left because of a shutdown, the feed stops first and clients keep the last
 	 * member list.
 	 */
-	private static final Duration FAREWELL = Duration.ofSeconds(3);
+	private static final Duration LEAVE_REFRESH_DELAY = Duration.ofSeconds(3);
 
-	private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+	private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
 
 	/** How long a client may leave frames unread before it is disconnected. */
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-	private static final byte[] BEAT = "event: beat\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
+	private static final byte[] HEARTBEAT_FRAME = "event: beat\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
 
 	/** The SSE field that sets the browser's reconnection delay, in milliseconds. */
-	private static final String RETRY = "retry: 2000\n";
+	private static final String RETRY_FIELD = "retry: 2000\n";
 
-	private static final byte[] END = "event: end\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
+	private static final byte[] END_FRAME = "event: end\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
 
 	private final Membership membership;
 
 	private final MembershipHistory history;
 
-	private final DashboardView view;
+	private final DashboardStateSerializer serializer;
 
 	private final int maxClients;
 
-	private final FrameLog log;
+	private final SseFrameBuffer log;
 
 	private final Clock clock = Clock.systemUTC();
 
@@ -102,19 +102,19 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	private final Set<MemberUri> changed = new LinkedHashSet<>();
 
-	private final Map<MemberUri, Answers> answers = new HashMap<>();
+	private final Map<MemberUri, Reachability> reachability = new HashMap<>();
 
 	private long lastChangeId;
 
-	private @Nullable Outlook outlook;
+	private @Nullable NodeDiagnostics outlook;
 
 	private @Nullable ScheduledExecutorService executor;
 
 	DashboardFeed(Membership membership, MembershipHistory history, MembershipDashboardProperties properties,
-			FrameLog log) {
+			SseFrameBuffer log) {
 		this.membership = membership;
 		this.history = history;
-		this.view = new DashboardView(properties.getZoneKey());
+		this.serializer = new DashboardStateSerializer(properties.getZoneKey());
 		this.maxClients = properties.getMaxClients();
 		this.log = log;
 		membership.subscribe(this);
@@ -131,16 +131,16 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	@Override
 	public void onEvent(MembershipEvent event) {
-		this.view.note(event, this.clock.instant());
+		this.serializer.recordEvent(event, this.clock.instant());
 		synchronized (this.monitor) {
 			if (this.changed.isEmpty() && this.executor != null) {
-				Future<?> unused = this.executor.schedule(() -> guarded(this::tellChanges), BATCH.toMillis(),
-						TimeUnit.MILLISECONDS);
+				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishChanges),
+						BATCH_WINDOW.toMillis(), TimeUnit.MILLISECONDS);
 			}
 			this.changed.add(event.member().uri());
 			if (this.executor != null && hasLeft(event.member())) {
-				Future<?> unused = this.executor.schedule(() -> guarded(this::tellAll), FAREWELL.toMillis(),
-						TimeUnit.MILLISECONDS);
+				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishFullState),
+						LEAVE_REFRESH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
 			}
 		}
 	}
@@ -164,30 +164,30 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	/**
 	 * Registers a new client.
 	 * @param lastEventId the ID of the last frame that the client received, if any
-	 * @param opener creates the client from its cursor
+	 * @param clientFactory creates the client from its cursor
 	 * @return the client, or empty if the limit is reached or the feed is stopped
 	 */
-	<C extends DashboardClient> Optional<C> open(@Nullable String lastEventId, Function<Cursor, C> opener) {
+	<C extends DashboardClient> Optional<C> open(@Nullable String lastEventId, Function<FrameCursor, C> clientFactory) {
 		synchronized (this.monitor) {
 			if (isFull()) {
 				return Optional.empty();
 			}
-			C client = opener.apply(cursor(lastEventId));
+			C client = clientFactory.apply(cursor(lastEventId));
 			this.clients.add(client);
 			return Optional.of(client);
 		}
 	}
 
-	private Cursor cursor(@Nullable String lastEventId) {
+	private FrameCursor cursor(@Nullable String lastEventId) {
 		long number = number(lastEventId);
-		if (number >= 0 && this.log.isKnown(number)) {
-			return new Cursor(this.log, number, (RETRY + '\n').getBytes(StandardCharsets.US_ASCII));
+		if (number >= 0 && this.log.canResumeFrom(number)) {
+			return new FrameCursor(this.log, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
 		}
 		long last = this.log.lastNumber();
 		// The new client gets a newer outlook than the others, so force the next frame to
 		// include one
 		this.outlook = null;
-		return new Cursor(this.log, last, frame(RETRY, "state", last, state()));
+		return new FrameCursor(this.log, last, frame(RETRY_FIELD, "state", last, state()));
 	}
 
 	/**
@@ -205,7 +205,7 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		}
 	}
 
-	void closed(DashboardClient client) {
+	void removeClient(DashboardClient client) {
 		this.clients.remove(client);
 	}
 
@@ -215,84 +215,84 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	/** Returns the full current state as JSON. */
 	String state() {
-		return this.view.describe(this.membership.myself().uri(), this.clock.instant(),
-				this.membership.members().values(), null, this.history.changes(), Outlook.of(this.membership));
+		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(),
+				this.membership.members().values(), null, this.history.changes(), NodeDiagnostics.of(this.membership));
 	}
 
 	// Publishing
 
-	private void tellChanges() {
+	private void publishChanges() {
 		synchronized (this.monitor) {
 			List<MemberUri> uris = List.copyOf(this.changed);
 			this.changed.clear();
-			Outlook now = Outlook.of(this.membership);
-			Outlook news = now.equals(this.outlook) ? null : now;
+			NodeDiagnostics now = NodeDiagnostics.of(this.membership);
+			NodeDiagnostics changedOutlook = now.equals(this.outlook) ? null : now;
 			this.outlook = now;
-			if (!uris.isEmpty() || news != null) {
-				this.log.append(frame("", "change", this.log.lastNumber() + 1, change(uris, news)));
+			if (!uris.isEmpty() || changedOutlook != null) {
+				this.log.append(frame("", "change", this.log.lastNumber() + 1, change(uris, changedOutlook)));
 			}
 		}
-		this.clients.forEach(DashboardClient::wakeUp);
+		this.clients.forEach(DashboardClient::writePending);
 	}
 
 	/**
 	 * Serializes the current state of the given members. Their state at the time of the
 	 * event could overwrite newer data on a client that has just connected.
 	 */
-	private String change(List<MemberUri> uris, @Nullable Outlook news) {
+	private String change(List<MemberUri> uris, @Nullable NodeDiagnostics changedOutlook) {
 		List<Member> members = new ArrayList<>();
 		List<MemberUri> removed = new ArrayList<>();
 		for (MemberUri uri : uris) {
 			this.membership.member(uri).ifPresentOrElse(members::add, () -> removed.add(uri));
 		}
-		long known = this.lastChangeId;
-		List<MembershipChange> changes = this.history.changes((change) -> change.id() > known);
+		long lastPublishedId = this.lastChangeId;
+		List<MembershipChange> changes = this.history.changes((change) -> change.id() > lastPublishedId);
 		if (!changes.isEmpty()) {
 			this.lastChangeId = changes.get(changes.size() - 1).id();
 		}
-		return this.view.describe(this.membership.myself().uri(), this.clock.instant(), members, removed, changes,
-				news);
+		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(), members, removed,
+				changes, changedOutlook);
 	}
 
 	/**
 	 * Publishes the full state. When this node leaves, its member list is cleared without
 	 * an event for each member.
 	 */
-	private void tellAll() {
+	private void publishFullState() {
 		synchronized (this.monitor) {
 			this.log.append(frame("", "state", this.log.lastNumber() + 1, state()));
 		}
-		this.clients.forEach(DashboardClient::wakeUp);
+		this.clients.forEach(DashboardClient::writePending);
 	}
 
-	private void tellAnswers() {
+	private void publishReachability() {
 		if (this.clients.isEmpty()) {
 			return;
 		}
 		Map<MemberUri, Member> members = this.membership.members();
 		synchronized (this.monitor) {
-			this.answers.keySet().retainAll(members.keySet());
+			this.reachability.keySet().retainAll(members.keySet());
 			members.forEach((uri, member) -> {
-				Answers now = new Answers(member.roundTripTime(), member.via());
-				if (!now.equals(Objects.requireNonNullElse(this.answers.put(uri, now), Answers.NONE))) {
+				Reachability now = new Reachability(member.roundTripTime(), member.via());
+				if (!now.equals(Objects.requireNonNullElse(this.reachability.put(uri, now), Reachability.NONE))) {
 					this.changed.add(uri);
 				}
 			});
 		}
-		tellChanges();
+		publishChanges();
 	}
 
 	/**
 	 * Sends a heartbeat, which lets both the server and the browser detect a dead
 	 * connection, and disconnects stalled clients.
 	 */
-	private void beat() {
+	private void sendHeartbeat() {
 		if (this.clients.isEmpty()) {
 			return;
 		}
-		this.log.append(BEAT);
-		this.clients.forEach(DashboardClient::wakeUp);
-		this.clients.forEach((client) -> client.endIfStuck(PATIENCE));
+		this.log.append(HEARTBEAT_FRAME);
+		this.clients.forEach(DashboardClient::writePending);
+		this.clients.forEach((client) -> client.closeIfStalled(STALL_TIMEOUT));
 	}
 
 	private byte[] frame(String fields, String event, long number, String data) {
@@ -308,22 +308,22 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 			if (this.executor != null) {
 				return;
 			}
-			ScheduledExecutorService started = Executors
-				.newSingleThreadScheduledExecutor((task) -> ContextTimer.daemon(task, "membership-dashboard"));
+			ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(
+					(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-dashboard"));
 			this.executor = started;
 			this.epoch = UUID.randomUUID().toString().substring(0, 8);
-			every(started, ANSWERS, this::tellAnswers);
-			every(started, HEARTBEAT, this::beat);
-			started.execute(() -> guarded(this::tellChanges));
+			scheduleEvery(started, REACHABILITY_POLL_INTERVAL, this::publishReachability);
+			scheduleEvery(started, HEARTBEAT_INTERVAL, this::sendHeartbeat);
+			started.execute(() -> runAndLogFailure(this::publishChanges));
 		}
 	}
 
-	private static void every(ScheduledExecutorService executor, Duration period, Runnable task) {
-		Future<?> unused = executor.scheduleWithFixedDelay(() -> guarded(task), period.toMillis(), period.toMillis(),
-				TimeUnit.MILLISECONDS);
+	private static void scheduleEvery(ScheduledExecutorService executor, Duration period, Runnable task) {
+		Future<?> unused = executor.scheduleWithFixedDelay(() -> runAndLogFailure(task), period.toMillis(),
+				period.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
-	private static void guarded(Runnable task) {
+	private static void runAndLogFailure(Runnable task) {
 		try {
 			task.run();
 		}
@@ -347,9 +347,9 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 			return;
 		}
 		stopped.shutdownNow();
-		guarded(this::tellChanges);
-		this.log.append(END);
-		this.clients.forEach(DashboardClient::end);
+		runAndLogFailure(this::publishChanges);
+		this.log.append(END_FRAME);
+		this.clients.forEach(DashboardClient::flushAndClose);
 		try {
 			stopped.awaitTermination(1, TimeUnit.SECONDS);
 		}
@@ -374,9 +374,9 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	 * A member's round-trip time and, if the member is only indirectly reachable, the
 	 * member that relays the probes.
 	 */
-	private record Answers(@Nullable Duration roundTripTime, @Nullable MemberUri via) {
+	private record Reachability(@Nullable Duration roundTripTime, @Nullable MemberUri via) {
 
-		static final Answers NONE = new Answers(null, null);
+		static final Reachability NONE = new Reachability(null, null);
 
 	}
 

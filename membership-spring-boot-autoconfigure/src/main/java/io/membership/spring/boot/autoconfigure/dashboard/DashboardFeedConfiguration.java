@@ -1,7 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.CallShares;
+import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.history.MembershipHistory;
 
@@ -28,14 +28,15 @@ class DashboardFeedConfiguration {
 	@Bean("membership.dashboardAnswers")
 	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardFeed feed, Membership membership,
 			BeanFactory beans) {
-		return new DashboardRoutes(path, feed, new DashboardQuestions(membership,
-				beans.getBeanProvider(ExclusiveWork.class), beans.getBeanProvider(CallShares.class).getIfUnique()));
+		return new DashboardRoutes(path, feed,
+				new DashboardQueryHandler(membership, beans.getBeanProvider(ExclusiveWork.class),
+						beans.getBeanProvider(TrafficShareReporter.class).getIfUnique()));
 	}
 
 	@Bean("membership.dashboardFeed")
 	DashboardFeed membershipDashboardFeed(Membership membership, MembershipHistory history,
 			MembershipDashboardProperties properties) {
-		return new DashboardFeed(membership, history, properties, new FrameLog(MAX_FRAMES, MAX_BYTES));
+		return new DashboardFeed(membership, history, properties, new SseFrameBuffer(MAX_FRAMES, MAX_BYTES));
 	}
 
 }

@@ -56,7 +56,7 @@ record DashboardPath(String value) {
 	 */
 	Map<String, DashboardAsset> files() {
 		String folder = this.value.isEmpty() ? "" : this.value.substring(this.value.lastIndexOf('/') + 1) + "/";
-		DashboardAsset page = DashboardAsset.load("dashboard.html", "text/html;charset=utf-8").withFilesIn(folder);
+		DashboardAsset page = DashboardAsset.load("dashboard.html", "text/html;charset=utf-8").withAssetsIn(folder);
 		DashboardAsset css = DashboardAsset.load("dashboard.css", "text/css;charset=utf-8");
 		DashboardAsset js = DashboardAsset.load("dashboard.js", "text/javascript;charset=utf-8");
 		Map<String, DashboardAsset> files = new TreeMap<>();
@@ -64,9 +64,9 @@ record DashboardPath(String value) {
 			files.put(this.value, page);
 		}
 		files.put(this.value + "/", page);
-		for (String place : List.of(this.value + "/", this.value + "/" + folder)) {
-			files.put(place + "dashboard.css", css);
-			files.put(place + "dashboard.js", js);
+		for (String directory : List.of(this.value + "/", this.value + "/" + folder)) {
+			files.put(directory + "dashboard.css", css);
+			files.put(directory + "dashboard.js", js);
 		}
 		return files;
 	}

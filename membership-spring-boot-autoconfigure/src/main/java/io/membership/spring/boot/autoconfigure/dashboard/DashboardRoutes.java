@@ -23,7 +23,7 @@ import org.springframework.util.StringUtils;
  */
 final class DashboardRoutes {
 
-	private static final Set<HttpMethod> READ = Set.of(HttpMethod.GET, HttpMethod.HEAD);
+	private static final Set<HttpMethod> READ_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
 
 	/**
 	 * Forbids external resources, inline scripts and styles, and framing by other pages.
@@ -36,22 +36,23 @@ final class DashboardRoutes {
 
 	private final DashboardFeed feed;
 
-	private final Map<String, Function<Request, CompletableFuture<Answer>>> routes = new LinkedHashMap<>();
+	private final Map<String, Function<Request, CompletableFuture<Response>>> routes = new LinkedHashMap<>();
 
-	DashboardRoutes(DashboardPath path, DashboardFeed feed, DashboardQuestions questions) {
+	DashboardRoutes(DashboardPath path, DashboardFeed feed, DashboardQueryHandler queries) {
 		this.feed = feed;
-		path.files().forEach((place, file) -> atOnce(place, (request) -> file(file)));
-		atOnce(path.state(), (request) -> json(feed.state()));
-		atOnce(path.events(), this::events);
-		atOnce(path.value() + "/owner", (request) -> json(questions.owner(request.get("work"), request.get("key"))));
-		atOnce(path.value() + "/exclusive", (request) -> json(questions.exclusive()));
+		path.files().forEach((assetPath, file) -> addSyncRoute(assetPath, (request) -> file(file)));
+		addSyncRoute(path.state(), (request) -> json(feed.state()));
+		addSyncRoute(path.events(), this::events);
+		addSyncRoute(path.value() + "/owner",
+				(request) -> json(queries.owner(request.get("work"), request.get("key"))));
+		addSyncRoute(path.value() + "/exclusive", (request) -> json(queries.exclusive()));
 		this.routes.put(path.value() + "/call-shares",
-				(request) -> questions.callShares(request.get("service")).thenApply(DashboardRoutes::json));
+				(request) -> queries.callShares(request.get("service")).thenApply(DashboardRoutes::json));
 		this.routes.put(path.value() + "/differences",
-				(request) -> questions.differences(request.get("member")).thenApply(DashboardRoutes::json));
+				(request) -> queries.differences(request.get("member")).thenApply(DashboardRoutes::json));
 	}
 
-	private void atOnce(String path, Function<Request, Answer> route) {
+	private void addSyncRoute(String path, Function<Request, Response> route) {
 		this.routes.put(path, route.andThen(CompletableFuture::completedFuture));
 	}
 
@@ -60,43 +61,43 @@ final class DashboardRoutes {
 	}
 
 	/** Handles a request for one of the {@link #paths}. */
-	CompletableFuture<Answer> answer(String path, Request request) {
-		if (!READ.contains(request.method())) {
-			Answer refusal = new Answer(HttpStatus.METHOD_NOT_ALLOWED, new HttpHeaders(), null, false);
-			refusal.headers().setAllow(READ);
-			return CompletableFuture.completedFuture(refusal);
+	CompletableFuture<Response> handle(String path, Request request) {
+		if (!READ_METHODS.contains(request.method())) {
+			Response rejection = new Response(HttpStatus.METHOD_NOT_ALLOWED, new HttpHeaders(), null, false);
+			rejection.headers().setAllow(READ_METHODS);
+			return CompletableFuture.completedFuture(rejection);
 		}
 		return Objects.requireNonNull(this.routes.get(path)).apply(request);
 	}
 
-	private static Answer file(DashboardAsset file) {
+	private static Response file(DashboardAsset file) {
 		HttpHeaders headers = headers(MediaType.parseMediaType(file.type()), CacheControl.noCache());
 		headers.setETag(file.etag());
-		return whole(headers, file.content());
+		return ok(headers, file.content());
 	}
 
-	private static Answer json(String text) {
-		return whole(headers(MediaType.APPLICATION_JSON, CacheControl.noStore()),
+	private static Response json(String text) {
+		return ok(headers(MediaType.APPLICATION_JSON, CacheControl.noStore()),
 				text.getBytes(StandardCharsets.US_ASCII));
 	}
 
-	private static Answer whole(HttpHeaders headers, byte[] content) {
+	private static Response ok(HttpHeaders headers, byte[] content) {
 		headers.setContentLength(content.length);
-		return new Answer(HttpStatus.OK, headers, content, false);
+		return new Response(HttpStatus.OK, headers, content, false);
 	}
 
 	/**
 	 * Returns the response that opens the event stream. Its headers tell proxies not to
 	 * buffer the stream.
 	 */
-	private Answer events(Request request) {
+	private Response events(Request request) {
 		HttpHeaders headers = headers(MediaType.TEXT_EVENT_STREAM, CacheControl.noStore().noTransform());
 		headers.set("X-Accel-Buffering", "no");
 		if (this.feed.isFull()) {
 			headers.set(HttpHeaders.RETRY_AFTER, RETRY_AFTER);
-			return new Answer(HttpStatus.SERVICE_UNAVAILABLE, headers, null, false);
+			return new Response(HttpStatus.SERVICE_UNAVAILABLE, headers, null, false);
 		}
-		return new Answer(HttpStatus.OK, headers, null, !request.method().equals(HttpMethod.HEAD));
+		return new Response(HttpStatus.OK, headers, null, !request.method().equals(HttpMethod.HEAD));
 	}
 
 	/** Creates the common headers, which disable MIME sniffing and cross-origin use. */
@@ -134,7 +135,7 @@ final class DashboardRoutes {
 	 * event stream, or empty.
 	 */
 	@SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared
-	record Answer(HttpStatus status, HttpHeaders headers, byte @Nullable [] content, boolean isFeed) {
+	record Response(HttpStatus status, HttpHeaders headers, byte @Nullable [] content, boolean isFeed) {
 	}
 
 }

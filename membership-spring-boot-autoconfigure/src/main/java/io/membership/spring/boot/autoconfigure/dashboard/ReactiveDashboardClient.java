@@ -17,7 +17,7 @@ final class ReactiveDashboardClient extends DashboardClient {
 
 	private long requested;
 
-	ReactiveDashboardClient(FluxSink<byte[]> sink, Cursor cursor, DashboardFeed feed) {
+	ReactiveDashboardClient(FluxSink<byte[]> sink, FrameCursor cursor, DashboardFeed feed) {
 		super(feed, cursor);
 		this.sink = sink;
 	}
@@ -30,14 +30,14 @@ final class ReactiveDashboardClient extends DashboardClient {
 		Flux<byte[]> frames = Flux
 			.<byte[]>create((sink) -> feed
 				.open(lastEventId, (cursor) -> new ReactiveDashboardClient(sink, cursor, feed))
-				.ifPresentOrElse((page) -> sink.onDispose(page::close).onRequest(page::request), sink::complete))
-			.doOnComplete(() -> NettyConnection.endSoon(response));
+				.ifPresentOrElse((client) -> sink.onDispose(client::close).onRequest(client::request), sink::complete))
+			.doOnComplete(() -> NettyConnectionCloser.closeAfterTimeout(response));
 		return response.writeAndFlushWith(frames.map((frame) -> Mono.just(response.bufferFactory().wrap(frame))));
 	}
 
 	private synchronized void request(long frames) {
 		this.requested += Math.min(frames, Long.MAX_VALUE - this.requested);
-		wakeUp();
+		writePending();
 	}
 
 	@Override

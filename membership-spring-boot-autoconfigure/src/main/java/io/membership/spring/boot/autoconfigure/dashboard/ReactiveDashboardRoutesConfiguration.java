@@ -3,8 +3,8 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Answer;
 import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Request;
+import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Response;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -30,8 +30,9 @@ class ReactiveDashboardRoutesConfiguration {
 	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)
-	TakenPaths membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes, ListableBeanFactory beans) {
-		return new TakenPaths(path, routes.paths(), () -> {
+	PathConflictDetector membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes,
+			ListableBeanFactory beans) {
+		return new PathConflictDetector(path, routes.paths(), () -> {
 			Map<String, String> handlers = new HashMap<>();
 			beans.getBeansOfType(RequestMappingInfoHandlerMapping.class)
 				.values()
@@ -45,25 +46,26 @@ class ReactiveDashboardRoutesConfiguration {
 
 	@Bean("membership.dashboardRoutes")
 	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardRoutes routes,
-			TakenPaths taken) {
+			PathConflictDetector conflicts) {
 		RouterFunctions.Builder router = RouterFunctions.route();
 		for (String path : routes.paths()) {
-			router.route(RequestPredicates.path(path).and((any) -> taken.isFree(path)), (asked) -> {
-				Request request = new Request(asked.method(), asked.headers().asHttpHeaders(), asked::queryParam);
-				return Mono.fromFuture(routes.answer(path, request)).flatMap((answer) -> write(answer, request, feed));
+			router.route(RequestPredicates.path(path).and((any) -> conflicts.isFree(path)), (serverRequest) -> {
+				Request request = new Request(serverRequest.method(), serverRequest.headers().asHttpHeaders(),
+						serverRequest::queryParam);
+				return Mono.fromFuture(routes.handle(path, request)).flatMap((answer) -> write(answer, request, feed));
 			});
 		}
 		return router.build();
 	}
 
-	private static Mono<ServerResponse> write(Answer answer, Request request, DashboardFeed feed) {
-		ServerResponse.BodyBuilder head = ServerResponse.status(answer.status())
+	private static Mono<ServerResponse> write(Response answer, Request request, DashboardFeed feed) {
+		ServerResponse.BodyBuilder builder = ServerResponse.status(answer.status())
 			.headers((headers) -> headers.addAll(answer.headers()));
 		if (answer.isFeed()) {
-			return head
+			return builder
 				.body((response, context) -> ReactiveDashboardClient.open(feed, request.lastEventId(), response));
 		}
-		return (answer.content() != null) ? head.bodyValue(answer.content()) : head.build();
+		return (answer.content() != null) ? builder.bodyValue(answer.content()) : builder.build();
 	}
 
 }

@@ -39,7 +39,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	private boolean unflushed;
 
-	ServletDashboardClient(AsyncContext context, ServletOutputStream output, Cursor cursor, DashboardFeed feed) {
+	ServletDashboardClient(AsyncContext context, ServletOutputStream output, FrameCursor cursor, DashboardFeed feed) {
 		super(feed, cursor);
 		this.context = context;
 		this.output = output;
@@ -51,9 +51,9 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	 */
 	static void open(DashboardFeed feed, @Nullable String lastEventId, HttpServletRequest request,
 			HttpServletResponse response) throws IOException {
-		ServletOutputStream output = beneathFilters(response).getOutputStream();
+		ServletOutputStream output = unwrap(response).getOutputStream();
 		feed.open(lastEventId, (cursor) -> new ServletDashboardClient(request.startAsync(), output, cursor, feed))
-			.ifPresentOrElse((page) -> page.start(response), () -> {
+			.ifPresentOrElse((client) -> client.start(response), () -> {
 				response.setStatus(HttpStatus.SERVICE_UNAVAILABLE.value());
 				response.setHeader(HttpHeaders.RETRY_AFTER, DashboardRoutes.RETRY_AFTER);
 			});
@@ -63,8 +63,8 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	 * Unwraps the container's response. The wrappers of logging or ETag filters may
 	 * buffer the body until it ends, and an event stream does not end.
 	 */
-	private static ServletResponse beneathFilters(ServletResponse response) {
-		return (response instanceof ServletResponseWrapper wrapper) ? beneathFilters(wrapper.getResponse()) : response;
+	private static ServletResponse unwrap(ServletResponse response) {
+		return (response instanceof ServletResponseWrapper wrapper) ? unwrap(wrapper.getResponse()) : response;
 	}
 
 	/**
@@ -97,7 +97,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	@Override
 	public synchronized void onWritePossible() {
 		this.writable = true;
-		wakeUp();
+		writePending();
 	}
 
 	@Override
@@ -132,7 +132,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	@Override
 	public void onError(Throwable failure) {
-		failed(failure);
+		closeAfterFailure(failure);
 	}
 
 	@Override
@@ -147,7 +147,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	@Override
 	public void onComplete(AsyncEvent event) {
-		forget();
+		unregister();
 	}
 
 	@Override

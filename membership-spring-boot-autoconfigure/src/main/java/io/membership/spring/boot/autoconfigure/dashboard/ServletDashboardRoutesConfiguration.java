@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Answer;
 import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Request;
+import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Response;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.annotation.Bean;
@@ -25,7 +25,7 @@ import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMappi
 class ServletDashboardRoutesConfiguration {
 
 	/** How long a request waits for a response that depends on another member. */
-	private static final long PATIENCE_SECONDS = 10;
+	private static final long RESPONSE_TIMEOUT_SECONDS = 10;
 
 	/**
 	 * Detects conflicts with handlers of this context only, because a parent context
@@ -33,8 +33,9 @@ class ServletDashboardRoutesConfiguration {
 	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)
-	TakenPaths membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes, ListableBeanFactory beans) {
-		return new TakenPaths(path, routes.paths(), () -> {
+	PathConflictDetector membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes,
+			ListableBeanFactory beans) {
+		return new PathConflictDetector(path, routes.paths(), () -> {
 			Map<String, String> handlers = new HashMap<>();
 			beans.getBeansOfType(RequestMappingInfoHandlerMapping.class)
 				.values()
@@ -47,23 +48,25 @@ class ServletDashboardRoutesConfiguration {
 
 	@Bean("membership.dashboardRoutes")
 	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardRoutes routes,
-			TakenPaths taken) {
+			PathConflictDetector conflicts) {
 		RouterFunctions.Builder router = RouterFunctions.route();
 		for (String path : routes.paths()) {
-			router.route(RequestPredicates.path(path).and((any) -> taken.isFree(path)), (asked) -> {
-				Request request = new Request(asked.method(), asked.headers().asHttpHeaders(), asked::param);
-				return write(routes.answer(path, request).get(PATIENCE_SECONDS, TimeUnit.SECONDS), request, feed);
+			router.route(RequestPredicates.path(path).and((any) -> conflicts.isFree(path)), (httpRequest) -> {
+				Request request = new Request(httpRequest.method(), httpRequest.headers().asHttpHeaders(),
+						httpRequest::param);
+				return write(routes.handle(path, request).get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS), request,
+						feed);
 			});
 		}
 		return router.build();
 	}
 
-	private static ServerResponse write(Answer answer, Request request, DashboardFeed feed) {
+	private static ServerResponse write(Response answer, Request request, DashboardFeed feed) {
 		return ServerResponse.status(answer.status())
 			.headers((headers) -> headers.addAll(answer.headers()))
-			.build((asked, response) -> {
+			.build((httpRequest, response) -> {
 				if (answer.isFeed()) {
-					ServletDashboardClient.open(feed, request.lastEventId(), asked, response);
+					ServletDashboardClient.open(feed, request.lastEventId(), httpRequest, response);
 				}
 				else if (answer.content() != null) {
 					response.getOutputStream().write(answer.content());

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.configserver.ConfigServerLocator;
+
 import org.springframework.boot.bootstrap.BootstrapRegistry;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
@@ -21,18 +23,18 @@ final class ConfigServerBootstrapper implements ApplicationListener<ApplicationS
 	public void onApplicationEvent(ApplicationStartingEvent event) {
 		if (ClassUtils.isPresent("org.springframework.cloud.config.client.ConfigServerInstanceProvider",
 				getClass().getClassLoader())) {
-			Registration.register(event.getBootstrapContext());
+			LocatorRegistrar.register(event.getBootstrapContext());
 		}
 	}
 
 	/** Nested so that it is loaded only if Spring Cloud Config is on the class path. */
-	private static final class Registration {
+	private static final class LocatorRegistrar {
 
 		static void register(BootstrapRegistry registry) {
-			ConfigServers servers = new ConfigServers(MembershipServiceInstance::of);
+			ConfigServerLocator locator = new ConfigServerLocator(MembershipServiceInstance::of);
 			registry.registerIfAbsent(ConfigServerInstanceProvider.Function.class,
-					BootstrapRegistry.InstanceSupplier.of(servers));
-			registry.addCloseListener((event) -> servers.askNodeOf(event.getApplicationContext()));
+					BootstrapRegistry.InstanceSupplier.of(locator));
+			registry.addCloseListener((event) -> locator.useIndexOf(event.getApplicationContext()));
 		}
 
 	}

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 import io.membership.InvalidPayloadException;
-import io.membership.spring.boot.autoconfigure.internal.NodeCompanion;
+import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.discovery.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +41,7 @@ import org.springframework.context.event.SmartApplicationListener;
  * the node leaves. Readiness is a fixed-size number in that entry, so an instance can
  * refuse traffic even if its payload is full.
  */
-final class MembershipAutoServiceRegistration extends NodeCompanion
+final class MembershipAutoServiceRegistration extends NodeAdjacentLifecycle
 		implements AutoServiceRegistration, SmartApplicationListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipAutoServiceRegistration.class);
@@ -49,7 +50,7 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 
 	private final MembershipRegistration registration;
 
-	private final LocalService service;
+	private final LocalServiceDescriber describer;
 
 	private final ApplicationContext context;
 
@@ -66,17 +67,17 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 	 */
 	MembershipAutoServiceRegistration(MembershipServiceRegistry registry, MembershipRegistration registration,
 			ApplicationContext context, int membershipPhase, List<RegistrationLifecycle<Registration>> lifecycles) {
-		super(around(membershipPhase));
+		super(phaseBefore(membershipPhase));
 		this.registry = registry;
 		this.registration = registration;
-		this.service = registration.service();
+		this.describer = registration.describer();
 		this.context = context;
 		this.lifecycles = List.copyOf(lifecycles);
 	}
 
 	@Override
 	public void start() {
-		lookForContainer(this.context);
+		detectContainer(this.context);
 		this.context.publishEvent(new InstancePreRegisteredEvent(this, this.registration));
 		this.lifecycles.forEach((lifecycle) -> lifecycle.postProcessBeforeStartRegister(this.registration));
 		try {
@@ -94,17 +95,17 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 
 	@Override
 	public void stop() {
-		tellAll(RegistrationLifecycle::postProcessBeforeStopRegister);
+		invokeLifecycles(RegistrationLifecycle::postProcessBeforeStopRegister);
 		this.registry.deregister(this.registration);
 		setRunning(false);
-		tellAll(RegistrationLifecycle::postProcessAfterStopRegister);
+		invokeLifecycles(RegistrationLifecycle::postProcessAfterStopRegister);
 	}
 
 	/** Calls every callback. A failing callback must not prevent the shutdown. */
-	private void tellAll(BiConsumer<RegistrationLifecycle<Registration>, Registration> step) {
+	private void invokeLifecycles(BiConsumer<RegistrationLifecycle<Registration>, Registration> callback) {
 		for (RegistrationLifecycle<Registration> lifecycle : this.lifecycles) {
 			try {
-				step.accept(lifecycle, this.registration);
+				callback.accept(lifecycle, this.registration);
 			}
 			catch (RuntimeException ex) {
 				logger.warn("RegistrationLifecycle {} failed during deregistration", lifecycle, ex);
@@ -115,58 +116,58 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 	@Override
 	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
 		return AvailabilityChangeEvent.class.isAssignableFrom(type)
-				|| ApplicationContextEvent.class.isAssignableFrom(type) || LocalServer.isAnnouncedBy(type);
+				|| ApplicationContextEvent.class.isAssignableFrom(type) || LocalWebServer.isStartEvent(type);
 	}
 
 	@Override
 	public void onApplicationEvent(ApplicationEvent event) {
 		if (event instanceof AvailabilityChangeEvent<?> change) {
-			if (change.getState() instanceof ReadinessState state && !isForeign(event.getSource())) {
-				tell(state);
+			if (change.getState() instanceof ReadinessState state && !isUnrelatedContext(event.getSource())) {
+				publishReadiness(state);
 			}
 		}
 		else if (event instanceof ContextRefreshedEvent refreshed) {
-			lookForContainer(refreshed.getApplicationContext());
+			detectContainer(refreshed.getApplicationContext());
 		}
-		else if (event instanceof ContextClosedEvent && event.getSource() == this.service.servingContext()) {
-			tell(ReadinessState.REFUSING_TRAFFIC);
+		else if (event instanceof ContextClosedEvent && event.getSource() == this.describer.servingContext()) {
+			publishReadiness(ReadinessState.REFUSING_TRAFFIC);
 		}
 		else {
-			offer(LocalServer.announcedBy(event));
+			registerServer(LocalWebServer.fromEvent(event));
 		}
 	}
 
-	private void lookForContainer(ApplicationContext deployed) {
-		if (!isServed()) {
-			MembershipDiscoveryProperties properties = this.service.properties();
-			offer(LocalServer.containerOf(deployed, properties.getPort(), properties.getSecure()));
+	private void detectContainer(ApplicationContext deployed) {
+		if (!hasActiveServer()) {
+			MembershipDiscoveryProperties properties = this.describer.properties();
+			registerServer(LocalWebServer.fromContainer(deployed, properties.getPort(), properties.getSecure()));
 		}
 	}
 
-	private boolean isServed() {
-		return this.service.servingContext() instanceof ConfigurableApplicationContext serving && serving.isActive();
+	private boolean hasActiveServer() {
+		return this.describer.servingContext() instanceof ConfigurableApplicationContext serving && serving.isActive();
 	}
 
-	private void offer(@Nullable LocalServer server) {
+	private void registerServer(@Nullable LocalWebServer server) {
 		if (server == null) {
 			return;
 		}
-		boolean isRestart = server.context() == this.service.servingContext();
-		if (isServed() && !isRestart) {
+		boolean isRestart = server.context() == this.describer.servingContext();
+		if (hasActiveServer() && !isRestart) {
 			logger.info("Not registering an additional web server, because a node registers only one service: port={}",
 					server.port());
 			return;
 		}
-		this.service.setServer(server);
+		this.describer.setServer(server);
 		if (server.context() != this.context) {
 			// Only a context started by SpringApplication publishes its readiness, and
 			// not again after a restart
-			boolean willTell = !isRestart && server.context().containsLocalBean("springApplicationArguments");
-			tell(willTell ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
+			boolean publishesReadiness = !isRestart && server.context().containsLocalBean("springApplicationArguments");
+			publishReadiness(publishesReadiness ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
 		}
 	}
 
-	private void tell(ReadinessState state) {
+	private void publishReadiness(ReadinessState state) {
 		try {
 			this.registry.setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
 		}
@@ -180,9 +181,9 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 	 * Returns whether an event comes from an unrelated context. For example, the
 	 * management server's child context propagates its events to the parent.
 	 */
-	private boolean isForeign(Object source) {
+	private boolean isUnrelatedContext(Object source) {
 		return source instanceof ApplicationContext other && other != this.context
-				&& other != this.service.servingContext();
+				&& other != this.describer.servingContext();
 	}
 
 }

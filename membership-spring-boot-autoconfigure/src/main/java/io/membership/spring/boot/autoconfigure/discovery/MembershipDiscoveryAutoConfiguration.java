@@ -4,9 +4,14 @@ import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
-import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
-import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.HeartbeatEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceChangeListener;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndexUpdater;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -35,7 +40,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnDiscoveryEnabled
 @ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 @EnableConfigurationProperties({ MembershipDiscoveryProperties.class, MembershipProperties.class })
-@Import(ContextTimer.class)
+@Import(DelayedTaskScheduler.class)
 public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.serviceIndex")
@@ -48,9 +53,9 @@ public final class MembershipDiscoveryAutoConfiguration {
 	@ConditionalOnMissingBean
 	ServiceLookup membershipServiceLookup(ServiceIndex index, Environment environment,
 			ObjectProvider<Platform> platform, MembershipProperties properties) {
-		boolean isReal = Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
+		boolean isRealPlatform = Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
 		return new ServiceLookup(index, MembershipServiceInstance::of,
-				() -> new EarlyLookup(Binder.get(environment), BindHandler.DEFAULT), isReal,
+				() -> new BootstrapMemberLookup(Binder.get(environment), BindHandler.DEFAULT), isRealPlatform,
 				properties.getLifecycle().getPhase());
 	}
 
@@ -65,10 +70,12 @@ public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.heartbeatPublisher")
 	@ConditionalOnMissingBean
-	HeartbeatPublisher membershipHeartbeatPublisher(ContextTimer threads, AbstractApplicationContext context,
+	HeartbeatEventPublisher membershipHeartbeatPublisher(DelayedTaskScheduler timer, AbstractApplicationContext context,
 			ObjectProvider<Platform> platform) {
-		return new HeartbeatPublisher(new TreePublisher(context, HeartbeatPublisher::listenerFailed),
-				platform.getIfAvailable(() -> Platform.REAL)::createEventThread, threads.named("membership-heartbeat"));
+		return new HeartbeatEventPublisher(
+				new ContextHierarchyEventPublisher(context, HeartbeatEventPublisher::logListenerFailure),
+				platform.getIfAvailable(() -> Platform.REAL)::createEventThread,
+				timer.delayedExecutors("membership-heartbeat"));
 	}
 
 }

@@ -2,6 +2,8 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.util.List;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 

@@ -1,5 +1,8 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -1,6 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
-import io.membership.spring.boot.autoconfigure.internal.node.Refresh;
+import io.membership.spring.boot.autoconfigure.internal.node.PropertyRefreshListener;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Import;
 @AutoConfiguration(after = MembershipServiceRegistryAutoConfiguration.class)
 @ConditionalOnClass(EnvironmentChangeEvent.class)
 @ConditionalOnBean(MembershipServiceRegistry.class)
-@Import(Refresh.class)
+@Import(PropertyRefreshListener.class)
 public final class MembershipDiscoveryRefreshAutoConfiguration {
 
 	/**
@@ -25,9 +25,9 @@ public final class MembershipDiscoveryRefreshAutoConfiguration {
 	 * size.
 	 */
 	@Bean("membership.discoveryRefresher")
-	Refresh.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {
-		return new Refresh.Participant("The service description", getClass().getPackageName() + ".DiscoveryRefresher",
-				1, registry::refresh);
+	PropertyRefreshListener.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {
+		return new PropertyRefreshListener.Participant("The service description",
+				getClass().getPackageName() + ".DiscoveryRefresher", 1, registry::refresh);
 	}
 
 }

@@ -1,7 +1,13 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstances;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstanceFilter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstancesConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -35,14 +41,14 @@ public final class MembershipLoadBalancerAutoConfiguration {
 	@Bean("membership.loadBalancerDefaults")
 	static LoadBalancerClientSpecification membershipLoadBalancerDefaults() {
 		return new LoadBalancerClientSpecification("default." + MembershipLoadBalancerAutoConfiguration.class.getName(),
-				new Class<?>[] { CallableInstancesConfiguration.class });
+				new Class<?>[] { ReachableInstancesConfiguration.class });
 	}
 
 	@Bean("membership.loadBalancerCacheEviction")
 	@ConditionalOnMissingBean
-	LoadBalancerCacheEviction membershipLoadBalancerCacheEviction(ListableBeanFactory beanFactory,
-			ContextTimer threads) {
-		return new LoadBalancerCacheEviction(beanFactory, threads.named("membership-load-balancer"));
+	LoadBalancerCacheEvictor membershipLoadBalancerCacheEviction(ListableBeanFactory beanFactory,
+			DelayedTaskScheduler timer) {
+		return new LoadBalancerCacheEvictor(beanFactory, timer.delayedExecutors("membership-load-balancer"));
 	}
 
 	@Bean("membership.ejectedInstances")
@@ -53,8 +59,8 @@ public final class MembershipLoadBalancerAutoConfiguration {
 
 	@Bean("membership.callableInstances")
 	@ConditionalOnMissingBean
-	CallableInstances membershipCallableInstances(Membership membership, EjectedInstances ejected) {
-		return new CallableInstances(membership, MembershipServiceInstance::memberOf, ejected);
+	ReachableInstanceFilter membershipCallableInstances(Membership membership, EjectedInstances ejected) {
+		return new ReachableInstanceFilter(membership, MembershipServiceInstance::memberOf, ejected);
 	}
 
 	@Bean("membership.passiveHealthCheck")
@@ -62,8 +68,8 @@ public final class MembershipLoadBalancerAutoConfiguration {
 	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".passive-health-checks",
 			matchIfMissing = true)
 	PassiveHealthCheck membershipPassiveHealthCheck(Membership membership, ServiceIndex index, EjectedInstances ejected,
-			LoadBalancerCacheEviction eviction) {
-		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, eviction);
+			LoadBalancerCacheEvictor cacheEvictor) {
+		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, cacheEvictor);
 	}
 
 	/** Makes the load balancer prefer the zone that this application registers. */
@@ -73,7 +79,7 @@ public final class MembershipLoadBalancerAutoConfiguration {
 			Environment environment) {
 		String zone = environment.getProperty("spring.cloud.loadbalancer.zone");
 		return new LoadBalancerZoneConfig(
-				StringUtils.hasText(zone) ? zone : new LocalService(properties, environment).zone());
+				StringUtils.hasText(zone) ? zone : new LocalServiceDescriber(properties, environment).zone());
 	}
 
 }

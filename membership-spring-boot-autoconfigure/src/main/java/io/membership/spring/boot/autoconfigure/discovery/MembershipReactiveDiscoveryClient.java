@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.List;
 import java.util.function.Supplier;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
@@ -45,9 +46,9 @@ public final class MembershipReactiveDiscoveryClient implements ReactiveDiscover
 	/**
 	 * Moves the lookup off the subscriber's thread during startup, when it may block.
 	 */
-	private <T> Flux<T> find(Supplier<List<T>> question) {
-		Flux<T> answer = Flux.defer(() -> Flux.fromIterable(question.get()));
-		return Flux.defer(() -> this.lookup.mayWait() ? answer.subscribeOn(Schedulers.boundedElastic()) : answer);
+	private <T> Flux<T> find(Supplier<List<T>> query) {
+		Flux<T> result = Flux.defer(() -> Flux.fromIterable(query.get()));
+		return Flux.defer(() -> this.lookup.mayBlock() ? result.subscribeOn(Schedulers.boundedElastic()) : result);
 	}
 
 	@Override

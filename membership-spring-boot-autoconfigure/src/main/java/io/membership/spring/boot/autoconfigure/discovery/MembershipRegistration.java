@@ -19,19 +19,19 @@ public final class MembershipRegistration implements Registration {
 
 	private final Membership membership;
 
-	private final LocalService service;
+	private final LocalServiceDescriber describer;
 
-	MembershipRegistration(Membership membership, LocalService service) {
+	MembershipRegistration(Membership membership, LocalServiceDescriber describer) {
 		this.membership = membership;
-		this.service = service;
+		this.describer = describer;
 	}
 
-	LocalService service() {
-		return this.service;
+	LocalServiceDescriber describer() {
+		return this.describer;
 	}
 
 	private MembershipServiceInstance instance() {
-		return new MembershipServiceInstance(this.membership.myself().uri(), this.service.describe(ServiceState.UP));
+		return new MembershipServiceInstance(this.membership.myself().uri(), this.describer.describe(ServiceState.UP));
 	}
 
 	/**
@@ -44,7 +44,7 @@ public final class MembershipRegistration implements Registration {
 
 	@Override
 	public String getServiceId() {
-		return this.service.service();
+		return this.describer.serviceId();
 	}
 
 	@Override
@@ -85,9 +85,9 @@ public final class MembershipRegistration implements Registration {
 
 			@Override
 			public @Nullable String put(String name, @Nullable String value) {
-				String before = get(name);
-				MembershipRegistration.this.service.addMetadata(name, value);
-				return before;
+				String previous = get(name);
+				MembershipRegistration.this.describer.addMetadata(name, value);
+				return previous;
 			}
 
 		};

@@ -4,6 +4,7 @@ import java.util.Locale;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.discovery.registration.UnsupportedServiceStatusException;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 
 	private final Membership membership;
 
-	private final LocalService service;
+	private final LocalServiceDescriber describer;
 
 	private boolean registered;
 
@@ -31,9 +32,9 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 
 	private boolean outOfService;
 
-	MembershipServiceRegistry(Membership membership, LocalService service) {
+	MembershipServiceRegistry(Membership membership, LocalServiceDescriber describer) {
 		this.membership = membership;
-		this.service = service;
+		this.describer = describer;
 	}
 
 	/**
@@ -43,7 +44,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	 */
 	@Override
 	public synchronized void register(@Nullable MembershipRegistration registration) {
-		tell(state(this.ready, this.outOfService));
+		publish(state(this.ready, this.outOfService));
 		this.registered = true;
 	}
 
@@ -73,10 +74,10 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	 */
 	@Override
 	public synchronized void setStatus(MembershipRegistration registration, String status) {
-		change(this.ready, switch (status.strip().toUpperCase(Locale.ROOT)) {
+		updateState(this.ready, switch (status.strip().toUpperCase(Locale.ROOT)) {
 			case "OUT_OF_SERVICE" -> true;
 			case "UP" -> false;
-			default -> throw new UnknownStatusException(status);
+			default -> throw new UnsupportedServiceStatusException(status);
 		});
 	}
 
@@ -94,7 +95,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 
 	/** Sets whether the application is ready to accept traffic. */
 	synchronized void setReady(boolean ready) {
-		change(ready, this.outOfService);
+		updateState(ready, this.outOfService);
 	}
 
 	/**
@@ -103,30 +104,30 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	 * packet; the previous properties then remain in effect
 	 */
 	synchronized void refresh() {
-		MembershipDiscoveryProperties before = this.service.properties();
+		MembershipDiscoveryProperties previous = this.describer.properties();
 		try {
-			this.service.use(this.service.read());
-			ServiceDescription description = this.service.describe(state(this.ready, this.outOfService));
+			this.describer.setProperties(this.describer.rebindProperties());
+			ServiceDescription description = this.describer.describe(state(this.ready, this.outOfService));
 			if (this.registered) {
-				description.tell(this.membership);
+				description.publishTo(this.membership);
 			}
 		}
 		catch (RuntimeException ex) {
-			this.service.use(before);
+			this.describer.setProperties(previous);
 			throw ex;
 		}
 	}
 
-	private void change(boolean readyNow, boolean outOfServiceNow) {
+	private void updateState(boolean newReady, boolean newOutOfService) {
 		if (this.registered) {
-			tell(state(readyNow, outOfServiceNow));
+			publish(state(newReady, newOutOfService));
 		}
-		this.ready = readyNow;
-		this.outOfService = outOfServiceNow;
+		this.ready = newReady;
+		this.outOfService = newOutOfService;
 	}
 
-	private void tell(ServiceState state) {
-		this.service.describe(state).tell(this.membership);
+	private void publish(ServiceState state) {
+		this.describer.describe(state).publishTo(this.membership);
 	}
 
 	private static ServiceState state(boolean ready, boolean outOfService) {

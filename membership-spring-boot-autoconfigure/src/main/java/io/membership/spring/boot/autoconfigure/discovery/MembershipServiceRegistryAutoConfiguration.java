@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 
 import org.springframework.aop.support.AopUtils;
@@ -36,22 +37,22 @@ import org.springframework.core.env.Environment;
 public final class MembershipServiceRegistryAutoConfiguration {
 
 	@Bean("membership.localService")
-	LocalService membershipLocalService(MembershipDiscoveryProperties properties, Environment environment) {
-		return new LocalService(properties, environment);
+	LocalServiceDescriber membershipLocalService(MembershipDiscoveryProperties properties, Environment environment) {
+		return new LocalServiceDescriber(properties, environment);
 	}
 
 	@Bean("membership.registration")
 	@Fallback
 	@ConditionalOnMissingBean
-	MembershipRegistration membershipRegistration(Membership membership, LocalService service) {
-		return new MembershipRegistration(membership, service);
+	MembershipRegistration membershipRegistration(Membership membership, LocalServiceDescriber describer) {
+		return new MembershipRegistration(membership, describer);
 	}
 
 	@Bean("membership.serviceRegistry")
 	@Fallback
 	@ConditionalOnMissingBean
-	MembershipServiceRegistry membershipServiceRegistry(Membership membership, LocalService service) {
-		return new MembershipServiceRegistry(membership, service);
+	MembershipServiceRegistry membershipServiceRegistry(Membership membership, LocalServiceDescriber describer) {
+		return new MembershipServiceRegistry(membership, describer);
 	}
 
 	@Bean("membership.autoServiceRegistration")
@@ -66,13 +67,13 @@ public final class MembershipServiceRegistryAutoConfiguration {
 		return new MembershipAutoServiceRegistration(registry, registration, context,
 				membershipProperties.getLifecycle().getPhase(),
 				lifecycles.orderedStream()
-					.filter(MembershipServiceRegistryAutoConfiguration::isForAnyOrOurs)
-					.map(MembershipServiceRegistryAutoConfiguration::generic)
+					.filter(MembershipServiceRegistryAutoConfiguration::supportsMembershipRegistration)
+					.map(MembershipServiceRegistryAutoConfiguration::asGenericLifecycle)
 					.toList());
 	}
 
 	/** Excludes callbacks that are declared for another registry's registration type. */
-	private static boolean isForAnyOrOurs(RegistrationLifecycle<?> lifecycle) {
+	private static boolean supportsMembershipRegistration(RegistrationLifecycle<?> lifecycle) {
 		Class<?> type = ResolvableType.forClass(RegistrationLifecycle.class, AopUtils.getTargetClass(lifecycle))
 			.getGeneric()
 			.resolve(Registration.class);
@@ -80,7 +81,7 @@ public final class MembershipServiceRegistryAutoConfiguration {
 	}
 
 	@SuppressWarnings("unchecked") // incompatible callbacks were filtered out
-	private static RegistrationLifecycle<Registration> generic(RegistrationLifecycle<?> lifecycle) {
+	private static RegistrationLifecycle<Registration> asGenericLifecycle(RegistrationLifecycle<?> lifecycle) {
 		return (RegistrationLifecycle<Registration>) lifecycle;
 	}
 

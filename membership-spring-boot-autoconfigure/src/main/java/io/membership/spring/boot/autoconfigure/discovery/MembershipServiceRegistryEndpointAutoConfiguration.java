@@ -24,10 +24,11 @@ public final class MembershipServiceRegistryEndpointAutoConfiguration {
 
 	@Bean("membership.sharedStatusPostProcessor")
 	@ConditionalOnMissingBean
-	@RegisterReflection(classes = SharedStatusEndpoint.class, memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
-	static SharedStatusPostProcessor membershipSharedStatusPostProcessor(ObjectProvider<ServiceRegistry<?>> preferred,
-			ObjectProvider<MembershipServiceRegistry> registry, ObjectProvider<MembershipRegistration> registration) {
-		return new SharedStatusPostProcessor(preferred, registry, registration);
+	@RegisterReflection(classes = DualRegistryEndpoint.class, memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
+	static DualRegistryEndpointPostProcessor membershipSharedStatusPostProcessor(
+			ObjectProvider<ServiceRegistry<?>> preferred, ObjectProvider<MembershipServiceRegistry> registry,
+			ObjectProvider<MembershipRegistration> registration) {
+		return new DualRegistryEndpointPostProcessor(preferred, registry, registration);
 	}
 
 }

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.discovery.prometheus.PrometheusScrapeTargets;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -25,7 +26,7 @@ public final class MembershipTargetsEndpointAutoConfiguration {
 	@Bean("membership.targetsEndpoint")
 	@ConditionalOnMissingBean
 	MembershipTargetsEndpoint membershipTargetsEndpoint(Membership membership) {
-		return new MembershipTargetsEndpoint(membership, new ScrapeTargets(membership));
+		return new MembershipTargetsEndpoint(membership, new PrometheusScrapeTargets(membership));
 	}
 
 }

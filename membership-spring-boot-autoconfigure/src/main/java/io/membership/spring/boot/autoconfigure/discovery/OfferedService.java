@@ -33,7 +33,7 @@ public record OfferedService(String name, @Nullable String version, @Nullable St
 	public static @Nullable OfferedService of(Member member) {
 		ServiceDescription service = ServiceDescription.of(member);
 		return (service != null) ? new OfferedService(service.service(), service.version(), service.zone(),
-				ServiceDescription.startOf(member), service.application(member.uri()).link(),
+				ServiceDescription.startTimeOf(member), service.application(member.uri()).link(),
 				service.actuator(member.uri()).link()) : null;
 	}
 

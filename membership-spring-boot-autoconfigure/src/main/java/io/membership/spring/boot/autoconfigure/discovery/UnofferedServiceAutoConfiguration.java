@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.discovery.registration.MissingSpringCloudWarning;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -28,8 +29,8 @@ public final class UnofferedServiceAutoConfiguration {
 	@Lazy(false)
 	@ConditionalOnMissingBean
 	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
-	UnofferedServiceWarning membershipUnofferedServiceWarning(Membership membership) {
-		UnofferedServiceWarning warning = new UnofferedServiceWarning();
+	MissingSpringCloudWarning membershipUnofferedServiceWarning(Membership membership) {
+		MissingSpringCloudWarning warning = new MissingSpringCloudWarning();
 		membership.subscribe(warning);
 		return warning;
 	}

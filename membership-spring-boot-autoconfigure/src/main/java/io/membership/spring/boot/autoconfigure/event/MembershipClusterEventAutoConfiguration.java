@@ -4,9 +4,9 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.PayloadMapperAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
-import io.membership.spring.boot.autoconfigure.internal.trace.TraceReaders;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.TraceSupportAnnouncer;
 import io.membership.spring.boot.event.ClusterEvent;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -27,38 +27,40 @@ import org.springframework.context.support.AbstractApplicationContext;
  */
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)
-@ConditionalOnMissingBean(EventSender.class)
-@Import({ MeshTracing.class, Tally.Counting.class })
+@ConditionalOnMissingBean(ClusterEventSender.class)
+@Import({ ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
 public final class MembershipClusterEventAutoConfiguration {
 
 	@Bean("membership.eventTypes")
-	EventTypes membershipEventTypes(ApplicationContext context) {
-		return new EventTypes(context);
+	ClusterEventTypeRegistry membershipEventTypes(ApplicationContext context) {
+		return new ClusterEventTypeRegistry(context);
 	}
 
 	@Bean("membership.deafListeners")
-	DeafListeners membershipDeafListeners(AbstractApplicationContext context, EventTypes types) {
-		return new DeafListeners(context, types);
+	ClusterEventListenerValidator membershipDeafListeners(AbstractApplicationContext context,
+			ClusterEventTypeRegistry types) {
+		return new ClusterEventListenerValidator(context, types);
 	}
 
 	@Bean("membership.traceReaders")
 	@Lazy(false)
-	TraceReaders membershipTraceReaders(Membership membership, MeshTracing tracing) {
-		return new TraceReaders(membership, tracing);
+	TraceSupportAnnouncer membershipTraceReaders(Membership membership, ClusterTracing tracing) {
+		return new TraceSupportAnnouncer(membership, tracing);
 	}
 
 	@Bean("membership.eventSender")
 	@Lazy(false)
-	EventSender membershipEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, EventTypes types, MeshTracing tracing) {
-		return new EventSender(membership, mapper, context, types, tracing);
+	ClusterEventSender membershipEventSender(ObjectProvider<Membership> membership,
+			ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, ClusterEventTypeRegistry types,
+			ClusterTracing tracing) {
+		return new ClusterEventSender(membership, mapper, context, types, tracing);
 	}
 
 	@Bean("membership.eventReceiver")
 	@Lazy(false)
-	EventReceiver membershipEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, EventTypes types, MeshTracing tracing) {
-		return new EventReceiver(membership, mapper, context, types, tracing);
+	ClusterEventReceiver membershipEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
+			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterTracing tracing) {
+		return new ClusterEventReceiver(membership, mapper, context, types, tracing);
 	}
 
 }

@@ -4,8 +4,20 @@ import javax.sql.DataSource;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingTransactionListener;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveBeanPostProcessor;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveHealthIndicator;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveMetrics;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveRuntimeHints;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JdbcExclusiveWork;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JobShutdownListener;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.SessionLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.BatchJobRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.ModulithPublicationRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
@@ -49,8 +61,8 @@ public final class MembershipExclusiveAutoConfiguration {
 	}
 
 	@Bean("membership.exclusiveInChildrenCheck")
-	static ExclusiveInChildren.Check membershipExclusiveInChildrenCheck() {
-		return new ExclusiveInChildren.Check();
+	static ExclusiveChildContextInitializer.ChildContextValidator membershipExclusiveInChildrenCheck() {
+		return new ExclusiveChildContextInitializer.ChildContextValidator();
 	}
 
 	/**
@@ -61,67 +73,67 @@ public final class MembershipExclusiveAutoConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)
 	@EnableConfigurationProperties(MembershipExclusiveProperties.class)
-	@Import(MeshTracing.class)
+	@Import(ClusterTracing.class)
 	@ImportRuntimeHints(ExclusiveRuntimeHints.class)
-	static class Judge {
+	static class JdbcLockConfiguration {
 
 		@Bean("membership.transactionGuardInstaller")
-		static TransactionGuard.Installer membershipTransactionGuardInstaller() {
-			return new TransactionGuard.Installer();
+		static FencingTransactionListener.Installer membershipTransactionGuardInstaller() {
+			return new FencingTransactionListener.Installer();
 		}
 
 		@Bean(name = "membership.exclusiveWork", destroyMethod = "stop")
 		@Fallback
 		JdbcExclusiveWork membershipExclusiveWork(ConfigurableListableBeanFactory beans,
-				MembershipExclusiveProperties properties, Environment environment, MeshTracing tracing) {
-			properties.check();
+				MembershipExclusiveProperties properties, Environment environment, ClusterTracing tracing) {
+			properties.validate();
 			return new JdbcExclusiveWork(beans, properties::toSettings,
 					environment.getProperty("spring.application.name", "application"), tracing,
 					beans.getBeanProvider(MonotonicClock.class).getIfAvailable(() -> MonotonicClock.SYSTEM));
 		}
 
 		@Bean("membership.exclusiveScheduler")
-		ApplicationScheduler membershipExclusiveScheduler(BeanFactory beans) {
+		SchedulerAccessor membershipExclusiveScheduler(BeanFactory beans) {
 			return beans.getBean(JdbcExclusiveWork.class).scheduler();
 		}
 
 		@Bean("membership.exclusiveShutdownListener")
-		ShutdownListener membershipExclusiveShutdownListener(ApplicationContext context) {
-			return new ShutdownListener(context);
+		JobShutdownListener membershipExclusiveShutdownListener(ApplicationContext context) {
+			return new JobShutdownListener(context);
 		}
 
 		@Bean("membership.sessionSpan")
-		SessionSpan membershipSessionSpan(BeanFactory beans) {
-			return new SessionSpan(() -> beans.getBean(JdbcExclusiveWork.class));
+		SessionLifecycle membershipSessionSpan(BeanFactory beans) {
+			return new SessionLifecycle(() -> beans.getBean(JdbcExclusiveWork.class));
 		}
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(name = "org.springframework.batch.core.launch.JobOperator")
 		@ConditionalOnMembershipSwitch(name = "membership.exclusive.inherit-batch-jobs")
-		static class BatchJobs {
+		static class BatchRecoveryConfiguration {
 
 			@Bean("membership.batchHeir")
-			static BatchHeir membershipBatchHeir(ListableBeanFactory beans) {
-				return new BatchHeir(beans);
+			static BatchJobRecovery membershipBatchHeir(ListableBeanFactory beans) {
+				return new BatchJobRecovery(beans);
 			}
 
 		}
 
 		@Configuration(proxyBeanMethods = false)
-		@ConditionalOnClass(name = ModulithHeir.REPOSITORY)
+		@ConditionalOnClass(name = ModulithPublicationRecovery.REPOSITORY)
 		@ConditionalOnMembershipSwitch(name = "membership.exclusive.inherit-event-publications")
-		static class EventPublications {
+		static class ModulithRecoveryConfiguration {
 
 			@Bean("membership.modulithHeir")
-			static ModulithHeir membershipModulithHeir(ListableBeanFactory beans) {
-				return new ModulithHeir(beans);
+			static ModulithPublicationRecovery membershipModulithHeir(ListableBeanFactory beans) {
+				return new ModulithPublicationRecovery(beans);
 			}
 
 		}
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(MeterBinder.class)
-		static class WithMeters {
+		static class MetricsConfiguration {
 
 			@Bean("membership.exclusiveMetrics")
 			ExclusiveMetrics membershipExclusiveMetrics(BeanFactory beans) {
@@ -134,7 +146,7 @@ public final class MembershipExclusiveAutoConfiguration {
 		@ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
 		@ConditionalOnBean(DataSource.class)
 		@ConditionalOnEnabledHealthIndicator("membership")
-		static class WithHealth {
+		static class HealthConfiguration {
 
 			@Bean
 			@ConditionalOnMissingBean(name = "membershipExclusiveHealthIndicator")
@@ -148,7 +160,7 @@ public final class MembershipExclusiveAutoConfiguration {
 		@ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 		@ConditionalOnBean(DataSource.class)
 		@ConditionalOnAvailableEndpoint(MembershipExclusiveEndpoint.class)
-		static class WithEndpoint {
+		static class EndpointConfiguration {
 
 			@Bean("membership.exclusiveEndpoint")
 			@ConditionalOnMissingBean

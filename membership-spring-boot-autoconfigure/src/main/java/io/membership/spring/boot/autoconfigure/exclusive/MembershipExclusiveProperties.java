@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.time.Duration;
 
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +144,7 @@ public class MembershipExclusiveProperties {
 				this.dataSource, this.initializeSchema, this.tablePrefix);
 	}
 
-	void check() {
+	void validate() {
 		if (this.lease.compareTo(Duration.ofSeconds(3)) < 0 || this.lease.compareTo(Duration.ofDays(1)) > 0) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".lease", this.lease, "It is out of range",
 					"Use 3s to 1d.");

@@ -32,9 +32,9 @@ public final class MembershipGrpcAutoConfiguration {
 
 	@Bean("membership.grpcPort")
 	@ConditionalOnMissingBean
-	@ConditionalOnMembershipSwitch(name = GrpcPort.PROPERTY)
-	GrpcPort membershipGrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
-		return new GrpcPort(registry, registration);
+	@ConditionalOnMembershipSwitch(name = GrpcPortPublisher.PROPERTY)
+	GrpcPortPublisher membershipGrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
+		return new GrpcPortPublisher(registry, registration);
 	}
 
 	/**
@@ -43,9 +43,9 @@ public final class MembershipGrpcAutoConfiguration {
 	 */
 	@Bean("membership.grpcTargets")
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	<T extends ManagedChannelBuilder<T>> MeshTargets<T> membershipGrpcTargets(Membership membership,
+	<T extends ManagedChannelBuilder<T>> MembershipNameResolverProvider<T> membershipGrpcTargets(Membership membership,
 			MembershipDiscoveryProperties properties, Environment environment) {
-		return new MeshTargets<>(membership, properties.isIncludeSuspects(), environment);
+		return new MembershipNameResolverProvider<>(membership, properties.isIncludeSuspects(), environment);
 	}
 
 }

@@ -8,7 +8,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipState;
-import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
+import io.membership.spring.boot.autoconfigure.internal.MemberStatusCounts;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -33,13 +33,13 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 	 * The number of protocol periods by which the next period may be late before the
 	 * protocol counts as stalled.
 	 */
-	private static final int PERIODS = 2;
+	private static final int MAX_LATE_PERIODS = 2;
 
 	/**
 	 * The minimum stall threshold. With a period of a few milliseconds, a normal JVM
 	 * pause would otherwise be reported as a stall.
 	 */
-	private static final Duration SHORTEST_LIMIT = Duration.ofMillis(500);
+	private static final Duration MIN_STALL_THRESHOLD = Duration.ofMillis(500);
 
 	private final Membership membership;
 
@@ -56,9 +56,9 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 	protected void doHealthCheck(Health.Builder builder) {
 		MembershipState state = this.membership.state();
 		Member self = this.membership.myself();
-		String problem = problem(state, self);
-		if (problem != null) {
-			builder.outOfService().withDetail("reason", problem);
+		String reason = outOfServiceReason(state, self);
+		if (reason != null) {
+			builder.outOfService().withDetail("reason", reason);
 		}
 		else if (state.unansweredFor() != null) {
 			builder.unknown()
@@ -69,7 +69,7 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 			builder.up();
 		}
 		builder.withDetail("uri", self.uri().toString())
-			.withDetail("members", StatusCounts.of(this.membership.members().values()))
+			.withDetail("members", MemberStatusCounts.of(this.membership.members().values()))
 			.withDetail("failures", state.failures());
 		Duration sinceLastPeriod = state.sinceLastPeriod();
 		if (sinceLastPeriod != null) {
@@ -77,11 +77,11 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 		}
 	}
 
-	private @Nullable String problem(MembershipState state, Member self) {
+	private @Nullable String outOfServiceReason(MembershipState state, Member self) {
 		if (!state.running()) {
 			return "this node has not started or has left the cluster";
 		}
-		if (isLate(state)) {
+		if (isStalled(state)) {
 			return "the protocol is stalled: no protocol period has started for " + state.sinceLastPeriod();
 		}
 		if (self.status() != MemberStatus.ALIVE && self.status() != MemberStatus.SUSPECT) {
@@ -93,11 +93,12 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 		return null;
 	}
 
-	private boolean isLate(MembershipState state) {
+	private boolean isStalled(MembershipState state) {
 		Duration period = this.membership.options().protocolPeriod();
-		Duration limit = ((state.period() != null) ? state.period() : period).plus(period.multipliedBy(PERIODS));
-		if (limit.compareTo(SHORTEST_LIMIT) < 0) {
-			limit = SHORTEST_LIMIT;
+		Duration limit = ((state.period() != null) ? state.period() : period)
+			.plus(period.multipliedBy(MAX_LATE_PERIODS));
+		if (limit.compareTo(MIN_STALL_THRESHOLD) < 0) {
+			limit = MIN_STALL_THRESHOLD;
 		}
 		return state.sinceLastPeriod() != null && state.sinceLastPeriod().compareTo(limit) > 0;
 	}

@@ -16,7 +16,7 @@ import org.springframework.boot.health.autoconfigure.actuate.endpoint.Availabili
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.inRange;
+import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.requireInRange;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that creates a
@@ -26,20 +26,20 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, AvailabilityProbesAutoConfiguration.class })
 @ConditionalOnClass({ HealthIndicator.class, HealthEndpointGroups.class })
 @ConditionalOnBean(Membership.class)
-@ConditionalOnProperty(MembershipReadinessAutoConfiguration.MINIMUM)
+@ConditionalOnProperty(MembershipReadinessAutoConfiguration.MINIMUM_MEMBERS_PROPERTY)
 @EnableConfigurationProperties(MembershipReadinessProperties.class)
 public final class MembershipReadinessAutoConfiguration {
 
-	static final String MINIMUM = MembershipReadinessProperties.PREFIX + ".minimum-members";
+	static final String MINIMUM_MEMBERS_PROPERTY = MembershipReadinessProperties.PREFIX + ".minimum-members";
 
 	/** The contributor name that Spring Boot derives from the bean name. */
-	private static final String CONTRIBUTOR = "membershipReadiness";
+	private static final String CONTRIBUTOR_NAME = "membershipReadiness";
 
 	@Bean
-	@ConditionalOnMissingBean(name = { CONTRIBUTOR + "HealthIndicator", CONTRIBUTOR + "HealthContributor" })
+	@ConditionalOnMissingBean(name = { CONTRIBUTOR_NAME + "HealthIndicator", CONTRIBUTOR_NAME + "HealthContributor" })
 	MembershipReadinessHealthIndicator membershipReadinessHealthContributor(Membership membership,
 			MembershipReadinessProperties properties) {
-		int minimum = inRange(MINIMUM, properties.getMinimumMembers(), Integer.MAX_VALUE,
+		int minimum = requireInRange(MINIMUM_MEMBERS_PROPERTY, properties.getMinimumMembers(), Integer.MAX_VALUE,
 				"Use 1 or more (the count includes this node), or remove the property to disable the check.");
 		return new MembershipReadinessHealthIndicator(membership, minimum, properties.isRevocable());
 	}
@@ -51,7 +51,7 @@ public final class MembershipReadinessAutoConfiguration {
 	 */
 	@Bean
 	HealthEndpointGroupsPostProcessor membershipReadinessGroupsPostProcessor() {
-		return (groups) -> new ReadinessGroups(groups, CONTRIBUTOR);
+		return (groups) -> new ReadinessHealthEndpointGroups(groups, CONTRIBUTOR_NAME);
 	}
 
 }

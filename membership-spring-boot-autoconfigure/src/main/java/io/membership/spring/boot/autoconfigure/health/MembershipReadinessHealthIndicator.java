@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
+import io.membership.spring.boot.autoconfigure.internal.MemberStatusCounts;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -27,7 +27,7 @@ public class MembershipReadinessHealthIndicator extends AbstractHealthIndicator 
 
 	private final boolean revocable;
 
-	private volatile boolean reached;
+	private volatile boolean minimumReached;
 
 	/**
 	 * Creates an indicator.
@@ -46,10 +46,10 @@ public class MembershipReadinessHealthIndicator extends AbstractHealthIndicator 
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-		long alive = StatusCounts.of(this.membership, MemberStatus.ALIVE);
-		boolean kept = this.reached && !this.revocable && this.membership.state().running();
-		this.reached = alive >= this.minimum || kept;
-		(this.reached ? builder.up() : builder.outOfService()).withDetail("alive", alive)
+		long alive = MemberStatusCounts.of(this.membership, MemberStatus.ALIVE);
+		boolean staysReady = this.minimumReached && !this.revocable && this.membership.state().running();
+		this.minimumReached = alive >= this.minimum || staysReady;
+		(this.minimumReached ? builder.up() : builder.outOfService()).withDetail("alive", alive)
 			.withDetail("minimum", this.minimum);
 	}
 

@@ -13,7 +13,7 @@ import org.springframework.util.ClassUtils;
  */
 public final class CurrentTransaction {
 
-	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
+	private static final boolean SPRING_TX_PRESENT = ClassUtils.isPresent(
 			"org.springframework.transaction.event.TransactionalApplicationListener",
 			CurrentTransaction.class.getClassLoader());
 
@@ -30,7 +30,7 @@ public final class CurrentTransaction {
 	 * event.
 	 */
 	public static boolean existsFor(Object source) {
-		return TRANSACTIONS && Transactions.isActive(source);
+		return SPRING_TX_PRESENT && SpringTxDelegate.isActive(source);
 	}
 
 	/**
@@ -39,14 +39,14 @@ public final class CurrentTransaction {
 	 */
 	public static void afterCommit(Object source, Runnable task) {
 		if (existsFor(source)) {
-			Transactions.await(source, task);
+			SpringTxDelegate.runAfterCommit(source, task);
 		}
 		else {
 			task.run();
 		}
 	}
 
-	public static boolean mayWrite() {
+	public static boolean isWritable() {
 		return exists() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
 	}
 
@@ -56,7 +56,7 @@ public final class CurrentTransaction {
 	 */
 	public static void ifOutcomeUnknown(Runnable task) {
 		if (exists()) {
-			FailedCommit.register(task);
+			UnknownOutcomeSynchronization.register(task);
 		}
 	}
 
@@ -65,7 +65,7 @@ public final class CurrentTransaction {
 	 * with a rollback, which can succeed on a new connection without undoing anything. A
 	 * reported rollback is therefore reliable only if no commit was attempted.
 	 */
-	private static final class FailedCommit implements TransactionSynchronization {
+	private static final class UnknownOutcomeSynchronization implements TransactionSynchronization {
 
 		private final Runnable task;
 
@@ -73,12 +73,12 @@ public final class CurrentTransaction {
 
 		private boolean isRollingBack;
 
-		private FailedCommit(Runnable task) {
+		private UnknownOutcomeSynchronization(Runnable task) {
 			this.task = task;
 		}
 
 		static void register(Runnable task) {
-			TransactionSynchronizationManager.registerSynchronization(new FailedCommit(task));
+			TransactionSynchronizationManager.registerSynchronization(new UnknownOutcomeSynchronization(task));
 		}
 
 		@Override
@@ -105,14 +105,14 @@ public final class CurrentTransaction {
 	}
 
 	/** Isolates the references to {@code spring-tx}, which is an optional dependency. */
-	private static final class Transactions {
+	private static final class SpringTxDelegate {
 
 		static boolean isActive(Object source) {
 			return source instanceof TransactionContext || (TransactionSynchronizationManager.isSynchronizationActive()
 					&& TransactionSynchronizationManager.isActualTransactionActive());
 		}
 
-		static void await(Object source, Runnable task) {
+		static void runAfterCommit(Object source, Runnable task) {
 			TransactionalApplicationListener.<Runnable>forPayload(Runnable::run)
 				.onApplicationEvent(new PayloadApplicationEvent<>(source, task));
 		}

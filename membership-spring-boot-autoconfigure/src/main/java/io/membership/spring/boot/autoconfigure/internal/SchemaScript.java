@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+
 import javax.sql.DataSource;
 
 import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
@@ -45,7 +46,7 @@ public final class SchemaScript {
 		return this.resource.exists();
 	}
 
-	public boolean isWanted(DatabaseInitializationMode mode) {
+	public boolean shouldRun(DatabaseInitializationMode mode) {
 		return mode == DatabaseInitializationMode.ALWAYS
 				|| (mode == DatabaseInitializationMode.EMBEDDED && isInMemory());
 	}
@@ -65,9 +66,9 @@ public final class SchemaScript {
 	 * Runs the script after replacing the default table name or prefix with the
 	 * configured one.
 	 */
-	public void run(String usual, String name) {
+	public void run(String defaultName, String configuredName) {
 		try {
-			String sql = this.resource.getContentAsString(StandardCharsets.UTF_8).replace(usual, name);
+			String sql = this.resource.getContentAsString(StandardCharsets.UTF_8).replace(defaultName, configuredName);
 			new ResourceDatabasePopulator(new ByteArrayResource(sql.getBytes(StandardCharsets.UTF_8)))
 				.execute(this.dataSource);
 		}

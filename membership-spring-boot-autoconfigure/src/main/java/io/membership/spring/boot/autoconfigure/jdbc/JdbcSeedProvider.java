@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import io.membership.MemberUri;
 import io.membership.Seed;
 import io.membership.SeedProvider;
-import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,77 +39,77 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	 * The age at which a row is deleted. It is long enough that a node whose clock is
 	 * hours ahead does not delete the rows of running nodes.
 	 */
-	static final Duration REMOVAL = Duration.ofDays(1);
+	static final Duration RETENTION = Duration.ofDays(1);
 
-	private static final long PATIENCE = TimeUnit.SECONDS.toMillis(1);
+	private static final long REMOVAL_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(1);
 
 	private static final Logger logger = LoggerFactory.getLogger(JdbcSeedProvider.class);
 
 	private final SeedTable table;
 
-	private final SeedTableSchema schema;
+	private final SeedTableInitializer schema;
 
-	private final String mesh;
+	private final String clusterName;
 
-	private final Set<String> meshes;
+	private final Set<String> acceptedClusterNames;
 
-	private final Supplier<MemberUri> self;
+	private final Supplier<MemberUri> localUri;
 
 	private final Clock clock;
 
 	/**
 	 * The URI that this node has registered, or {@code null} before the first lookup.
 	 */
-	private volatile @Nullable MemberUri entry;
+	private volatile @Nullable MemberUri registeredUri;
 
 	/**
 	 * Creates a provider, which does not connect until the first lookup.
 	 * @param table the table in which nodes register
 	 * @param schema creates the table if it is missing
-	 * @param mesh the name of this node's cluster
-	 * @param meshes the names of all clusters whose members may be seeds
-	 * @param self supplies this node's current URI
+	 * @param clusterName the name of this node's cluster
+	 * @param acceptedClusterNames the names of all clusters whose members may be seeds
+	 * @param localUri supplies this node's current URI
 	 * @param clock the clock for the age of rows
 	 */
-	JdbcSeedProvider(SeedTable table, SeedTableSchema schema, String mesh, Set<String> meshes, Supplier<MemberUri> self,
-			Clock clock) {
+	JdbcSeedProvider(SeedTable table, SeedTableInitializer schema, String clusterName, Set<String> acceptedClusterNames,
+			Supplier<MemberUri> localUri, Clock clock) {
 		this.table = table;
 		this.schema = schema;
-		this.mesh = mesh;
-		this.meshes = Set.copyOf(meshes);
-		this.self = self;
+		this.clusterName = clusterName;
+		this.acceptedClusterNames = Set.copyOf(acceptedClusterNames);
+		this.localUri = localUri;
 		this.clock = clock;
 	}
 
 	@Override
 	public Collection<Seed> seeds() {
 		try {
-			return exchange();
+			return registerAndRead();
 		}
 		catch (BadSqlGrammarException | UncategorizedSQLException ex) {
 			// SQL Server's driver reports a missing table as an uncategorized exception
 			this.schema.create(ex);
-			return exchange();
+			return registerAndRead();
 		}
 	}
 
-	private Collection<Seed> exchange() {
+	private Collection<Seed> registerAndRead() {
 		long now = this.clock.millis();
-		MemberUri current = this.self.get();
-		MemberUri before = this.entry;
-		boolean isNew = this.table.renew(this.mesh, current.toString(), now);
-		this.entry = current;
-		if (before != null && !before.equals(current)) {
-			this.table.remove(this.mesh, before.toString());
+		MemberUri current = this.localUri.get();
+		MemberUri previous = this.registeredUri;
+		boolean isNew = this.table.renew(this.clusterName, current.toString(), now);
+		this.registeredUri = current;
+		if (previous != null && !previous.equals(current)) {
+			this.table.remove(this.clusterName, previous.toString());
 		}
 		if (isNew) {
-			this.table.removeOlderThan(now - REMOVAL.toMillis());
+			this.table.removeOlderThan(now - RETENTION.toMillis());
 		}
-		List<Seed> seeds = this.table.seeds(this.meshes, now - EXPIRY.toMillis())
+		List<Seed> seeds = this.table.findUris(this.acceptedClusterNames, now - EXPIRY.toMillis())
 			.stream()
-			.flatMap(this::parsed)
+			.flatMap(this::parse)
 			.toList();
-		if (before == null) {
+		if (previous == null) {
 			logger.info("Registered this node in the seed {}: otherNodes={}", this.table,
 					seeds.stream().filter((seed) -> !seed.equals(current)).count());
 		}
@@ -117,7 +117,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	}
 
 	/** Parses a row, and skips an invalid one so that the other rows remain usable. */
-	private Stream<Seed> parsed(String text) {
+	private Stream<Seed> parse(String text) {
 		try {
 			return Stream.of(Seed.parse(text));
 		}
@@ -133,17 +133,18 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	 */
 	@Override
 	public void destroy() throws InterruptedException {
-		MemberUri last = this.entry;
+		MemberUri last = this.registeredUri;
 		if (last != null) {
-			Thread removal = ContextTimer.daemon(() -> remove(last), "membership-" + last.port() + "-jdbc");
+			Thread removal = DelayedTaskScheduler.newDaemonThread(() -> remove(last),
+					"membership-" + last.port() + "-jdbc");
 			removal.start();
-			removal.join(PATIENCE);
+			removal.join(REMOVAL_TIMEOUT_MILLIS);
 		}
 	}
 
 	private void remove(MemberUri last) {
 		try {
-			this.table.remove(this.mesh, last.toString());
+			this.table.remove(this.clusterName, last.toString());
 		}
 		catch (DataAccessException ex) {
 			logger.debug("Could not delete this node's row from the {}. The row will expire.", this.table, ex);

@@ -3,12 +3,13 @@ package io.membership.spring.boot.autoconfigure.jdbc;
 import java.time.Clock;
 import java.util.LinkedHashSet;
 import java.util.Set;
+
 import javax.sql.DataSource;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.DataSourceChoice;
+import io.membership.spring.boot.autoconfigure.internal.DataSourceResolver;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
@@ -40,22 +41,24 @@ public final class MembershipJdbcAutoConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)
 	@EnableConfigurationProperties({ MembershipJdbcProperties.class, MembershipProperties.class })
-	@ImportRuntimeHints(SeedTableSchema.Hints.class)
+	@ImportRuntimeHints(SeedTableInitializer.ScriptRuntimeHints.class)
 	static class SeedTableConfiguration {
 
 		@Bean("membership.jdbcSeedProvider")
 		JdbcSeedProvider membershipJdbcSeedProvider(ListableBeanFactory beans, Membership membership,
 				MembershipJdbcProperties properties, MembershipProperties membershipProperties) {
 			DataSource dataSource = dataSource(beans, properties.getDataSource());
-			SeedTable table = new SeedTable(dataSource, tableName(properties.getTableName()));
-			Set<String> meshes = new LinkedHashSet<>(membershipProperties.getAcceptClusterNames());
-			meshes.add(membershipProperties.getClusterName());
-			return new JdbcSeedProvider(table, new SeedTableSchema(dataSource, table, properties.getInitializeSchema()),
-					membershipProperties.getClusterName(), meshes, () -> membership.myself().uri(), Clock.systemUTC());
+			SeedTable table = new SeedTable(dataSource, checkTableName(properties.getTableName()));
+			Set<String> acceptedClusterNames = new LinkedHashSet<>(membershipProperties.getAcceptClusterNames());
+			acceptedClusterNames.add(membershipProperties.getClusterName());
+			return new JdbcSeedProvider(table,
+					new SeedTableInitializer(dataSource, table, properties.getInitializeSchema()),
+					membershipProperties.getClusterName(), acceptedClusterNames, () -> membership.myself().uri(),
+					Clock.systemUTC());
 		}
 
 		private static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
-			return DataSourceChoice.of(beans, "membership.jdbc.data-source", name)
+			return DataSourceResolver.resolve(beans, "membership.jdbc.data-source", name)
 				.orElseThrow(() -> new InvalidMembershipPropertyException("membership.jdbc.enabled", true,
 						"The application has no DataSource",
 						"Set 'spring.datasource.url', or list members in 'membership.seeds' instead."));
@@ -65,7 +68,7 @@ public final class MembershipJdbcAutoConfiguration {
 		 * Rejects blank names and unresolved placeholders. The database validates the
 		 * rest.
 		 */
-		private static String tableName(String name) {
+		private static String checkTableName(String name) {
 			if (name.chars().noneMatch(Character::isLetterOrDigit) || name.contains("${")) {
 				throw new InvalidMembershipPropertyException("membership.jdbc.table-name", name,
 						"It is not a valid table name",

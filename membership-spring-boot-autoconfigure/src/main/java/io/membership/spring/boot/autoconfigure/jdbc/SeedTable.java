@@ -41,7 +41,7 @@ final class SeedTable {
 
 	boolean exists() {
 		try {
-			seeds(List.of(""), Long.MAX_VALUE);
+			findUris(List.of(""), Long.MAX_VALUE);
 			return true;
 		}
 		catch (BadSqlGrammarException | UncategorizedSQLException ex) {
@@ -53,12 +53,12 @@ final class SeedTable {
 	 * Inserts or renews a node's row.
 	 * @return whether the row was inserted
 	 */
-	boolean renew(String mesh, String uri, long now) {
-		if (update("UPDATE " + this.name + " SET RENEWED = ? WHERE MESH = ? AND URI = ?", now, mesh, uri) > 0) {
+	boolean renew(String clusterName, String uri, long now) {
+		if (update("UPDATE " + this.name + " SET RENEWED = ? WHERE MESH = ? AND URI = ?", now, clusterName, uri) > 0) {
 			return false;
 		}
 		try {
-			update("INSERT INTO " + this.name + " (RENEWED, MESH, URI) VALUES (?, ?, ?)", now, mesh, uri);
+			update("INSERT INTO " + this.name + " (RENEWED, MESH, URI) VALUES (?, ?, ?)", now, clusterName, uri);
 			return true;
 		}
 		catch (DuplicateKeyException ex) {
@@ -68,17 +68,17 @@ final class SeedTable {
 	}
 
 	/** Returns the URIs of the nodes that renewed their row after the given time. */
-	List<String> seeds(Collection<String> meshes, long since) {
+	List<String> findUris(Collection<String> clusterNames, long since) {
 		return inTransaction(() -> this.client
 			.sql("SELECT DISTINCT URI FROM " + this.name + " WHERE MESH IN (:meshes) AND RENEWED > :since")
-			.param("meshes", meshes)
+			.param("meshes", clusterNames)
 			.param("since", since)
 			.query(String.class)
 			.list());
 	}
 
-	void remove(String mesh, String uri) {
-		update("DELETE FROM " + this.name + " WHERE MESH = ? AND URI = ?", mesh, uri);
+	void remove(String clusterName, String uri) {
+		update("DELETE FROM " + this.name + " WHERE MESH = ? AND URI = ?", clusterName, uri);
 	}
 
 	void removeOlderThan(long since) {

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.metrics;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
+import io.membership.spring.boot.autoconfigure.internal.MemberStatusCounts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -16,7 +16,7 @@ final class MembershipGauges {
 
 	static void register(MeterRegistry registry, Membership membership) {
 		for (MemberStatus status : MemberStatus.values()) {
-			Gauge.builder("membership.members", membership, (node) -> StatusCounts.of(node, status))
+			Gauge.builder("membership.members", membership, (node) -> MemberStatusCounts.of(node, status))
 				.description("Number of known members, including this node")
 				.tag("status", status.displayName())
 				.register(registry);

@@ -20,7 +20,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -40,18 +40,19 @@ import org.jspecify.annotations.Nullable;
  */
 public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
-	private static final Tally MESSAGES = new Tally("membership.messages", "Messages sent, or received and decoded",
-			"type", "direction");
+	private static final CounterDefinition MESSAGES = new CounterDefinition("membership.messages",
+			"Messages sent, or received and decoded", "type", "direction");
 
-	private static final Tally BYTES = new Tally("membership.bytes",
+	private static final CounterDefinition BYTES = new CounterDefinition("membership.bytes",
 			"Total size of packets, excluding IP and UDP headers", "direction");
 
-	private static final Tally DROPPED = new Tally("membership.datagrams.dropped",
+	private static final CounterDefinition DROPPED = new CounterDefinition("membership.datagrams.dropped",
 			"Dropped packets, and rumors dropped from packets", "reason");
 
-	private static final Tally CHANGES = new Tally("membership.status.changes", "Member status changes", "from", "to");
+	private static final CounterDefinition CHANGES = new CounterDefinition("membership.status.changes",
+			"Member status changes", "from", "to");
 
-	private static final Tally PUBLICATIONS = new Tally("membership.publications",
+	private static final CounterDefinition PUBLICATIONS = new CounterDefinition("membership.publications",
 			"Cluster-wide events that were published, retransmitted or rejected", "outcome");
 
 	private final Supplier<Membership> membership;
@@ -61,22 +62,24 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	/** One binder for each counter and timer. */
 	private final List<MeterBinder> binders = new ArrayList<>();
 
-	private final Function<MessageType, IntConsumer> sent = each(MessageType.class,
+	private final Function<MessageType, IntConsumer> sent = perConstant(MessageType.class,
 			(type) -> counter(MESSAGES, tag(type), "sent"));
 
-	private final Function<MessageType, IntConsumer> received = each(MessageType.class,
+	private final Function<MessageType, IntConsumer> received = perConstant(MessageType.class,
 			(type) -> counter(MESSAGES, tag(type), "received"));
 
-	private final IntConsumer bytesSent = counter(Tally.Meters.counter(BYTES, "sent").baseUnit("bytes"));
+	private final IntConsumer bytesSent = counter(
+			CounterDefinition.MicrometerSink.counter(BYTES, "sent").baseUnit("bytes"));
 
-	private final IntConsumer bytesReceived = counter(Tally.Meters.counter(BYTES, "received").baseUnit("bytes"));
+	private final IntConsumer bytesReceived = counter(
+			CounterDefinition.MicrometerSink.counter(BYTES, "received").baseUnit("bytes"));
 
-	private final Function<DropReason, IntConsumer> dropped = each(DropReason.class,
+	private final Function<DropReason, IntConsumer> dropped = perConstant(DropReason.class,
 			(reason) -> counter(DROPPED, reason.displayName()));
 
 	private final Function<MemberStatus, IntConsumer> appeared = changesFrom("none");
 
-	private final Function<MemberStatus, Function<MemberStatus, IntConsumer>> changed = each(MemberStatus.class,
+	private final Function<MemberStatus, Function<MemberStatus, IntConsumer>> changed = perConstant(MemberStatus.class,
 			(from) -> changesFrom(from.displayName()));
 
 	private final IntConsumer published = counter(PUBLICATIONS, "published");
@@ -86,25 +89,25 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	private final IntConsumer refused = counter(PUBLICATIONS, "refused");
 
 	private final IntConsumer listenerErrors = counter(
-			new Tally("membership.listener.errors", "Exceptions thrown by listeners"));
+			new CounterDefinition("membership.listener.errors", "Exceptions thrown by listeners"));
 
 	private final IntConsumer protocolErrors = counter(
-			new Tally("membership.protocol.errors", "Unexpected errors on this node's internal threads"));
+			new CounterDefinition("membership.protocol.errors", "Unexpected errors on this node's internal threads"));
 
-	private final IntConsumer seedErrors = counter(new Tally("membership.seed.errors",
+	private final IntConsumer seedErrors = counter(new CounterDefinition("membership.seed.errors",
 			"Failed DNS lookups of seeds, and exceptions thrown by seed providers"));
 
-	private final IntConsumer coalesced = counter(
-			new Tally("membership.events.coalesced", "Events that were coalesced because listeners were too slow"));
+	private final IntConsumer coalesced = counter(new CounterDefinition("membership.events.coalesced",
+			"Events that were coalesced because listeners were too slow"));
 
-	private final Function<ProbeOutcome, Consumer<Duration>> probes = each(ProbeOutcome.class,
+	private final Function<ProbeOutcome, Consumer<Duration>> probes = perConstant(ProbeOutcome.class,
 			(outcome) -> timer("membership.probe", "Duration of probes, from the first ping to the ack or the timeout",
 					"outcome", tag(outcome)));
 
 	private final Consumer<Duration> pauses = timer("membership.pause",
 			"Process pauses that the protocol detected and excluded from its timeouts");
 
-	private final Consumer<Duration> heard = timer("membership.publications.heard",
+	private final Consumer<Duration> deliveryDelay = timer("membership.publications.heard",
 			"Delay between the publication of an event by another member and its receipt");
 
 	private final AtomicInteger healthMultiplier = new AtomicInteger(1);
@@ -134,7 +137,7 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 		MembershipGauges.register(registry, this.membership.get());
 		// Reset the multiplier on leave: a node rejoins with a multiplier of 1 and
 		// reports only changes
-		NamedMembers.register(registry, this.membership.get(), this.mesh, () -> this.healthMultiplier.set(1));
+		PerMemberGauges.register(registry, this.membership.get(), this.mesh, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
 			.description("Local health multiplier that scales this node's timeouts; 1 is healthy")
 			.register(registry);
@@ -199,7 +202,7 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
 	@Override
 	public void eventHeard(Duration delay) {
-		this.heard.accept(delay);
+		this.deliveryDelay.accept(delay);
 	}
 
 	@Override
@@ -225,22 +228,22 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	private Function<MemberStatus, IntConsumer> changesFrom(String from) {
 		IntConsumer noChange = (amount) -> {
 		};
-		return each(MemberStatus.class,
+		return perConstant(MemberStatus.class,
 				(to) -> to.displayName().equals(from) ? noChange : counter(CHANGES, from, to.displayName()));
 	}
 
-	private IntConsumer counter(Tally tally, String... values) {
-		return counter(Tally.Meters.counter(tally, values));
+	private IntConsumer counter(CounterDefinition tally, String... values) {
+		return counter(CounterDefinition.MicrometerSink.counter(tally, values));
 	}
 
 	private IntConsumer counter(Counter.Builder counter) {
-		List<Counter> all = inEachRegistry(counter::register);
-		return (amount) -> all.forEach((one) -> one.increment(amount));
+		List<Counter> meters = inEachRegistry(counter::register);
+		return (amount) -> meters.forEach((meter) -> meter.increment(amount));
 	}
 
 	private Consumer<Duration> timer(String name, String description, String... tags) {
-		List<Timer> all = inEachRegistry(Timer.builder(name).description(description).tags(tags)::register);
-		return (time) -> all.forEach((one) -> one.record(time));
+		List<Timer> meters = inEachRegistry(Timer.builder(name).description(description).tags(tags)::register);
+		return (time) -> meters.forEach((meter) -> meter.record(time));
 	}
 
 	/**
@@ -248,15 +251,15 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	 * avoids a registry lookup for each packet.
 	 */
 	private <M> List<M> inEachRegistry(Function<MeterRegistry, M> meter) {
-		List<M> all = new CopyOnWriteArrayList<>();
-		this.binders.add((registry) -> all.add(meter.apply(registry)));
-		return all;
+		List<M> meters = new CopyOnWriteArrayList<>();
+		this.binders.add((registry) -> meters.add(meter.apply(registry)));
+		return meters;
 	}
 
-	private static <K extends Enum<K>, V> Function<K, V> each(Class<K> type, Function<K, V> create) {
-		Map<K, V> all = new EnumMap<>(type);
-		EnumSet.allOf(type).forEach((constant) -> all.put(constant, create.apply(constant)));
-		return (constant) -> Objects.requireNonNull(all.get(constant));
+	private static <K extends Enum<K>, V> Function<K, V> perConstant(Class<K> type, Function<K, V> create) {
+		Map<K, V> meters = new EnumMap<>(type);
+		EnumSet.allOf(type).forEach((constant) -> meters.put(constant, create.apply(constant)));
+		return (constant) -> Objects.requireNonNull(meters.get(constant));
 	}
 
 	private static String tag(Enum<?> constant) {

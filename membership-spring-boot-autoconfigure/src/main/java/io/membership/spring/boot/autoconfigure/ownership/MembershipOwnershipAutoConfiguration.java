@@ -4,11 +4,11 @@ import java.util.List;
 
 import io.membership.Ownership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.property.PropertySpellingHandler;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.property.ValueCheckingBindHandler;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 
@@ -28,7 +28,7 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
-import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.inRange;
+import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.requireInRange;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link OwnerOnly} and
@@ -37,22 +37,22 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
-@Import({ MeshTracing.class, Tally.Counting.class })
+@Import({ ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
 public final class MembershipOwnershipAutoConfiguration {
 
 	/** Applies the same property binding rules when there is no node. */
 	@Bean("membership.ownershipSpelling")
 	@ConditionalOnMissingBean(MembershipBinder.class)
 	static ConfigurationPropertiesBindHandlerAdvisor membershipOwnershipSpelling() {
-		return PropertySpellingHandler::new;
+		return ValueCheckingBindHandler::new;
 	}
 
 	@Bean("membership.ownerOnlyBeanPostProcessor")
 	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment,
-			MeshTracing tracing) {
+			ClusterTracing tracing) {
 		// Look up the bean in this context, not in a parent context
-		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(() -> beans.getBean(OwnedWork.class),
-				tracing);
+		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(
+				() -> beans.getBean(OwnerOnlyJobRegistry.class), tracing);
 		processor.setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
 		return processor;
 	}
@@ -60,17 +60,18 @@ public final class MembershipOwnershipAutoConfiguration {
 	/** Eager, so that this instance registers for its jobs before the node starts. */
 	@Bean("membership.ownedWork")
 	@Lazy(false)
-	static OwnedWork membershipOwnedWork(AbstractApplicationContext context, MembershipOwnershipProperties properties) {
-		inRange("membership.ownership.minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
+	static OwnerOnlyJobRegistry membershipOwnedWork(AbstractApplicationContext context,
+			MembershipOwnershipProperties properties) {
+		requireInRange("membership.ownership.minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
 				"Use 1 or more, this node included.");
-		inRange("membership.ownership.weight", properties.getWeight(), Ownership.MAX_WEIGHT,
+		requireInRange("membership.ownership.weight", properties.getWeight(), Ownership.MAX_WEIGHT,
 				"Use 1 to " + Ownership.MAX_WEIGHT + ".");
 		checkRoles(properties.getRoles());
 		if (properties.getStartupTimeout().isNegative()) {
 			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".startup-timeout",
 					properties.getStartupTimeout(), "It is negative", "Use 0 or more.");
 		}
-		return new OwnedWork(context, properties);
+		return new OwnerOnlyJobRegistry(context, properties);
 	}
 
 	private static void checkRoles(List<String> roles) {
@@ -88,14 +89,14 @@ public final class MembershipOwnershipAutoConfiguration {
 	static class Integration {
 
 		@Bean("membership.leaderEvents")
-		LeaderEvents membershipLeaderEvents(ObjectProvider<LeaderEventPublisher> publishers) {
-			return new LeaderEvents(publishers);
+		IntegrationLeaderEventAdapter membershipLeaderEvents(ObjectProvider<LeaderEventPublisher> publishers) {
+			return new IntegrationLeaderEventAdapter(publishers);
 		}
 
 		@Bean("membership.roleEndpointPostProcessor")
-		static RoleEndpointPostProcessor membershipRoleEndpointPostProcessor(
+		static RoleEndpointAutoStartupDisabler membershipRoleEndpointPostProcessor(
 				ObjectProvider<MembershipOwnershipProperties> properties) {
-			return new RoleEndpointPostProcessor(() -> properties.getObject().getRoles());
+			return new RoleEndpointAutoStartupDisabler(() -> properties.getObject().getRoles());
 		}
 
 	}

@@ -3,8 +3,8 @@ package io.membership.spring.boot.autoconfigure.ownership;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
 
-import io.membership.spring.boot.autoconfigure.internal.WorkMethodPostProcessor;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 
 /**
@@ -12,19 +12,19 @@ import io.membership.spring.boot.ownership.OwnerOnly;
  * candidate for each method's job.
  */
 @SuppressWarnings("serial")
-final class OwnerOnlyBeanPostProcessor extends WorkMethodPostProcessor<OwnerOnly> {
+final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<OwnerOnly> {
 
-	private final Supplier<OwnedWork> work;
+	private final Supplier<OwnerOnlyJobRegistry> registry;
 
-	OwnerOnlyBeanPostProcessor(Supplier<OwnedWork> work, MeshTracing tracing) {
+	OwnerOnlyBeanPostProcessor(Supplier<OwnerOnlyJobRegistry> registry, ClusterTracing tracing) {
 		super(OwnerOnly.class, OwnerOnly::value);
-		this.work = work;
-		intercept(new OwnerOnlyInterceptor(work, this::name, tracing));
+		this.registry = registry;
+		setInterceptor(new OwnerOnlyInterceptor(registry, this::name, tracing));
 	}
 
 	@Override
-	protected void found(Method method, Object proxy, String beanName) {
-		this.work.get().work(name(method));
+	protected void onAnnotatedMethod(Method method, Object proxy, String beanName) {
+		this.registry.get().role(name(method));
 	}
 
 }

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
-import io.membership.spring.boot.autoconfigure.internal.WorkMethodPostProcessor;
-import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
 import io.micrometer.observation.Observation;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -39,59 +39,62 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 
 	private static final String KIND = "owner-only";
 
-	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers",
+	private static final boolean REACTOR_PRESENT = ClassUtils.isPresent("reactor.core.scheduler.Schedulers",
 			OwnerOnlyInterceptor.class.getClassLoader());
 
-	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
+	private static final boolean REACTIVE_STREAMS_PRESENT = ClassUtils.isPresent("org.reactivestreams.Publisher",
 			OwnerOnlyInterceptor.class.getClassLoader());
 
-	private final Supplier<OwnedWork> work;
+	private final Supplier<OwnerOnlyJobRegistry> registrySupplier;
 
 	private final Function<Method, String> names;
 
-	private final MeshTracing tracing;
+	private final ClusterTracing tracing;
 
 	/**
 	 * Creates an interceptor.
 	 * @param names resolves the job name of a method
 	 */
-	OwnerOnlyInterceptor(Supplier<OwnedWork> work, Function<Method, String> names, MeshTracing tracing) {
-		this.work = work;
+	OwnerOnlyInterceptor(Supplier<OwnerOnlyJobRegistry> registrySupplier, Function<Method, String> names,
+			ClusterTracing tracing) {
+		this.registrySupplier = registrySupplier;
 		this.names = names;
 		this.tracing = tracing;
 	}
 
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-		Method method = WorkMethodPostProcessor.method(invocation);
-		OwnedWork works = this.work.get();
+		Method method = SkippableMethodPostProcessor.method(invocation);
+		OwnerOnlyJobRegistry registry = this.registrySupplier.get();
 		String name = this.names.apply(method);
-		OwnedRole role = works.work(name);
-		EarlyCalls early = role.earlyCalls();
-		BooleanSupplier claim = () -> works.claim(role, method);
-		ReactiveAdapter adapter = REACTIVE
+		RoleOwnershipTracker role = registry.role(name);
+		StartupCallGate startupGate = role.startupGate();
+		BooleanSupplier shouldRun = () -> registry.shouldRun(role, method);
+		ReactiveAdapter adapter = REACTIVE_STREAMS_PRESENT
 				? ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) : null;
 		if (adapter != null && adapter.getDescriptor().isDeferred()) {
-			return Deferred.until(early, claim, adapter, invocation.proceed(), this.tracing, name);
+			return ReactiveSupport.checkOnSubscribe(startupGate, shouldRun, adapter, invocation.proceed(), this.tracing,
+					name);
 		}
-		if (early.isWorthWaiting()) {
+		if (startupGate.shouldWait()) {
 			// On another thread, the listener would run outside the transaction, even
 			// after a rollback
 			if (isListener(method) && !CurrentTransaction.exists()) {
-				if (early.postpone(this.tracing.carry(() -> proceedAside(claim, name, invocation)))) {
+				if (startupGate
+					.postpone(this.tracing.propagateContext(() -> proceedInBackground(shouldRun, name, invocation)))) {
 					return null;
 				}
 			}
 			else if (mayBlock()) {
-				early.await();
+				startupGate.await();
 			}
 		}
-		return claim.getAsBoolean() ? proceed(name, invocation) : null;
+		return shouldRun.getAsBoolean() ? proceed(name, invocation) : null;
 	}
 
 	private @Nullable Object proceed(String name, MethodInvocation invocation) throws Throwable {
 		AtomicReference<@Nullable Object> result = new AtomicReference<>();
-		this.tracing.observeWork(KIND, name, () -> result.set(invocation.proceed()));
+		this.tracing.observeJob(KIND, name, () -> result.set(invocation.proceed()));
 		return result.get();
 	}
 
@@ -107,12 +110,12 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 	 */
 	private static boolean mayBlock() {
 		return !Thread.currentThread().getName().startsWith("membership-")
-				&& !(REACTOR && Schedulers.isInNonBlockingThread());
+				&& !(REACTOR_PRESENT && Schedulers.isInNonBlockingThread());
 	}
 
-	private void proceedAside(BooleanSupplier claim, String name, MethodInvocation invocation) {
+	private void proceedInBackground(BooleanSupplier shouldRun, String name, MethodInvocation invocation) {
 		try {
-			if (claim.getAsBoolean()) {
+			if (shouldRun.getAsBoolean()) {
 				proceed(name, invocation);
 			}
 		}
@@ -125,14 +128,14 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 	 * Defers the ownership check of a reactive method until subscription. Spring calls a
 	 * scheduled reactive method once, and subscribes to the result for each run.
 	 */
-	private static final class Deferred {
+	private static final class ReactiveSupport {
 
 		/** A class name instead of a class literal, because Reactor is optional. */
 		private static final String MONO = "reactor.core.publisher.Mono";
 
 		private static final String OBSERVATION = "micrometer.observation";
 
-		private static final Subscription NOTHING = new Subscription() {
+		private static final Subscription EMPTY_SUBSCRIPTION = new Subscription() {
 
 			@Override
 			public void request(long count) {
@@ -144,45 +147,45 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 
 		};
 
-		private Deferred() {
+		private ReactiveSupport() {
 		}
 
-		static @Nullable Object until(EarlyCalls early, BooleanSupplier claim, ReactiveAdapter adapter,
-				@Nullable Object result, MeshTracing tracing, String name) {
+		static @Nullable Object checkOnSubscribe(StartupCallGate startupGate, BooleanSupplier shouldRun,
+				ReactiveAdapter adapter, @Nullable Object result, ClusterTracing tracing, String name) {
 			if (result == null) {
 				return null;
 			}
 			Publisher<Object> publisher = adapter.toPublisher(result);
-			Publisher<Object> atOnce = (subscriber) -> {
-				if (claim.getAsBoolean()) {
-					Publisher<Object> work = (REACTOR && tracing.isOn()) ? observed(publisher, tracing.work(KIND, name))
-							: publisher;
-					work.subscribe(subscriber);
+			Publisher<Object> checked = (subscriber) -> {
+				if (shouldRun.getAsBoolean()) {
+					Publisher<Object> source = (REACTOR_PRESENT && tracing.isEnabled())
+							? observed(publisher, tracing.createJobObservation(KIND, name)) : publisher;
+					source.subscribe(subscriber);
 				}
 				else {
-					subscriber.onSubscribe(NOTHING);
+					subscriber.onSubscribe(EMPTY_SUBSCRIPTION);
 					subscriber.onComplete();
 				}
 			};
-			Publisher<Object> claimed = (subscriber) -> {
-				if (!early.postpone(tracing.carry(() -> atOnce.subscribe(subscriber)))) {
-					atOnce.subscribe(subscriber);
+			Publisher<Object> gated = (subscriber) -> {
+				if (!startupGate.postpone(tracing.propagateContext(() -> checked.subscribe(subscriber)))) {
+					checked.subscribe(subscriber);
 				}
 			};
 			// Mono.from() would cancel the method's Mono as soon as it emits a value
-			return MONO.equals(adapter.getReactiveType().getName()) ? Mono.fromDirect(claimed)
-					: adapter.fromPublisher(claimed);
+			return MONO.equals(adapter.getReactiveType().getName()) ? Mono.fromDirect(gated)
+					: adapter.fromPublisher(gated);
 		}
 
 		/**
 		 * Observes each subscription. Reactor keeps the current observation in the
 		 * subscriber's context, not in a thread-local.
 		 */
-		private static Publisher<Object> observed(Publisher<Object> work, Observation run) {
+		private static Publisher<Object> observed(Publisher<Object> source, Observation run) {
 			return Flux.deferContextual((context) -> {
 				context.<Observation>getOrEmpty(OBSERVATION).ifPresent(run::parentObservation);
 				run.start();
-				return Flux.from(work)
+				return Flux.from(source)
 					.doOnError(run::error)
 					.doFinally((signal) -> run.stop())
 					.contextWrite((outer) -> outer.put(OBSERVATION, run));

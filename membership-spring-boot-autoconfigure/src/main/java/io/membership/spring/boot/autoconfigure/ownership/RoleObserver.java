@@ -9,17 +9,17 @@ import org.springframework.context.ApplicationEventPublisher;
 interface RoleObserver {
 
 	/**
-	 * Called when {@link OwnedRole#isGranted()} has changed.
+	 * Called when {@link RoleOwnershipTracker#isGranted()} has changed.
 	 * @param role the role
 	 * @param publisher delivers an event to all listeners, even if one of them fails
 	 */
-	void changed(OwnedRole role, ApplicationEventPublisher publisher);
+	void onRoleChanged(RoleOwnershipTracker role, ApplicationEventPublisher publisher);
 
 	/**
 	 * Called when one context closes while the rest of the application keeps the role.
 	 * @param role the role
 	 * @param publisher delivers an event only to the listeners of the closing context
 	 */
-	void endsIn(OwnedRole role, ApplicationEventPublisher publisher);
+	void onContextClosing(RoleOwnershipTracker role, ApplicationEventPublisher publisher);
 
 }

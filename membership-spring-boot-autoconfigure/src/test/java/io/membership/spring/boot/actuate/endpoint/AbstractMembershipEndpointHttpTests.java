@@ -9,7 +9,7 @@ import java.util.UUID;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 
 	private final WebApplicationType type;
 
-	private final LoopbackMesh mesh = new LoopbackMesh();
+	private final LoopbackCluster cluster = new LoopbackCluster();
 
 	private Membership peer;
 
@@ -55,7 +55,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 
 	@BeforeAll
 	void start() {
-		this.peer = this.mesh.start(LoopbackMesh.builder()
+		this.peer = this.cluster.start(LoopbackCluster.builder()
 			.payload("zone", "b")
 			.payload("db", Map.of("port", 5432, "password", "secret"))
 			.payload("binary", BYTES)
@@ -66,15 +66,15 @@ abstract class AbstractMembershipEndpointHttpTests {
 		this.unrestricted = application("management.endpoint.membership.access=unrestricted",
 				"management.endpoint.membership.show-values=always");
 		for (ConfigurableApplicationContext application : List.of(this.readOnly, this.unrestricted)) {
-			LoopbackMesh.awaitStatus(application.getBean(Membership.class), uriOf(this.peer), MemberStatus.ALIVE);
+			LoopbackCluster.awaitStatus(application.getBean(Membership.class), uriOf(this.peer), MemberStatus.ALIVE);
 		}
 	}
 
 	private ConfigurableApplicationContext application(String... properties) {
 		return new SpringApplicationBuilder(Application.class).properties("test.needs=actuator,json")
 			.web(this.type)
-			.properties(LoopbackMesh.properties("server.port=0", "management.endpoints.web.exposure.include=membership",
-					"membership.seeds=" + uriOf(this.peer)))
+			.properties(LoopbackCluster.properties("server.port=0",
+					"management.endpoints.web.exposure.include=membership", "membership.seeds=" + uriOf(this.peer)))
 			.properties(properties)
 			.run();
 	}
@@ -83,7 +83,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 	void stop() {
 		this.readOnly.close();
 		this.unrestricted.close();
-		this.mesh.close();
+		this.cluster.close();
 	}
 
 	@Test
@@ -269,7 +269,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 			.expectBody()
 			.jsonPath("$.result")
 			.isEqualTo("done");
-		LoopbackMesh.awaitStatus(this.peer, self, MemberStatus.LEFT);
+		LoopbackCluster.awaitStatus(this.peer, self, MemberStatus.LEFT);
 		post(this.unrestricted, null, "leave").expectBody().jsonPath("$.result").isEqualTo("unchanged");
 		client(this.unrestricted).get()
 			.uri("/actuator/membership")
@@ -278,8 +278,8 @@ abstract class AbstractMembershipEndpointHttpTests {
 			.jsonPath("$.self.status")
 			.isEqualTo("left");
 		post(this.unrestricted, null, "rejoin").expectBody().jsonPath("$.result").isEqualTo("done");
-		LoopbackMesh.awaitStatus(this.peer, self, MemberStatus.ALIVE);
-		LoopbackMesh.awaitStatus(membership, uriOf(this.peer), MemberStatus.ALIVE);
+		LoopbackCluster.awaitStatus(this.peer, self, MemberStatus.ALIVE);
+		LoopbackCluster.awaitStatus(membership, uriOf(this.peer), MemberStatus.ALIVE);
 		post(this.unrestricted, null, "broadcast").expectStatus().isOk().expectBody().jsonPath("$.networks").isNumber();
 	}
 

@@ -53,7 +53,7 @@ class MembershipKeysEndpointTests {
 		.accepting(Set.of(MembershipCipher.AES_256_CBC));
 
 	@BeforeEach
-	void remember() {
+	void stubEncryption() {
 		given(this.membership.encryption()).willAnswer((call) -> this.encryption);
 		willAnswer((call) -> this.encryption = call.getArgument(0)).given(this.membership).setEncryption(any());
 		willCallRealMethod().given(this.membership).updateEncryption(any());
@@ -103,7 +103,7 @@ class MembershipKeysEndpointTests {
 	@Test
 	void refusesToUseAKeyThatLiveMembersLackUnlessForced() {
 		this.endpoint.install(NEW);
-		tell(MemberStatus.ALIVE, OLD_FINGERPRINT);
+		givenOtherMember(MemberStatus.ALIVE, OLD_FINGERPRINT);
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.use(NEW_FINGERPRINT, "use"))
 			.satisfies((ex) -> assertThat(ex.getReason()).contains("other:3301", "Install the key on them first",
@@ -115,7 +115,7 @@ class MembershipKeysEndpointTests {
 	void refusesToRemoveAKeyThatLiveMembersUseUnlessForced() {
 		this.endpoint.install(NEW);
 		this.endpoint.use(NEW_FINGERPRINT, "use");
-		tell(MemberStatus.SUSPECT, OLD_FINGERPRINT, NEW_FINGERPRINT);
+		givenOtherMember(MemberStatus.SUSPECT, OLD_FINGERPRINT, NEW_FINGERPRINT);
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.remove(OLD_FINGERPRINT))
 			.satisfies((ex) -> assertThat(ex.getReason()).contains("other:3301", "Switch them to another key first",
@@ -126,12 +126,12 @@ class MembershipKeysEndpointTests {
 	@Test
 	void deadMembersDoNotBlockARotation() {
 		this.endpoint.install(NEW);
-		tell(MemberStatus.DEAD, OLD_FINGERPRINT);
+		givenOtherMember(MemberStatus.DEAD, OLD_FINGERPRINT);
 		assertThat(this.endpoint.use(NEW_FINGERPRINT, "use").keys()).startsWith(NEW_FINGERPRINT);
 		assertThat(this.endpoint.remove(OLD_FINGERPRINT).keys()).containsExactly(NEW_FINGERPRINT);
 	}
 
-	private void tell(MemberStatus status, String... keys) {
+	private void givenOtherMember(MemberStatus status, String... keys) {
 		MemberUri uri = MemberUri.of("other", 3301);
 		given(this.membership.keyFingerprints()).willReturn(Map.of(uri, List.of(keys)));
 		given(this.membership.member(uri))

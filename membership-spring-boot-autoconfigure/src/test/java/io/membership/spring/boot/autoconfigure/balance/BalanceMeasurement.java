@@ -53,7 +53,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class BalanceMeasurement {
 
-	private final LoopbackService service = new LoopbackService();
+	private final LoopbackHttpService service = new LoopbackHttpService();
 
 	@AfterEach
 	void stop() {
@@ -69,23 +69,23 @@ class BalanceMeasurement {
 	@Timeout(900)
 	void deployment() throws IOException {
 		ExecutorService threads = Executors.newCachedThreadPool();
-		try (LoopbackService other = new LoopbackService()) {
+		try (LoopbackHttpService other = new LoopbackHttpService()) {
 			List<Variant> variants = List.of(new Variant(this.service, 0), new Variant(other, 30));
 			int calls = 200 * Integer.getInteger("deployment.seconds", 600);
 			long start = System.nanoTime();
 			for (int call = 0; call < calls; call++) {
 				long due = start + TimeUnit.MILLISECONDS.toNanos(5) * call;
-				LoopbackService.sleepUntil(due);
+				LoopbackHttpService.sleepUntil(due);
 				for (Variant variant : variants) {
-					if (call % RollingDeployment.CALLS_A_STEP == 0) {
-						variant.replace(call / RollingDeployment.CALLS_A_STEP, threads);
+					if (call % RollingDeploymentSimulation.CALLS_PER_STEP == 0) {
+						variant.replace(call / RollingDeploymentSimulation.CALLS_PER_STEP, threads);
 					}
 					variant.call(due, threads);
 				}
 			}
 			variants.forEach(Variant::print);
 			assertThat(variants)
-				.allSatisfy((variant) -> assertThat(variant.answers).containsKey(5).doesNotContainKey(-1));
+				.allSatisfy((variant) -> assertThat(variant.responses).containsKey(5).doesNotContainKey(-1));
 		}
 		finally {
 			threads.shutdownNow();
@@ -97,7 +97,8 @@ class BalanceMeasurement {
 	void simulatedDeployment(int warmUp) {
 		System.out.printf(
 				"| simulated warm-up %d s | p99 %.0f ms if instances get faster gradually, %.0f ms if at once |%n",
-				warmUp, RollingDeployment.percentile(warmUp, true), RollingDeployment.percentile(warmUp, false));
+				warmUp, RollingDeploymentSimulation.p99Millis(warmUp, true),
+				RollingDeploymentSimulation.p99Millis(warmUp, false));
 	}
 
 	@ParameterizedTest
@@ -109,14 +110,14 @@ class BalanceMeasurement {
 			.mapToObj((zone) -> this.service.caller("membership.discovery.balance-zones=true",
 					"membership.payload.zone=" + (char) zone))
 			.toList();
-		callers.forEach((caller) -> LoopbackService.call(caller, 0));
+		callers.forEach((caller) -> LoopbackHttpService.call(caller, 0));
 		// There is no signal for when all callers have learned about each other
 		Thread.sleep(3000);
 		int calls = 3000;
 		int[] loads = new int[instances.length()];
 		int crossing = 0;
 		for (int i = 0; i < calls; i++) {
-			int called = LoopbackService.call(callers.get(i % 3), 0);
+			int called = LoopbackHttpService.call(callers.get(i % 3), 0);
 			loads[called]++;
 			crossing += (instances.charAt(called) != zones.charAt(i % 3)) ? 1 : 0;
 		}
@@ -125,7 +126,7 @@ class BalanceMeasurement {
 					.mapToDouble((load) -> Math.abs(100.0 * load * loads.length / calls - 100))
 					.max()
 					.orElseThrow(),
-				100.0 * crossing / calls, 100 * ZoneFlowTests.leastCrossing(instances, zones));
+				100.0 * crossing / calls, 100 * ZoneTrafficCalculatorTests.minCrossZoneShare(instances, zones));
 	}
 
 	@ParameterizedTest
@@ -134,7 +135,7 @@ class BalanceMeasurement {
 		this.service.serve("a".repeat(10));
 		RestClient caller = this.service.caller("membership.discovery.affinity.header=X-User",
 				"spring.cloud.loadbalancer.retry.enabled=" + retries);
-		int[] before = IntStream.range(0, 3000).map((key) -> LoopbackService.call(caller, key)).toArray();
+		int[] before = IntStream.range(0, 3000).map((key) -> LoopbackHttpService.call(caller, key)).toArray();
 		if (crashes) {
 			this.service.nodes.get(5).crash();
 		}
@@ -142,7 +143,7 @@ class BalanceMeasurement {
 			this.service.nodes.get(5).leave();
 		}
 		this.service.servers.get(5).stop(0);
-		int[] after = IntStream.range(0, before.length).map((key) -> LoopbackService.call(caller, key)).toArray();
+		int[] after = IntStream.range(0, before.length).map((key) -> LoopbackHttpService.call(caller, key)).toArray();
 		System.out.printf("| crashes %s, retries %s | moved %.1f %% | failed %d |%n", crashes, retries, 100.0
 				* IntStream.range(0, before.length).filter((key) -> before[key] != after[key]).count() / before.length,
 				IntStream.of(after).filter((called) -> called < 0).count());
@@ -154,22 +155,23 @@ class BalanceMeasurement {
 	 */
 	@Test
 	void cost() {
-		Fleet fleet = new Fleet();
+		SimulatedServiceFleet fleet = new SimulatedServiceFleet();
 		IntStream.range(0, 100).forEach((i) -> fleet.add(i, "z", "zone" + i % 3));
-		Membership node = fleet.node(Fleet.uri(0));
-		BalancePolicy policy = new BalancePolicy("orders", node, System::nanoTime,
-				new WarmUp(Duration.ofSeconds(30), node, () -> fleet.millis * 1000),
-				new Callers(node, "shop", "zone0", (delay) -> (task) -> {
+		Membership node = fleet.node(SimulatedServiceFleet.uri(0));
+		LoadBalancingPolicy policy = new LoadBalancingPolicy("orders", node, System::nanoTime,
+				new InstanceWarmUp(Duration.ofSeconds(30), node, () -> fleet.millis * 1000),
+				new CallerZoneTracker(node, "shop", "zone0", (delay) -> (task) -> {
 				}));
 		ObjectProvider<ServiceInstanceListSupplier> list = ServiceInstanceListSuppliers.toProvider("orders",
 				fleet.instances.toArray(ServiceInstance[]::new));
 		MembershipDiscoveryProperties.Affinity names = new MembershipDiscoveryProperties.Affinity();
 		names.setHeader("X-User");
-		MeshLoadBalancer ours = new MeshLoadBalancer("orders", list, policy, new CallKey(names));
+		MembershipLoadBalancer policyBalancer = new MembershipLoadBalancer("orders", list, policy,
+				new AffinityKeyExtractor(names));
 		for (int round = 0; round < 5; round++) {
 			time("round robin", new RoundRobinLoadBalancer(list, "orders"), "X-Other");
-			time("warm-up and zones", ours, "X-Other");
-			time("by key", ours, "X-User");
+			time("warm-up and zones", policyBalancer, "X-Other");
+			time("by key", policyBalancer, "X-User");
 		}
 	}
 
@@ -196,47 +198,48 @@ class BalanceMeasurement {
 	/** One deployment with a given warm-up setting, called by one application. */
 	private static final class Variant {
 
-		private final LoopbackService service;
+		private final LoopbackHttpService service;
 
 		private final int warmUp;
 
 		private final RestClient caller;
 
-		private final List<CompletableFuture<Long>> took = new ArrayList<>();
+		private final List<CompletableFuture<Long>> latencies = new ArrayList<>();
 
 		/**
 		 * The number of responses by instance number. Failed calls are counted under -1.
 		 */
-		private final Map<Integer, Integer> answers = new ConcurrentSkipListMap<>();
+		private final Map<Integer, Integer> responses = new ConcurrentSkipListMap<>();
 
-		Variant(LoopbackService service, int warmUp) throws IOException {
+		Variant(LoopbackHttpService service, int warmUp) throws IOException {
 			this.service = service;
 			this.warmUp = warmUp;
 			for (int i = 0; i < 5; i++) {
-				service.serve("a", Instant.EPOCH, (served) -> RollingDeployment.WARM_MILLIS);
+				service.serve("a", Instant.EPOCH, (served) -> RollingDeploymentSimulation.WARM_MILLIS);
 			}
 			this.caller = service.caller("membership.discovery.warm-up=" + warmUp + "s",
 					"spring.cloud.loadbalancer.retry.enabled=false", "test.needs=cloud,balancer");
 			// Warm up the caller's own JVM first
-			IntStream.range(0, 1000).forEach((key) -> LoopbackService.call(this.caller, key));
+			IntStream.range(0, 1000).forEach((key) -> LoopbackHttpService.call(this.caller, key));
 		}
 
 		void replace(int old, Executor threads) throws IOException {
-			this.service.serve("a", Instant.now(), (served) -> RollingDeployment.millis(served, true));
+			this.service.serve("a", Instant.now(),
+					(served) -> RollingDeploymentSimulation.serviceTimeMillis(served, true));
 			threads.execute(this.service.nodes.get(old)::leave);
 		}
 
 		void call(long due, Executor threads) {
-			this.took.add(CompletableFuture.supplyAsync(() -> {
-				this.answers.merge(LoopbackService.call(this.caller, 0), 1, Integer::sum);
+			this.latencies.add(CompletableFuture.supplyAsync(() -> {
+				this.responses.merge(LoopbackHttpService.call(this.caller, 0), 1, Integer::sum);
 				return System.nanoTime() - due;
 			}, threads));
 		}
 
 		void print() {
-			long[] nanos = this.took.stream().mapToLong(CompletableFuture::join).sorted().toArray();
+			long[] nanos = this.latencies.stream().mapToLong(CompletableFuture::join).sorted().toArray();
 			System.out.printf("| warm-up %d s | median %.1f ms | p99 %.0f ms | answers %s |%n", this.warmUp,
-					nanos[nanos.length / 2] / 1e6, nanos[nanos.length * 99 / 100] / 1e6, this.answers);
+					nanos[nanos.length / 2] / 1e6, nanos[nanos.length * 99 / 100] / 1e6, this.responses);
 		}
 
 	}

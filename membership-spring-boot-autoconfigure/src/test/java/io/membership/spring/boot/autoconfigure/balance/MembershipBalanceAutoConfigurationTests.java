@@ -15,13 +15,13 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.Ownership;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClientAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.CallShares;
+import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +65,7 @@ class MembershipBalanceAutoConfigurationTests {
 
 	private static final String WARM_UP = "membership.discovery.warm-up=1h";
 
-	private final LoopbackMesh mesh = new LoopbackMesh();
+	private final LoopbackCluster cluster = new LoopbackCluster();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
@@ -73,12 +73,12 @@ class MembershipBalanceAutoConfigurationTests {
 				MembershipServiceRegistryAutoConfiguration.class, MembershipLoadBalancerAutoConfiguration.class,
 				MembershipBalanceAutoConfiguration.class, LoadBalancerAutoConfiguration.class,
 				BlockingLoadBalancerClientAutoConfiguration.class))
-		.withPropertyValues(
-				LoopbackMesh.properties("membership.discovery.port=80", "membership.discovery.include-suspects=true"));
+		.withPropertyValues(LoopbackCluster.properties("membership.discovery.port=80",
+				"membership.discovery.include-suspects=true"));
 
 	@AfterEach
 	void stop() {
-		this.mesh.close();
+		this.cluster.close();
 	}
 
 	@Test
@@ -95,8 +95,8 @@ class MembershipBalanceAutoConfigurationTests {
 		ApplicationContextRunner zoned = this.runner.withPropertyValues("membership.discovery.balance-zones=true",
 				"membership.payload.zone=a");
 		zoned.run((parent) -> zoned.withParent(parent.getSourceApplicationContext()).run((child) -> {
-			assertThat(child.getBean(Callers.class)).isSameAs(parent.getBean(Callers.class));
-			assertThat(balancer(child)).isInstanceOf(MeshLoadBalancer.class);
+			assertThat(child.getBean(CallerZoneTracker.class)).isSameAs(parent.getBean(CallerZoneTracker.class));
+			assertThat(balancer(child)).isInstanceOf(MembershipLoadBalancer.class);
 		}));
 	}
 
@@ -104,7 +104,7 @@ class MembershipBalanceAutoConfigurationTests {
 	void customLoadBalancerTakesPrecedence() {
 		this.runner.withPropertyValues(WARM_UP)
 			.withBean("own", LoadBalancerClientSpecification.class,
-					() -> new LoadBalancerClientSpecification("default.own", new Class<?>[] { OwnBalancer.class }))
+					() -> new LoadBalancerClientSpecification("default.own", new Class<?>[] { CustomBalancer.class }))
 			.run((context) -> assertThat(balancer(context)).isInstanceOf(RoundRobinLoadBalancer.class));
 	}
 
@@ -112,8 +112,8 @@ class MembershipBalanceAutoConfigurationTests {
 	@ValueSource(strings = { "membership.discovery.warm-up=0", WARM_UP })
 	void canaryReceivesCallsInProportionToItsWeight(String property) {
 		this.runner.withPropertyValues(property, "spring.cloud.loadbalancer.configurations=weighted").run((context) -> {
-			join(context, LoopbackMesh.builder(), Map.of("p", 1, "d", Map.of("weight", 1)));
-			join(context, LoopbackMesh.builder(), Map.of("p", 2, "d", Map.of("weight", 9)));
+			join(context, LoopbackCluster.builder(), Map.of("p", 1, "d", Map.of("weight", 1)));
+			join(context, LoopbackCluster.builder(), Map.of("p", 2, "d", Map.of("weight", 9)));
 			assertThat(Collections.frequency(ports(context), 1)).isBetween(8, 12);
 		});
 	}
@@ -127,10 +127,10 @@ class MembershipBalanceAutoConfigurationTests {
 						: method.invoke(Platform.REAL, arguments));
 		this.runner.withPropertyValues(WARM_UP).run((context) -> {
 			becomeReady(context);
-			assertThat(node(context).myself().payload()).containsKey(WarmUp.PAYLOAD_KEY);
-			assertThat(balancer(context)).isInstanceOf(MeshLoadBalancer.class);
-			join(context, LoopbackMesh.builder().platform(late), Map.of("p", 1, "b", late.wallMicros() / 1_000_000));
-			join(context, LoopbackMesh.builder(), Map.of("p", 2));
+			assertThat(node(context).myself().payload()).containsKey(InstanceWarmUp.PAYLOAD_KEY);
+			assertThat(balancer(context)).isInstanceOf(MembershipLoadBalancer.class);
+			join(context, LoopbackCluster.builder().platform(late), Map.of("p", 1, "b", late.wallMicros() / 1_000_000));
+			join(context, LoopbackCluster.builder(), Map.of("p", 2));
 			await().untilAsserted(() -> assertThat(Collections.frequency(ports(context), 1)).isBetween(7, 11));
 		});
 	}
@@ -142,8 +142,8 @@ class MembershipBalanceAutoConfigurationTests {
 			.run((context) -> zoned
 				.withPropertyValues("membership.payload.zone=b", "membership.seeds=" + node(context).myself().uri())
 				.run((other) -> {
-					join(context, LoopbackMesh.builder(), Map.of("p", 1, "z", "a"));
-					join(context, LoopbackMesh.builder(), Map.of("p", 2, "z", "b"));
+					join(context, LoopbackCluster.builder(), Map.of("p", 1, "z", "a"));
+					join(context, LoopbackCluster.builder(), Map.of("p", 2, "z", "b"));
 					await().until(() -> other.getBean(LoadBalancerClient.class).choose("orders") != null);
 					await().untilAsserted(() -> assertThat(ports(context)).containsOnly(1));
 					assertThat(reasons(context)).containsExactlyInAnyOrder(
@@ -165,14 +165,15 @@ class MembershipBalanceAutoConfigurationTests {
 	@Test
 	void keyGoesToItsOwnerAndARetryToTheNextOwner() {
 		this.runner.withPropertyValues("membership.discovery.affinity.header=X-User").run((context) -> {
-			join(context, LoopbackMesh.builder(), Map.of("p", 9));
+			join(context, LoopbackCluster.builder(), Map.of("p", 9));
 			IntStream.of(1, 2, 3)
-				.forEach((i) -> join(context, LoopbackMesh.builder(), Map.of("p", i)).ownership("orders").takePart(i));
-			Ownership work = node(context).ownership("orders");
-			await().until(() -> work.owners("", 3).size() == 3);
+				.forEach((i) -> join(context, LoopbackCluster.builder(), Map.of("p", i)).ownership("orders")
+					.takePart(i));
+			Ownership ownership = node(context).ownership("orders");
+			await().until(() -> ownership.owners("", 3).size() == 3);
 			ServiceInstanceListSupplier all = context.getBean(LoadBalancerClientFactory.class)
 				.getInstance("ORDERS", ServiceInstanceListSupplier.class);
-			MeshLoadBalancer retrying = context.getBean(MeshLoadBalancers.class)
+			MembershipLoadBalancer retrying = context.getBean(MembershipLoadBalancerRegistry.class)
 				.create("ORDERS",
 						new StaticListableBeanFactory(Map.of("all", new RetryAwareServiceInstanceListSupplier(all)))
 							.getBeanProvider(ServiceInstanceListSupplier.class));
@@ -180,7 +181,7 @@ class MembershipBalanceAutoConfigurationTests {
 				MockClientHttpRequest call = new MockClientHttpRequest();
 				call.getHeaders().add("X-User", "user" + key);
 				ServiceInstance chosen = null;
-				for (MemberUri next : work.owners("user" + key, 2)) {
+				for (MemberUri next : ownership.owners("user" + key, 2)) {
 					chosen = retrying
 						.choose(new DefaultRequest<>(new RetryableRequestContext(chosen, new RequestData(call))))
 						.block()
@@ -206,7 +207,7 @@ class MembershipBalanceAutoConfigurationTests {
 	private Membership join(ApplicationContext context, MembershipBuilder builder, Map<String, Object> fields) {
 		Map<String, Object> description = new HashMap<>(fields);
 		description.put("s", "orders");
-		Membership member = this.mesh
+		Membership member = this.cluster
 			.start(builder.seeds(node(context).myself().uri()).payload("discovery", description));
 		await().until(() -> context.getBean(DiscoveryClient.class)
 			.getInstances("orders")
@@ -220,7 +221,11 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	private static Stream<String> reasons(ApplicationContext context) {
-		return context.getBean(CallShares.class).of("orders").join().stream().map(CallShares.Portion::reason);
+		return context.getBean(TrafficShareReporter.class)
+			.sharesOf("orders")
+			.join()
+			.stream()
+			.map(TrafficShareReporter.InstanceShare::reason);
 	}
 
 	private static List<Integer> ports(ApplicationContext context) {
@@ -240,7 +245,7 @@ class MembershipBalanceAutoConfigurationTests {
 	 * A custom load balancer that resembles Spring Cloud's default as closely as
 	 * possible.
 	 */
-	static class OwnBalancer {
+	static class CustomBalancer {
 
 		@Bean
 		@ConditionalOnMissingBean

@@ -11,8 +11,8 @@ import io.membership.Encryption;
 import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
-import io.membership.spring.boot.autoconfigure.FakeMesh;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.FakeEventCluster;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -57,9 +57,9 @@ import static org.mockito.Mockito.mock;
 class MembershipBusAutoConfigurationTests {
 
 	private static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM,
-			EncryptionKey.of(LoopbackMesh.KEY));
+			EncryptionKey.of(LoopbackCluster.KEY));
 
-	private final FakeMesh mesh = new FakeMesh();
+	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner emptyRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, RefreshAutoConfiguration.class,
@@ -70,7 +70,7 @@ class MembershipBusAutoConfigurationTests {
 		.withPropertyValues("spring.cloud.bus.refresh.enabled=false");
 
 	private final ApplicationContextRunner contextRunner = this.emptyRunner.withBean(Membership.class,
-			() -> this.mesh.join(ENCRYPTION));
+			() -> this.cluster.join(ENCRYPTION));
 
 	private final ApplicationContextRunner shop = this.contextRunner.withPropertyValues("spring.cloud.bus.id=shop:1:a");
 
@@ -81,10 +81,10 @@ class MembershipBusAutoConfigurationTests {
 	void refreshReachesEveryInstance() {
 		this.shop.run((context) -> this.billing.run((other) -> {
 			refreshEndpoint(context).busRefresh();
-			await().until(() -> !heard(other).isEmpty());
-			assertThat(heard(other)).hasSize(1).first().isInstanceOf(RefreshRemoteApplicationEvent.class);
-			assertThat(heard(context)).hasSize(1);
-			assertThat(this.mesh.events()).as("no acknowledgments").hasSize(1);
+			await().until(() -> !received(other).isEmpty());
+			assertThat(received(other)).hasSize(1).first().isInstanceOf(RefreshRemoteApplicationEvent.class);
+			assertThat(received(context)).hasSize(1);
+			assertThat(this.cluster.events()).as("no acknowledgments").hasSize(1);
 		}));
 	}
 
@@ -93,8 +93,8 @@ class MembershipBusAutoConfigurationTests {
 		this.shop.run((context) -> this.billing.run((other) -> {
 			refreshEndpoint(context).busRefreshWithDestination(new String[] { "shop" });
 			refreshEndpoint(context).busRefreshWithDestination(new String[] { "billing", "1" });
-			await().until(() -> !heard(other).isEmpty());
-			assertThat(heard(other)).extracting((event) -> ((RemoteApplicationEvent) event).getDestinationService())
+			await().until(() -> !received(other).isEmpty());
+			assertThat(received(other)).extracting((event) -> ((RemoteApplicationEvent) event).getDestinationService())
 				.containsExactly("billing:1:**");
 		}));
 	}
@@ -103,8 +103,8 @@ class MembershipBusAutoConfigurationTests {
 	void environmentChangesAreDelivered() {
 		this.shop.run((context) -> this.billing.run((other) -> {
 			new EnvironmentBusEndpoint(context, "shop:1:a", new PathDestinationFactory()).busEnv("colour", "grün");
-			await().until(() -> !heard(other).isEmpty());
-			assertThat(((EnvironmentChangeRemoteApplicationEvent) heard(other).get(0)).getValues())
+			await().until(() -> !received(other).isEmpty());
+			assertThat(((EnvironmentChangeRemoteApplicationEvent) received(other).get(0)).getValues())
 				.isEqualTo(Map.of("colour", "grün"));
 		}));
 	}
@@ -115,9 +115,9 @@ class MembershipBusAutoConfigurationTests {
 		this.shop.withPropertyValues(trace).run((context) -> this.billing.withPropertyValues(trace).run((other) -> {
 			refreshEndpoint(context).busRefresh();
 			await().until(() -> acks(context) == 2 && acks(other) == 2);
-			assertThat(heard(context)).hasAtLeastOneElementOfType(SentApplicationEvent.class);
-			assertThat(heard(other)).hasAtLeastOneElementOfType(SentApplicationEvent.class);
-			assertThat(this.mesh.events()).hasSize(3);
+			assertThat(received(context)).hasAtLeastOneElementOfType(SentApplicationEvent.class);
+			assertThat(received(other)).hasAtLeastOneElementOfType(SentApplicationEvent.class);
+			assertThat(this.cluster.events()).hasSize(3);
 		}));
 	}
 
@@ -126,19 +126,19 @@ class MembershipBusAutoConfigurationTests {
 		Encryption migrating = ENCRYPTION.accepting(Set.of(MembershipCipher.NONE));
 		for (Encryption encryption : List.of(Encryption.NONE, migrating)) {
 			ApplicationContextRunner runner = this.emptyRunner.withBean(Membership.class,
-					() -> this.mesh.join(encryption));
+					() -> this.cluster.join(encryption));
 			runner.run((context) -> {
 				assertThat(output).contains("membership.bus.allow-unprotected");
 				assertThatIllegalStateException().isThrownBy(() -> refreshEndpoint(context).busRefresh())
 					.withMessageContaining("membership.bus.allow-unprotected");
 				this.shop.run((other) -> refreshEndpoint(other).busRefresh());
-				assertThat(this.mesh.events()).hasSize(1);
+				assertThat(this.cluster.events()).hasSize(1);
 			});
-			this.mesh.events().clear();
+			this.cluster.events().clear();
 			runner.withPropertyValues("membership.bus.allow-unprotected=true")
 				.run((context) -> refreshEndpoint(context).busRefresh());
-			assertThat(this.mesh.events()).hasSize(1);
-			this.mesh.events().clear();
+			assertThat(this.cluster.events()).hasSize(1);
+			this.cluster.events().clear();
 		}
 	}
 
@@ -159,7 +159,7 @@ class MembershipBusAutoConfigurationTests {
 					WebFluxEndpointManagementContextConfiguration.class, BusRefreshAutoConfiguration.class,
 					RefreshAutoConfiguration.class))
 			.withUserConfiguration(DelegatingWebFluxConfiguration.class)
-			.withBean(Membership.class, this.mesh::join)
+			.withBean(Membership.class, this.cluster::join)
 			.withPropertyValues("management.endpoints.web.exposure.include=busrefresh",
 					"spring.cloud.bus.refresh.enabled=false")
 			.run((context) -> WebTestClient.bindToApplicationContext(context)
@@ -177,9 +177,9 @@ class MembershipBusAutoConfigurationTests {
 
 	@Test
 	void failingListenerDoesNotAffectOtherListeners() {
-		this.shop.run((context) -> this.billing.withBean(Failing.class).run((other) -> {
+		this.shop.run((context) -> this.billing.withBean(FailingListener.class).run((other) -> {
 			refreshEndpoint(context).busRefresh();
-			await().until(() -> !heard(other).isEmpty());
+			await().until(() -> !received(other).isEmpty());
 		}));
 	}
 
@@ -188,7 +188,7 @@ class MembershipBusAutoConfigurationTests {
 		this.shop.run((context) -> this.shop.run((other) -> {
 			refreshEndpoint(context).busRefresh();
 			await().until(() -> output.toString().contains("the same 'spring.cloud.bus.id'"));
-			assertThat(heard(other)).isEmpty();
+			assertThat(received(other)).isEmpty();
 		}));
 	}
 
@@ -208,7 +208,7 @@ class MembershipBusAutoConfigurationTests {
 	void withoutANodeTheApplicationStarts() {
 		this.emptyRunner.run((context) -> {
 			refreshEndpoint(context).busRefresh();
-			assertThat(heard(context)).hasSize(1);
+			assertThat(received(context)).hasSize(1);
 		});
 	}
 
@@ -232,7 +232,7 @@ class MembershipBusAutoConfigurationTests {
 	 * Returns the received events except acknowledgments, which each instance always
 	 * publishes locally.
 	 */
-	private static List<Object> heard(ApplicationContext context) {
+	private static List<Object> received(ApplicationContext context) {
 		return all(context).filter((event) -> !(event instanceof AckRemoteApplicationEvent)).toList();
 	}
 
@@ -240,7 +240,7 @@ class MembershipBusAutoConfigurationTests {
 		return context.getBean(Listener.class).events.stream();
 	}
 
-	static class Failing {
+	static class FailingListener {
 
 		@EventListener
 		@Order(1)

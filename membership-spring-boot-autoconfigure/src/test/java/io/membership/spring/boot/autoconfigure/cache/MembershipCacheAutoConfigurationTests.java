@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.spring.boot.autoconfigure.FakeMesh;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.FakeEventCluster;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -52,14 +52,14 @@ class MembershipCacheAutoConfigurationTests {
 
 	private static final String SIMPLE = "spring.cache.type=simple";
 
-	private final FakeMesh mesh = new FakeMesh();
+	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class, CacheMetricsAutoConfiguration.class,
 				DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
 				MembershipCacheAutoConfiguration.class))
 		.withUserConfiguration(Caching.class)
-		.withBean(Membership.class, this.mesh::join)
+		.withBean(Membership.class, this.cluster::join)
 		.withBean(Prices.class)
 		.withPropertyValues("membership.cache.evict=prices,users", CAFFEINE, "spring.cache.caffeine.spec=recordStats");
 
@@ -82,7 +82,7 @@ class MembershipCacheAutoConfigurationTests {
 				remote.find(1);
 				prices.clear();
 				await().until(() -> cached(other, 1) == null && cached(other, 2) == null);
-				assertThat(this.mesh.events()).hasSize(3);
+				assertThat(this.cluster.events()).hasSize(3);
 			}));
 	}
 
@@ -93,13 +93,13 @@ class MembershipCacheAutoConfigurationTests {
 			for (int i = 0; i < 100; i++) {
 				for (Prices prices : all) {
 					prices.find(1);
-					prices.findInStep(2);
+					prices.findSynchronized(2);
 				}
 			}
 			assertThat(all).extracting(Prices::loads).containsExactly(2, 2);
 			context.getBean(Prices.class).evict(3);
-			await().until(() -> !this.mesh.events().isEmpty());
-			assertThat(told()).containsExactly(Map.of("prices", List.of("i3")));
+			await().until(() -> !this.cluster.events().isEmpty());
+			assertThat(published()).containsExactly(Map.of("prices", List.of("i3")));
 		}));
 	}
 
@@ -112,13 +112,13 @@ class MembershipCacheAutoConfigurationTests {
 		}).run((context) -> {
 			Prices prices = context.getBean(Prices.class);
 			for (int i = 0; i < 2; i++) {
-				assertThat(prices.findLater(1).join()).isEqualTo(1);
+				assertThat(prices.findAsync(1).join()).isEqualTo(1);
 				assertThat(prices.findReactive(2).block()).isEqualTo(2);
 			}
 			assertThat(prices.loads()).isEqualTo(2);
 			prices.evict(3);
-			await().until(() -> !this.mesh.events().isEmpty());
-			assertThat(told()).containsExactly(Map.of("prices", List.of("i3")));
+			await().until(() -> !this.cluster.events().isEmpty());
+			assertThat(published()).containsExactly(Map.of("prices", List.of("i3")));
 		});
 	}
 
@@ -132,7 +132,7 @@ class MembershipCacheAutoConfigurationTests {
 			Prices prices = context.getBean(Prices.class);
 			assertThat(prices.findNothing(1)).isNull();
 			prices.replace(1);
-			await().until(() -> !this.mesh.events().isEmpty());
+			await().until(() -> !this.cluster.events().isEmpty());
 		});
 	}
 
@@ -156,7 +156,7 @@ class MembershipCacheAutoConfigurationTests {
 			});
 			assertThat(cached(context, 1)).isNull();
 			await().until(() -> cached(other, 1) == null);
-			assertThat(told()).containsExactly(Map.of("prices", List.of("i1")));
+			assertThat(published()).containsExactly(Map.of("prices", List.of("i1")));
 		}));
 	}
 
@@ -170,8 +170,8 @@ class MembershipCacheAutoConfigurationTests {
 			context.getBean(Prices.class).evict(1);
 			await().until(() -> cached(other, 1) == null);
 			other.getBean(Prices.class).evict(2);
-			await().until(() -> told().contains(Map.of("prices", List.of("i2"))));
-			assertThat(this.mesh.events()).hasSize(2);
+			await().until(() -> published().contains(Map.of("prices", List.of("i2"))));
+			assertThat(this.cluster.events()).hasSize(2);
 		}));
 	}
 
@@ -183,7 +183,7 @@ class MembershipCacheAutoConfigurationTests {
 			context.getBean(CacheManager.class).resetCaches();
 			assertThat(cached(context, 1)).isNull();
 			await().until(() -> cached(other, 1) == null);
-			assertThat(told()).containsExactly(Map.of("prices", List.of()));
+			assertThat(published()).containsExactly(Map.of("prices", List.of()));
 		}));
 	}
 
@@ -209,15 +209,15 @@ class MembershipCacheAutoConfigurationTests {
 			for (int i = 0; i < 10_000; i++) {
 				prices.evict(i);
 			}
-			await().until(() -> told().contains(Map.of("prices", List.of())));
-			assertThat(this.mesh.events()).hasSizeLessThan(20);
+			await().until(() -> published().contains(Map.of("prices", List.of())));
+			assertThat(this.cluster.events()).hasSizeLessThan(20);
 		});
 	}
 
 	@Test
 	void evictionsDoNotWaitForTheCommonPool() {
 		List<String> threads = new CopyOnWriteArrayList<>();
-		this.mesh.join().addPublishedEventListener((event) -> threads.add(Thread.currentThread().getName()));
+		this.cluster.join().addPublishedEventListener((event) -> threads.add(Thread.currentThread().getName()));
 		this.contextRunner.run((context) -> {
 			context.getBean(Prices.class).evict(1);
 			await().until(() -> !threads.isEmpty());
@@ -229,35 +229,35 @@ class MembershipCacheAutoConfigurationTests {
 	void unsupportedKeyTypeClearsTheWholeCache() {
 		this.contextRunner.run((context) -> {
 			cache(context).evict(new BigDecimal("1.0"));
-			await().until(() -> !this.mesh.events().isEmpty());
-			assertThat(told()).containsExactly(Map.of("prices", List.of()));
+			await().until(() -> !this.cluster.events().isEmpty());
+			assertThat(published()).containsExactly(Map.of("prices", List.of()));
 		});
 	}
 
 	@Test
 	void rejectedBatchIsRetried() {
-		this.mesh.setBusy(true);
+		this.cluster.setBusy(true);
 		this.contextRunner.run((context) -> {
 			context.getBean(Prices.class).evict(1);
 			context.getBean(Prices.class).evict(2);
-			this.mesh.setBusy(false);
-			await().until(() -> !this.mesh.events().isEmpty());
-			assertThat(told()).containsExactly(Map.of("prices", List.of("i1", "i2")));
+			this.cluster.setBusy(false);
+			await().until(() -> !this.cluster.events().isEmpty());
+			assertThat(published()).containsExactly(Map.of("prices", List.of("i1", "i2")));
 		});
 	}
 
 	@Test
 	void pendingEvictionsAreSentAtShutdown() {
 		this.contextRunner.run((context) -> context.getBean(Prices.class).evict(1));
-		assertThat(this.mesh.events()).hasSize(1);
+		assertThat(this.cluster.events()).hasSize(1);
 	}
 
 	@Test
 	void unlistedCachesAreNotAffected() {
 		this.contextRunner.run((context) -> {
 			CacheManager manager = context.getBean(CacheManager.class);
-			assertThat(manager.getCache("other")).isNotInstanceOf(AnnouncingCache.class);
-			this.mesh.join().publish(EvictionMail.EVENT, Map.of("other", List.of(), "unused", List.of()));
+			assertThat(manager.getCache("other")).isNotInstanceOf(EvictionBroadcastingCache.class);
+			this.cluster.join().publish(CacheEvictionPublisher.EVENT, Map.of("other", List.of(), "unused", List.of()));
 			assertThat(manager.getCacheNames()).containsExactly("other");
 		});
 	}
@@ -286,9 +286,10 @@ class MembershipCacheAutoConfigurationTests {
 	void evictionsAreCounted() {
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
-			context.getBean(Tally.Meters.class).bindTo(registry);
+			context.getBean(CounterDefinition.MicrometerSink.class).bindTo(registry);
 			context.getBean(Prices.class).evict(1);
-			this.mesh.join().publish(EvictionMail.EVENT, Map.of("prices", List.of("i1"), "users", List.of("?new")));
+			this.cluster.join()
+				.publish(CacheEvictionPublisher.EVENT, Map.of("prices", List.of("i1"), "users", List.of("?new")));
 			await().until(() -> registry.find("membership.cache.evictions").counters().size() == 3);
 		});
 	}
@@ -296,12 +297,12 @@ class MembershipCacheAutoConfigurationTests {
 	@Test
 	void backsOffWithoutCacheNames() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
-			.withBean(Membership.class, this.mesh::join)
-			.run((context) -> assertThat(context).doesNotHaveBean(CacheManagerPostProcessor.class));
+			.withBean(Membership.class, this.cluster::join)
+			.run((context) -> assertThat(context).doesNotHaveBean(BroadcastingCacheManagerPostProcessor.class));
 	}
 
-	private List<Object> told() {
-		return this.mesh.events().stream().map(PublishedEvent::value).toList();
+	private List<Object> published() {
+		return this.cluster.events().stream().map(PublishedEvent::value).toList();
 	}
 
 	private static Cache cache(ApplicationContext context) {
@@ -359,7 +360,7 @@ class MembershipCacheAutoConfigurationTests {
 		}
 
 		@Cacheable(cacheNames = "prices", sync = true)
-		Integer findInStep(int id) {
+		Integer findSynchronized(int id) {
 			return find(id);
 		}
 
@@ -369,7 +370,7 @@ class MembershipCacheAutoConfigurationTests {
 		}
 
 		@Cacheable("prices")
-		CompletableFuture<Integer> findLater(int id) {
+		CompletableFuture<Integer> findAsync(int id) {
 			return CompletableFuture.supplyAsync(() -> find(id));
 		}
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.dashboard.EventStream.Event;
+import io.membership.spring.boot.autoconfigure.dashboard.SseTestClient.Event;
 import io.membership.spring.boot.history.MembershipHistory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,7 +54,7 @@ abstract class AbstractDashboardHttpTests {
 
 	private final HttpClient client = HttpClient.newHttpClient();
 
-	private final MadeUpMesh mesh = new MadeUpMesh();
+	private final StubCluster mesh = new StubCluster();
 
 	private ConfigurableApplicationContext application;
 
@@ -128,7 +128,7 @@ abstract class AbstractDashboardHttpTests {
 		assertThat(response.headers().firstValue("Cache-Control")).hasValue("no-store");
 		assertThat(response.body()).doesNotContain("swordfish").doesNotContain("secret");
 		JsonNode state = MAPPER.readTree(response.body());
-		assertThat(state.get("self").asString()).isEqualTo(MadeUpMesh.SELF.toString());
+		assertThat(state.get("self").asString()).isEqualTo(StubCluster.SELF.toString());
 		assertThat(state.get("members").size()).isGreaterThanOrEqualTo(5);
 		assertThat(state.get("members").toString()).contains("\"zone\":\"eu-2\"", "\"service\":\"payments\"",
 				"\"actuator\":\"http://node-2.example.com:8080/actuator\"");
@@ -137,14 +137,14 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	void respondsToQueries() {
-		this.mesh.agree(MadeUpMesh.uri(2), false);
-		assertThat(get("/membership/differences?member=" + MadeUpMesh.uri(2)).body()).contains("\"answered\":true",
+		this.mesh.setAgreement(StubCluster.uri(2), false);
+		assertThat(get("/membership/differences?member=" + StubCluster.uri(2)).body()).contains("\"answered\":true",
 				"\"here\":\"alive\",\"there\":\"suspect\"");
 		for (String unknown : List.of("", "?member=nobody:1", "?member=%00")) {
 			assertThat(get("/membership/differences" + unknown).body()).contains("\"answered\":false");
 		}
 		assertThat(get("/membership/owner?work=reminders").body())
-			.isEqualTo("{\"owner\":\"" + MadeUpMesh.uri(3) + "\"}");
+			.isEqualTo("{\"owner\":\"" + StubCluster.uri(3) + "\"}");
 		assertThat(get("/membership/owner?work=other&key=7").body()).isEqualTo("{\"owner\":null}");
 		assertThat(get("/membership/call-shares?service=orders").body()).isEqualTo("{}");
 		assertThat(get("/membership/owner").body()).isEqualTo("{\"owner\":null}");
@@ -152,20 +152,20 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	void streamsDiagnostics() {
-		try (EventStream stream = EventStream.open(this.url, null)) {
+		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			await().until(() -> !stream.events().isEmpty());
 			assertThat(stream.events().get(0).data()).contains("\"outlook\":{\"agreeing\":");
-			this.mesh.agree(MadeUpMesh.uri(5), false);
+			this.mesh.setAgreement(StubCluster.uri(5), false);
 			await().until(() -> stream.events()
 				.stream()
 				.anyMatch((event) -> event.name().equals("change")
-						&& event.data().matches(".*\"differing\":\\[[^]]*" + MadeUpMesh.uri(5) + ".*")));
+						&& event.data().matches(".*\"differing\":\\[[^]]*" + StubCluster.uri(5) + ".*")));
 		}
 	}
 
 	@Test
 	void canBeServedOnManagementPort() {
-		try (MadeUpMesh small = new MadeUpMesh();
+		try (StubCluster small = new StubCluster();
 				ConfigurableApplicationContext managed = DashboardApplication.start(this.type, small,
 						"test.needs=actuator,json", "management.server.port=0", "management.server.base-path=/ops",
 						"membership.dashboard.on-management-port=true", ONE_SERVER)) {
@@ -178,7 +178,7 @@ abstract class AbstractDashboardHttpTests {
 			assertThat(DashboardApplication.filesOf(page)).hasSize(2)
 				.allSatisfy((file) -> assertThat(send(HttpRequest.newBuilder(file)).statusCode()).isEqualTo(200));
 			assertThat(send(HttpRequest.newBuilder(URI.create(management + "/actuator"))).statusCode()).isEqualTo(200);
-			try (EventStream stream = EventStream.open(management, null)) {
+			try (SseTestClient stream = SseTestClient.open(management, null)) {
 				await().until(() -> !stream.events().isEmpty());
 				assertThat(stream.events().get(0).name()).isEqualTo("state");
 			}
@@ -188,7 +188,7 @@ abstract class AbstractDashboardHttpTests {
 	@Test
 	void streamsChangesPromptly() {
 		MemberUri uri = member(101);
-		try (EventStream stream = EventStream.open(this.url, null)) {
+		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			assertThat(stream.response().headers().firstValue("Content-Type").orElseThrow())
 				.startsWith("text/event-stream");
 			await().until(() -> !stream.events().isEmpty());
@@ -206,13 +206,13 @@ abstract class AbstractDashboardHttpTests {
 	void reconnectingClientResumesFromLastEventId() {
 		MemberUri uri = member(102);
 		String lastId;
-		try (EventStream stream = EventStream.open(this.url, null)) {
+		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			this.mesh.suspect(uri);
 			await().until(() -> hasChange(stream, uri, "suspect"));
 			lastId = stream.events().get(stream.events().size() - 1).id();
 		}
-		this.mesh.die(uri);
-		try (EventStream stream = EventStream.open(this.url, lastId)) {
+		this.mesh.declareDead(uri);
+		try (SseTestClient stream = SseTestClient.open(this.url, lastId)) {
 			await().until(() -> hasChange(stream, uri, "dead"));
 			assertThat(stream.events()).extracting(Event::name).doesNotContain("state");
 		}
@@ -221,7 +221,7 @@ abstract class AbstractDashboardHttpTests {
 	@Test
 	void unknownEventIdReceivesFullState() {
 		for (String id : List.of("0123abcd-7", "nonsense", "-", "-1")) {
-			try (EventStream stream = EventStream.open(this.url, id)) {
+			try (SseTestClient stream = SseTestClient.open(this.url, id)) {
 				await().until(() -> !stream.events().isEmpty());
 				assertThat(stream.events().get(0).name()).isEqualTo("state");
 			}
@@ -233,12 +233,12 @@ abstract class AbstractDashboardHttpTests {
 	void stalledClientIsDisconnectedWithoutBlockingOthers() throws IOException {
 		DashboardFeed feed = this.application.getBean(DashboardFeed.class);
 		MemberUri uri = member(103);
-		try (EventStream stream = EventStream.open(this.url, null)) {
+		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			await().until(() -> !stream.events().isEmpty());
 			int before = feed.clientCount();
-			try (Socket lazy = openAndReadNothing(this.url)) {
+			try (Socket stalled = openAndReadNothing(this.url)) {
 				await().until(() -> feed.clientCount() == before + 1);
-				tellMuch(this.mesh, stream, () -> feed.clientCount() == before);
+				publishUntil(this.mesh, stream, () -> feed.clientCount() == before);
 				this.mesh.suspect(uri);
 				await().until(() -> hasChange(stream, uri, "suspect"));
 			}
@@ -251,14 +251,14 @@ abstract class AbstractDashboardHttpTests {
 	@Test
 	@Tag("slow")
 	void stalledClientDoesNotDelayShutdown() throws IOException {
-		try (MadeUpMesh small = new MadeUpMesh()) {
+		try (StubCluster small = new StubCluster()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
 					"server.shutdown=graceful");
 			DashboardFeed feed = stopping.getBean(DashboardFeed.class);
 			String target = DashboardApplication.url(stopping);
-			try (Socket lazy = openAndReadNothing(target); EventStream stream = EventStream.open(target, null)) {
+			try (Socket stalled = openAndReadNothing(target); SseTestClient stream = SseTestClient.open(target, null)) {
 				await().until(() -> feed.clientCount() == 2);
-				tellMuch(small, stream, () -> feed.clientCount() == 1);
+				publishUntil(small, stream, () -> feed.clientCount() == 1);
 				long begin = System.nanoTime();
 				stopping.close();
 				assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
@@ -267,21 +267,21 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	private static Socket openAndReadNothing(String url) throws IOException {
-		Socket lazy = new Socket();
-		lazy.setReceiveBufferSize(1024);
-		lazy.connect(new InetSocketAddress("localhost", URI.create(url).getPort()));
-		lazy.getOutputStream()
+		Socket stalled = new Socket();
+		stalled.setReceiveBufferSize(1024);
+		stalled.connect(new InetSocketAddress("localhost", URI.create(url).getPort()));
+		stalled.getOutputStream()
 			.write("GET /membership/events HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-		return lazy;
+		return stalled;
 	}
 
 	/**
 	 * Publishes large updates until the condition is true, no faster than the reading
 	 * client consumes them.
 	 */
-	private static void tellMuch(MadeUpMesh mesh, EventStream reader, BooleanSupplier enough) {
+	private static void publishUntil(StubCluster mesh, SseTestClient reader, BooleanSupplier condition) {
 		String zone = "x".repeat(64);
-		for (int round = 0; !enough.getAsBoolean(); round++) {
+		for (int round = 0; !condition.getAsBoolean(); round++) {
 			assertThat(round).isLessThan(500);
 			int size = reader.events().size();
 			for (int number = 1; number <= 500; number++) {
@@ -297,15 +297,15 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	void rejectsClientsBeyondLimit() {
-		try (MadeUpMesh small = new MadeUpMesh();
+		try (StubCluster small = new StubCluster();
 				ConfigurableApplicationContext limited = DashboardApplication.start(this.type, small,
 						"membership.dashboard.max-clients=2")) {
 			String target = DashboardApplication.url(limited);
-			try (EventStream first = EventStream.open(target, null);
-					EventStream second = EventStream.open(target, null)) {
+			try (SseTestClient first = SseTestClient.open(target, null);
+					SseTestClient second = SseTestClient.open(target, null)) {
 				assertThat(first.response().statusCode()).isEqualTo(200);
 				assertThat(second.response().statusCode()).isEqualTo(200);
-				try (EventStream third = EventStream.open(target, null)) {
+				try (SseTestClient third = SseTestClient.open(target, null)) {
 					assertThat(third.response().statusCode()).isEqualTo(503);
 					assertThat(third.response().headers().firstValue("Retry-After")).isPresent();
 				}
@@ -315,18 +315,18 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	void shutdownClosesAllClientsImmediately() {
-		try (MadeUpMesh small = new MadeUpMesh()) {
+		try (StubCluster small = new StubCluster()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
 					"server.shutdown=graceful");
-			List<EventStream> streams = new ArrayList<>();
+			List<SseTestClient> streams = new ArrayList<>();
 			for (int count = 0; count < 5; count++) {
-				streams.add(EventStream.open(DashboardApplication.url(stopping), null));
+				streams.add(SseTestClient.open(DashboardApplication.url(stopping), null));
 			}
 			await().until(() -> streams.stream().noneMatch((stream) -> stream.events().isEmpty()));
 			long begin = System.nanoTime();
 			stopping.close();
 			assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
-			await().until(() -> streams.stream().allMatch(EventStream::isEnded));
+			await().until(() -> streams.stream().allMatch(SseTestClient::isEnded));
 			assertThat(streams)
 				.allSatisfy((stream) -> assertThat(stream.events()).extracting(Event::name).endsWith("end"));
 		}
@@ -338,14 +338,14 @@ abstract class AbstractDashboardHttpTests {
 		return uri;
 	}
 
-	private static boolean hasChange(EventStream stream, MemberUri uri, String status) {
+	private static boolean hasChange(SseTestClient stream, MemberUri uri, String status) {
 		return stream.events()
 			.stream()
 			.filter((event) -> event.name().equals("change") && event.data().contains(uri.toString()))
 			.anyMatch((event) -> {
-				JsonNode news = MAPPER.readTree(event.data());
-				return contains(news.get("members"), uri, "status", status)
-						&& contains(news.get("changes"), uri, "to", status);
+				JsonNode update = MAPPER.readTree(event.data());
+				return contains(update.get("members"), uri, "status", status)
+						&& contains(update.get("changes"), uri, "to", status);
 			});
 	}
 

@@ -39,16 +39,16 @@ class DashboardApplication {
 		return resources;
 	}
 
-	static ConfigurableApplicationContext start(MadeUpMesh mesh, String... properties) {
+	static ConfigurableApplicationContext start(StubCluster mesh, String... properties) {
 		return start(WebApplicationType.SERVLET, mesh, properties);
 	}
 
-	static ConfigurableApplicationContext start(WebApplicationType type, MadeUpMesh mesh, String... properties) {
+	static ConfigurableApplicationContext start(WebApplicationType type, StubCluster mesh, String... properties) {
 		return start(type, DashboardApplication.class, mesh, properties);
 	}
 
 	/** Starts an application from a custom configuration class. */
-	static ConfigurableApplicationContext start(WebApplicationType type, Class<?> source, MadeUpMesh mesh,
+	static ConfigurableApplicationContext start(WebApplicationType type, Class<?> source, StubCluster mesh,
 			String... properties) {
 		List<String> all = new ArrayList<>(
 				List.of("server.port=0", "membership.dashboard.enabled=true", "test.needs="));

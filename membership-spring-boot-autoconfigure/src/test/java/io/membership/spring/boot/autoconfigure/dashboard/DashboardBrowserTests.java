@@ -15,8 +15,8 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Stranger;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
-import io.membership.spring.boot.autoconfigure.internal.CallShares;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
@@ -69,7 +69,7 @@ class DashboardBrowserTests {
 
 	private final AtomicReference<List<WorkStatus>> works = new AtomicReference<>(List.of());
 
-	private MadeUpMesh mesh;
+	private StubCluster mesh;
 
 	private ConfigurableApplicationContext application;
 
@@ -77,7 +77,7 @@ class DashboardBrowserTests {
 
 	@BeforeAll
 	void start() {
-		this.mesh = new MadeUpMesh();
+		this.mesh = new StubCluster();
 		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.mesh);
 		ExclusiveWork work = mock(ExclusiveWork.class);
 		given(work.status()).willAnswer((call) -> this.works.get());
@@ -99,7 +99,7 @@ class DashboardBrowserTests {
 	@BeforeEach
 	void open() {
 		this.browser.driver().get(DashboardApplication.url(this.application) + "/membership");
-		soon().until(() -> texts("tbody .uri button").contains(MadeUpMesh.SELF.toString()));
+		soon().until(() -> texts("tbody .uri button").contains(StubCluster.SELF.toString()));
 	}
 
 	@AfterEach
@@ -110,9 +110,9 @@ class DashboardBrowserTests {
 	@Test
 	void searchFiltersTableTilesAndTimeline() {
 		find("#search").sendKeys("node-7.");
-		soon().until(() -> texts("tbody .uri button").equals(List.of(MadeUpMesh.uri(7).toString())));
+		soon().until(() -> texts("tbody .uri button").equals(List.of(StubCluster.uri(7).toString())));
 		assertThat(count(".tile:not(.other)")).isEqualTo(1);
-		assertThat(texts("#changes .address")).containsOnly(MadeUpMesh.uri(7).toString());
+		assertThat(texts("#changes .address")).containsOnly(StubCluster.uri(7).toString());
 		find("#search").clear();
 		find("#search").sendKeys("nobody");
 		soon().until(() -> find("#nobody").isDisplayed());
@@ -162,15 +162,16 @@ class DashboardBrowserTests {
 
 	@Test
 	void showsMemberListDifferences() {
-		this.mesh.agree(MadeUpMesh.uri(5), true);
-		this.mesh.agree(MadeUpMesh.uri(6), false);
-		this.mesh.knock(new Stranger(MemberUri.of("10.0.0.9", 3301), DropReason.UNDECRYPTABLE, null, 3, Instant.now()));
+		this.mesh.setAgreement(StubCluster.uri(5), true);
+		this.mesh.setAgreement(StubCluster.uri(6), false);
+		this.mesh.addNonMember(
+				new Stranger(MemberUri.of("10.0.0.9", 3301), DropReason.UNDECRYPTABLE, null, 3, Instant.now()));
 		this.browser.driver().navigate().refresh();
 		soon().until(() -> find("#outlook").getText().contains("1 of 2 other members have a different member list"));
 		assertThat(find("#outlook").getText())
 			.contains("10.0.0.9:3301 is sending packets to this node with a different encryption key");
 		find("#outlook button").click();
-		soon().until(() -> find("#selected").getText().contains(MadeUpMesh.uri(4) + ": alive here, suspect there"));
+		soon().until(() -> find("#selected").getText().contains(StubCluster.uri(4) + ": alive here, suspect there"));
 	}
 
 	@Test
@@ -256,24 +257,24 @@ class DashboardBrowserTests {
 	@Test
 	void looksUpJobOwner() {
 		find("#work").sendKeys("reminders", Keys.ENTER);
-		soon().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(3).toString()));
+		soon().until(() -> find("#owner").getText().endsWith(StubCluster.uri(3).toString()));
 		find("#work").sendKeys("?", Keys.ENTER);
 		soon().until(() -> find("#owner").getText().startsWith("No owner"));
 	}
 
 	@Test
 	void ownerResultFollowsFailoverAndClearsOnInput() {
-		this.mesh.handOver(MadeUpMesh.uri(16));
+		this.mesh.setOwner(StubCluster.uri(16));
 		try {
 			find("#work").sendKeys("reminders", Keys.ENTER);
-			soon().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(16).toString()));
-			this.mesh.die(MadeUpMesh.uri(16));
+			soon().until(() -> find("#owner").getText().endsWith(StubCluster.uri(16).toString()));
+			this.mesh.declareDead(StubCluster.uri(16));
 			soon().until(() -> find("#owner").getText().startsWith("No owner"));
 		}
 		finally {
-			this.mesh.handOver(MadeUpMesh.uri(3));
+			this.mesh.setOwner(StubCluster.uri(3));
 		}
-		await().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(3).toString()));
+		await().until(() -> find("#owner").getText().endsWith(StubCluster.uri(3).toString()));
 		find("#key").sendKeys("k");
 		assertThat(texts("#owner")).containsExactly("");
 	}
@@ -293,24 +294,24 @@ class DashboardBrowserTests {
 		uris.forEach((uri) -> this.mesh.add(uri, Map.of("discovery", Map.of("s", "shop", "p", 80L)), null));
 		this.mesh.leave(uris.get(0));
 		soon().until(() -> texts(".group:last-child h3 span").contains("2 alive"));
-		List<MemberUri> refused = List.of(MadeUpMesh.uri(4));
+		List<MemberUri> refused = List.of(StubCluster.uri(4));
 		this.mesh.change(uris.get(1), MemberStatus.DEAD,
-				Evidence.reported(Cause.RUMOR, MadeUpMesh.uri(5)).accusedBy(refused, refused));
+				Evidence.reported(Cause.RUMOR, StubCluster.uri(5)).accusedBy(refused, refused));
 		soon().until(() -> texts(".group:last-child h3 span").contains("1 of 2 alive"));
 		soon().untilAsserted(() -> assertThat(find("#changes .why").getText())
-			.contains(MadeUpMesh.uri(4) + " (refused)", "No process was listening"));
+			.contains(StubCluster.uri(4) + " (refused)", "No process was listening"));
 		uris.forEach(this.mesh::remove);
 	}
 
 	@Test
 	void announcesDetailsAndOmitsLocalRoundTrip() {
-		tile(MadeUpMesh.uri(2)).sendKeys(Keys.ENTER);
+		tile(StubCluster.uri(2)).sendKeys(Keys.ENTER);
 		soon().until(() -> texts("#details[role=status]").get(0).contains("round trip"));
-		tile(MadeUpMesh.SELF).sendKeys(Keys.ENTER);
-		soon().until(() -> texts("#details").get(0).contains(MadeUpMesh.SELF + ": alive"));
+		tile(StubCluster.SELF).sendKeys(Keys.ENTER);
+		soon().until(() -> texts("#details").get(0).contains(StubCluster.SELF + ": alive"));
 		assertThat(texts("#details, tr.chosen, .tile.chosen")).hasSize(3).noneMatch((text) -> text.contains(" ms"));
 		find("#selected button:last-child").sendKeys(Keys.ENTER);
-		assertThat(active()).isEqualTo(tile(MadeUpMesh.SELF));
+		assertThat(active()).isEqualTo(tile(StubCluster.SELF));
 	}
 
 	/**
@@ -322,7 +323,7 @@ class DashboardBrowserTests {
 		showJobs(new JobStatus("pay", "cron", YEAR_2031, true, true, true, run(1, "failed", "Exception")));
 		open();
 		soon().until(() -> count(".mark") == 4);
-		tile(MadeUpMesh.uri(2)).click();
+		tile(StubCluster.uri(2)).click();
 		soon().until(() -> find("#selected").isDisplayed());
 		for (String theme : List.of("light", "dark")) {
 			List<?> lowest = (List<?>) this.browser.run(
@@ -359,7 +360,7 @@ class DashboardBrowserTests {
 
 	@Test
 	void distinguishesExpiredSessionFromLostConnection() {
-		try (MadeUpMesh small = new MadeUpMesh();
+		try (StubCluster small = new StubCluster();
 				ConfigurableApplicationContext guarded = DashboardApplication.start(WebApplicationType.SERVLET,
 						SignIn.class, small)) {
 			this.browser.driver().get(DashboardApplication.url(guarded) + "/membership");
@@ -406,30 +407,30 @@ class DashboardBrowserTests {
 
 	@Test
 	void filtersMembersByStatus() {
-		MemberUri uri = MadeUpMesh.uri(11);
+		MemberUri uri = StubCluster.uri(11);
 		this.mesh.leave(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("left"));
 		find(".counts [data-status=left]").click();
 		soon().until(() -> texts("tbody .uri button").contains(uri.toString())
-				&& !texts("tbody .uri button").contains(MadeUpMesh.SELF.toString()));
+				&& !texts("tbody .uri button").contains(StubCluster.SELF.toString()));
 		assertThat(attribute(".counts [data-status=left]", "aria-pressed")).isEqualTo("true");
 	}
 
 	@Test
 	void showsFailureWithEvidence() {
-		MemberUri uri = MadeUpMesh.uri(12);
+		MemberUri uri = StubCluster.uri(12);
 		this.mesh.suspect(uri);
-		this.mesh.die(uri);
+		this.mesh.declareDead(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("dead"));
 		assertThat(find("#changes .change").getText()).contains(uri + " is dead",
-				"did not refute the suspicion within 3.0 s", "Suspected by this node, " + MadeUpMesh.uri(4));
+				"did not refute the suspicion within 3.0 s", "Suspected by this node, " + StubCluster.uri(4));
 		assertThat(find("#changes .change + .change").getText()).contains(uri + " is suspected",
 				"or to 3 indirect probes");
 	}
 
 	@Test
 	void distinguishesRestartFromFalseSuspicion() {
-		MemberUri uri = MadeUpMesh.uri(13);
+		MemberUri uri = StubCluster.uri(13);
 		this.mesh.suspect(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("suspect"));
 		this.mesh.restart(uri);
@@ -439,19 +440,19 @@ class DashboardBrowserTests {
 
 	@Test
 	void showsMembersReachedOverTcp() {
-		this.mesh.reachByTcp(MadeUpMesh.uri(14));
+		this.mesh.reachByTcp(StubCluster.uri(14));
 		this.browser.driver().navigate().refresh();
 		await().untilAsserted(() -> assertThat(find("#outlook").getText()).contains("TCP instead of UDP to reach",
-				MadeUpMesh.uri(14).toString()));
+				StubCluster.uri(14).toString()));
 		this.mesh.reachByTcp();
 	}
 
 	@Test
 	void showsRelayOfIndirectlyReachableMember() {
-		MemberUri uri = MadeUpMesh.uri(14);
-		this.mesh.answerThrough(uri, MadeUpMesh.uri(15));
+		MemberUri uri = StubCluster.uri(14);
+		this.mesh.routeThrough(uri, StubCluster.uri(15));
 		tile(uri).click();
-		await().until(() -> find("#selected").getText().contains("reachable only through " + MadeUpMesh.uri(15)));
+		await().until(() -> find("#selected").getText().contains("reachable only through " + StubCluster.uri(15)));
 	}
 
 	@Test
@@ -516,7 +517,7 @@ class DashboardBrowserTests {
 
 	@Test
 	void showsRealFailureAndReconnectsAfterRestart() {
-		try (LoopbackMesh real = new LoopbackMesh()) {
+		try (LoopbackCluster real = new LoopbackCluster()) {
 			Membership peer = real.start();
 			ConfigurableApplicationContext node = realNode(0, peer.myself().uri());
 			int port = Integer.parseInt(node.getEnvironment().getProperty("local.server.port"));
@@ -542,7 +543,7 @@ class DashboardBrowserTests {
 
 	private static ConfigurableApplicationContext realNode(int port, MemberUri seed) {
 		return new SpringApplicationBuilder(DashboardApplication.class).web(WebApplicationType.SERVLET)
-			.properties(LoopbackMesh.properties("server.port=" + port, "membership.dashboard.enabled=true",
+			.properties(LoopbackCluster.properties("server.port=" + port, "membership.dashboard.enabled=true",
 					"server.shutdown=graceful", "membership.seeds=" + seed))
 			.run();
 	}
@@ -583,13 +584,13 @@ class DashboardBrowserTests {
 
 		@Bean
 		@Primary
-		CallShares shares() {
-			CallShares shares = mock(CallShares.class);
-			given(shares.isOn()).willReturn(true);
+		TrafficShareReporter shares() {
+			TrafficShareReporter shares = mock(TrafficShareReporter.class);
+			given(shares.isEnabled()).willReturn(true);
 			given(shares.services()).willReturn(List.of("billing", "orders"));
 			for (String service : List.of("billing", "orders")) {
-				given(shares.of(service)).willReturn(CompletableFuture.completedFuture(
-						List.of(new CallShares.Portion("node:3301", 0.25, 0.5, "<i>" + service + "</i>"))));
+				given(shares.sharesOf(service)).willReturn(CompletableFuture.completedFuture(List
+					.of(new TrafficShareReporter.InstanceShare("node:3301", 0.25, 0.5, "<i>" + service + "</i>"))));
 			}
 			return shares;
 		}

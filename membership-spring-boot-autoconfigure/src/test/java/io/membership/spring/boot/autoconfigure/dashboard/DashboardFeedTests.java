@@ -18,11 +18,11 @@ import static org.awaitility.Awaitility.await;
  */
 class DashboardFeedTests {
 
-	private final MadeUpMesh mesh = new MadeUpMesh();
+	private final StubCluster mesh = new StubCluster();
 
 	private final DashboardFeed feed = new DashboardFeed(this.mesh.membership(),
 			new MembershipHistory(10, Clock.systemUTC()), new MembershipDashboardProperties(),
-			new FrameLog(256, 1024 * 1024));
+			new SseFrameBuffer(256, 1024 * 1024));
 
 	@BeforeEach
 	void start() {
@@ -39,21 +39,21 @@ class DashboardFeedTests {
 	@Test
 	void clearsOtherMembersWhenThisNodeLeaves() {
 		this.mesh.grow(3);
-		Page page = this.feed.open(null, Page::new).orElseThrow();
-		page.wakeUp();
-		assertThat(page.frames).first().asString().contains("\"uri\":\"" + MadeUpMesh.uri(2));
-		this.mesh.leave(MadeUpMesh.SELF);
-		await().untilAsserted(() -> assertThat(page.frames).last()
+		RecordingClient client = this.feed.open(null, RecordingClient::new).orElseThrow();
+		client.writePending();
+		assertThat(client.frames).first().asString().contains("\"uri\":\"" + StubCluster.uri(2));
+		this.mesh.leave(StubCluster.SELF);
+		await().untilAsserted(() -> assertThat(client.frames).last()
 			.asString()
 			.contains("event: state", "\"status\":\"left\"")
-			.doesNotContain("\"uri\":\"" + MadeUpMesh.uri(2)));
+			.doesNotContain("\"uri\":\"" + StubCluster.uri(2)));
 	}
 
-	private final class Page extends DashboardClient {
+	private final class RecordingClient extends DashboardClient {
 
 		private final List<String> frames = new CopyOnWriteArrayList<>();
 
-		private Page(Cursor cursor) {
+		private RecordingClient(FrameCursor cursor) {
 			super(DashboardFeedTests.this.feed, cursor);
 		}
 

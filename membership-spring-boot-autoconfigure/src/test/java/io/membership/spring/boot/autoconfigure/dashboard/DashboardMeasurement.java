@@ -31,7 +31,7 @@ import static org.awaitility.Awaitility.await;
  */
 class DashboardMeasurement {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	private static final int CHANGES_PER_SECOND = 20;
 
@@ -49,15 +49,15 @@ class DashboardMeasurement {
 	}
 
 	private static void picture(Browser browser, int size, String theme, String name) {
-		try (MadeUpMesh mesh = new MadeUpMesh();
+		try (StubCluster mesh = new StubCluster();
 				ConfigurableApplicationContext application = DashboardApplication.start(mesh)) {
 			mesh.grow(size);
-			happen(mesh, size);
+			simulateChanges(mesh, size);
 			browser.resize(1280, 860);
 			browser.driver().get(DashboardApplication.url(application) + "/membership");
 			browser.run("localStorage.setItem('membership.theme', arguments[0])", theme);
 			browser.driver().navigate().refresh();
-			await().atMost(PATIENCE)
+			await().atMost(TIMEOUT)
 				.until(() -> browser
 					.run("""
 							return document.querySelectorAll('.tile').length + document.querySelectorAll('.fresh').length""")
@@ -69,30 +69,31 @@ class DashboardMeasurement {
 		}
 	}
 
-	private static void happen(MadeUpMesh mesh, int size) {
+	private static void simulateChanges(StubCluster mesh, int size) {
 		for (int number = 2; number <= size; number++) {
-			mesh.agree(MadeUpMesh.uri(number), size == 5 || number != 5);
+			mesh.setAgreement(StubCluster.uri(number), size == 5 || number != 5);
 		}
 		if (size > 5) {
-			mesh.answerThrough(MadeUpMesh.uri(12), MadeUpMesh.uri(10));
-			mesh.knock(new Stranger(MemberUri.of("10.0.3.77", 3301), DropReason.UNDECRYPTABLE, null, 7, Instant.now()));
+			mesh.routeThrough(StubCluster.uri(12), StubCluster.uri(10));
+			mesh.addNonMember(
+					new Stranger(MemberUri.of("10.0.3.77", 3301), DropReason.UNDECRYPTABLE, null, 7, Instant.now()));
 		}
-		mesh.suspect(MadeUpMesh.uri(3));
-		mesh.refute(MadeUpMesh.uri(3));
-		mesh.leave(MadeUpMesh.uri(4));
-		mesh.suspect(MadeUpMesh.uri(2));
-		mesh.die(MadeUpMesh.uri(2));
+		mesh.suspect(StubCluster.uri(3));
+		mesh.refute(StubCluster.uri(3));
+		mesh.leave(StubCluster.uri(4));
+		mesh.suspect(StubCluster.uri(2));
+		mesh.declareDead(StubCluster.uri(2));
 		for (int number = 20; number < size; number += 23) {
-			mesh.suspect(MadeUpMesh.uri(number));
+			mesh.suspect(StubCluster.uri(number));
 			if (number % 2 == 0) {
-				mesh.die(MadeUpMesh.uri(number));
+				mesh.declareDead(StubCluster.uri(number));
 			}
 		}
 		if (size > 40) {
-			mesh.suspect(MadeUpMesh.uri(17));
-			mesh.die(MadeUpMesh.uri(17));
-			mesh.change(MadeUpMesh.uri(17), MemberStatus.NON_DECRYPTABLE, Evidence.own(Cause.UNREADABLE_DATAGRAM));
-			mesh.suspect(MadeUpMesh.uri(9));
+			mesh.suspect(StubCluster.uri(17));
+			mesh.declareDead(StubCluster.uri(17));
+			mesh.change(StubCluster.uri(17), MemberStatus.NON_DECRYPTABLE, Evidence.own(Cause.UNREADABLE_DATAGRAM));
+			mesh.suspect(StubCluster.uri(9));
 		}
 	}
 
@@ -100,7 +101,7 @@ class DashboardMeasurement {
 	void clicks() {
 		Random random = new Random(5);
 		ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-		try (MadeUpMesh mesh = new MadeUpMesh();
+		try (StubCluster mesh = new StubCluster();
 				ConfigurableApplicationContext application = DashboardApplication.start(mesh);
 				Browser browser = Browser.start()) {
 			mesh.grow(500);
@@ -108,7 +109,7 @@ class DashboardMeasurement {
 			browser.driver().get(DashboardApplication.url(application) + "/membership/");
 			AtomicInteger changes = new AtomicInteger();
 			var unused = clock.scheduleAtFixedRate(() -> {
-				var uri = MadeUpMesh.uri(2 + random.nextInt(499));
+				var uri = StubCluster.uri(2 + random.nextInt(499));
 				if (mesh.membership().member(uri).orElseThrow().status() == MemberStatus.ALIVE) {
 					mesh.suspect(uri);
 				}
@@ -117,7 +118,7 @@ class DashboardMeasurement {
 				}
 				changes.incrementAndGet();
 			}, 0, 1000 / CHANGES_PER_SECOND, TimeUnit.MILLISECONDS);
-			await().atMost(PATIENCE).until(() -> changes.get() > 100);
+			await().atMost(TIMEOUT).until(() -> changes.get() > 100);
 			browser.driver().executeCdpCommand("Performance.enable", Map.of("timeDomain", "threadTicks"));
 			measure(browser, "search", """
 					const input = document.getElementById('search');
@@ -136,10 +137,10 @@ class DashboardMeasurement {
 	 * Measures the time from a click to the end of the frame that shows its result, and
 	 * the page's total CPU time during the measurement.
 	 */
-	private static void measure(Browser browser, String what, String action) {
-		browser.driver().manage().timeouts().scriptTimeout(PATIENCE);
+	private static void measure(Browser browser, String label, String action) {
+		browser.driver().manage().timeouts().scriptTimeout(TIMEOUT);
 		List<Double> millis = new ArrayList<>();
-		double busy = busy(browser);
+		double cpuMillis = cpuMillis(browser);
 		for (int round = 0; round < ROUNDS; round++) {
 			Object time = browser.driver().executeAsyncScript("""
 					const done = arguments[arguments.length - 1];
@@ -149,14 +150,14 @@ class DashboardMeasurement {
 					""".formatted(action));
 			millis.add(((Number) time).doubleValue());
 		}
-		busy = busy(browser) - busy;
+		cpuMillis = cpuMillis(browser) - cpuMillis;
 		millis.sort(null);
-		System.out.printf("%-8s median %.0f ms, 95 %% %.0f ms, worst %.0f ms; processor %.0f ms per click%n", what,
-				millis.get(ROUNDS / 2), millis.get(ROUNDS * 95 / 100), millis.get(ROUNDS - 1), busy / ROUNDS);
+		System.out.printf("%-8s median %.0f ms, 95 %% %.0f ms, worst %.0f ms; processor %.0f ms per click%n", label,
+				millis.get(ROUNDS / 2), millis.get(ROUNDS * 95 / 100), millis.get(ROUNDS - 1), cpuMillis / ROUNDS);
 	}
 
 	/** Returns the CPU time that the page has used, in milliseconds. */
-	private static double busy(Browser browser) {
+	private static double cpuMillis(Browser browser) {
 		List<?> metrics = (List<?>) browser.driver()
 			.executeCdpCommand("Performance.getMetrics", Map.of())
 			.getOrDefault("metrics", List.of());

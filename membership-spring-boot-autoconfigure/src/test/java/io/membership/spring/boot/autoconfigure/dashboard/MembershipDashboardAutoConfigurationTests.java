@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.util.List;
 
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipHistoryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipLifecycle;
@@ -33,7 +33,7 @@ class MembershipDashboardAutoConfigurationTests {
 
 	private final WebApplicationContextRunner contextRunner = new WebApplicationContextRunner()
 		.withConfiguration(CONFIGURATIONS)
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void isDisabledByDefault() {
@@ -91,7 +91,7 @@ class MembershipDashboardAutoConfigurationTests {
 	@Test
 	void backsOffWithoutWebStack() {
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
-			.withPropertyValues(LoopbackMesh.properties("membership.dashboard.enabled=true"))
+			.withPropertyValues(LoopbackCluster.properties("membership.dashboard.enabled=true"))
 			.withClassLoader(new FilteredClassLoader("jakarta.servlet", "org.springframework.web"))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DashboardFeed.class));
 	}
@@ -99,7 +99,7 @@ class MembershipDashboardAutoConfigurationTests {
 	@Test
 	void isConfiguredInReactiveApplication() {
 		new ReactiveWebApplicationContextRunner().withConfiguration(CONFIGURATIONS)
-			.withPropertyValues(LoopbackMesh.properties("membership.dashboard.enabled=true"))
+			.withPropertyValues(LoopbackCluster.properties("membership.dashboard.enabled=true"))
 			.run((context) -> assertThat(context).hasSingleBean(DashboardFeed.class)
 				.hasSingleBean(org.springframework.web.reactive.function.server.RouterFunction.class));
 	}

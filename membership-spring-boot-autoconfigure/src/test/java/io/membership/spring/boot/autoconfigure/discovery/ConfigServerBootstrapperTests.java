@@ -19,8 +19,10 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.TestApplication;
+import io.membership.spring.boot.autoconfigure.internal.discovery.configserver.ConfigServerLocator;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,14 +43,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * Tests for {@link ConfigServerBootstrapper} and {@link ConfigServers}, with a member
- * that imitates a Config Server.
+ * Tests for {@link ConfigServerBootstrapper} and {@link ConfigServerLocator}, with a
+ * member that imitates a Config Server.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class ConfigServerBootstrapperTests {
 
-	private final LoopbackMesh mesh = new LoopbackMesh();
+	private final LoopbackCluster cluster = new LoopbackCluster();
 
 	private HttpServer server;
 
@@ -57,12 +59,12 @@ class ConfigServerBootstrapperTests {
 	@BeforeEach
 	void start() throws IOException {
 		this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-		this.server.createContext("/", ConfigServerBootstrapperTests::answer);
+		this.server.createContext("/", ConfigServerBootstrapperTests::respond);
 		this.server.start();
-		this.seed = this.mesh.start();
+		this.seed = this.cluster.start();
 	}
 
-	private static void answer(HttpExchange exchange) throws IOException {
+	private static void respond(HttpExchange exchange) throws IOException {
 		byte[] body = """
 				{"name": "shop", "profiles": ["default"], "propertySources":
 					[{"name": "remote", "source": {"greeting": "hello", "probes": "5"}}]}
@@ -76,7 +78,7 @@ class ConfigServerBootstrapperTests {
 	@AfterEach
 	void stop() {
 		this.server.stop(0);
-		this.mesh.close();
+		this.cluster.close();
 	}
 
 	@Test
@@ -131,26 +133,26 @@ class ConfigServerBootstrapperTests {
 
 	@Test
 	void usesTheServiceIndexAndFallsBackToLastKnownInstances() {
-		ConfigServers servers = new ConfigServers(TestInstances::of);
+		ConfigServerLocator locator = new ConfigServerLocator(TestServiceInstances::of);
 		ServiceIndex index = new ServiceIndex();
 		GenericApplicationContext context = new GenericApplicationContext();
 		context.registerBean(ServiceIndex.class, () -> index);
-		servers.askNodeOf(context);
+		locator.useIndexOf(context);
 		context.refresh();
-		assertThat(servers.apply("configserver")).isEmpty();
+		assertThat(locator.apply("configserver")).isEmpty();
 		MemberUri uri = MemberUri.parse("one:3301");
 		Member member = new Member(uri, MemberStatus.ALIVE, 1,
 				Map.of("discovery", Map.of("s", "configserver", "p", 8888)), Instant.EPOCH, null, null, null);
 		index.update(uri, MembershipServiceInstance.of(member));
-		assertThat(servers.apply("configserver")).hasSize(1);
+		assertThat(locator.apply("configserver")).hasSize(1);
 		index.update(uri, null);
-		assertThat(servers.apply("configserver")).as("last known instances").hasSize(1);
+		assertThat(locator.apply("configserver")).as("last known instances").hasSize(1);
 	}
 
 	@Test
 	void supportsAServerWithAContextPath() {
 		this.server.removeContext("/");
-		this.server.createContext("/settings/shop/default", ConfigServerBootstrapperTests::answer);
+		this.server.createContext("/settings/shop/default", ConfigServerBootstrapperTests::respond);
 		startConfigServer(Map.of("c", "/settings"));
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:",
 				"spring.application.name=shop")) {
@@ -182,9 +184,9 @@ class ConfigServerBootstrapperTests {
 	@Test
 	void supportsAnEncryptedClusterKey() {
 		for (Membership node : List.of(this.seed, startConfigServer())) {
-			node.setEncryptionKey(EncryptionKey.of(LoopbackMesh.KEY));
+			node.setEncryptionKey(EncryptionKey.of(LoopbackCluster.KEY));
 		}
-		String encrypted = new EncryptorFactory().create("secret").encrypt(LoopbackMesh.KEY);
+		String encrypted = new EncryptorFactory().create("secret").encrypt(LoopbackCluster.KEY);
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:",
 				"encrypt.key=secret", "membership.encryption.key={cipher}" + encrypted)) {
 			assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
@@ -195,12 +197,12 @@ class ConfigServerBootstrapperTests {
 		return startConfigServer(Map.of());
 	}
 
-	private Membership startConfigServer(Map<String, Object> more) {
-		Map<String, Object> description = new HashMap<>(more);
+	private Membership startConfigServer(Map<String, Object> extraFields) {
+		Map<String, Object> description = new HashMap<>(extraFields);
 		description.putAll(Map.of("s", "configserver", "p", this.server.getAddress().getPort()));
-		Membership node = this.mesh
-			.start(LoopbackMesh.builder().seeds(this.seed.myself().uri()).payload("discovery", description));
-		LoopbackMesh.awaitStatus(this.seed, node.myself().uri(), MemberStatus.ALIVE);
+		Membership node = this.cluster
+			.start(LoopbackCluster.builder().seeds(this.seed.myself().uri()).payload("discovery", description));
+		LoopbackCluster.awaitStatus(this.seed, node.myself().uri(), MemberStatus.ALIVE);
 		return node;
 	}
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipHistoryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
@@ -45,14 +45,14 @@ class HangingListenerTests {
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipHistoryAutoConfiguration.class,
 						MembershipDiscoveryAutoConfiguration.class, MembershipDiscoveryClientAutoConfiguration.class))
 		.withBean(Application.class, () -> new Application(this.release))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@AfterEach
 	void release() {
 		this.release.countDown();
 	}
 
-	enum Hanging {
+	enum HangingListener {
 
 		AT_MEMBERSHIP_EVENTS, AT_HEARTBEATS, WITH_A_SUBSCRIPTION
 
@@ -60,14 +60,14 @@ class HangingListenerTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void discoveryAndHistoryStayUpToDate(Hanging hanging) {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start(
-					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
+	void discoveryAndHistoryStayUpToDate(HangingListener hanging) {
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start(LoopbackCluster.builder()
+				.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				DiscoveryClient client = context.getBean(MembershipDiscoveryClient.class);
 				Application application = context.getBean(Application.class);
-				if (hanging == Hanging.WITH_A_SUBSCRIPTION) {
+				if (hanging == HangingListener.WITH_A_SUBSCRIPTION) {
 					context.getBean(Membership.class).subscribe((event) -> application.hang());
 				}
 				application.hanging = hanging;
@@ -78,7 +78,7 @@ class HangingListenerTests {
 				assertThat(context.getBean(MembershipHistory.class).changes())
 					.extracting(MembershipChange::uri, MembershipChange::to)
 					.contains(tuple(peer.myself().uri(), MemberStatus.SUSPECT));
-				if (hanging != Hanging.AT_HEARTBEATS) {
+				if (hanging != HangingListener.AT_HEARTBEATS) {
 					Awaitility.await().until(() -> application.heartbeats.contains(2L));
 				}
 				this.release.countDown();
@@ -92,7 +92,7 @@ class HangingListenerTests {
 
 		private final List<Object> heartbeats = new CopyOnWriteArrayList<>();
 
-		private volatile Hanging hanging;
+		private volatile HangingListener hanging;
 
 		Application(CountDownLatch release) {
 			this.release = release;
@@ -100,7 +100,7 @@ class HangingListenerTests {
 
 		@EventListener
 		void onEvent(MembershipEvent event) {
-			if (this.hanging == Hanging.AT_MEMBERSHIP_EVENTS) {
+			if (this.hanging == HangingListener.AT_MEMBERSHIP_EVENTS) {
 				hang();
 			}
 		}
@@ -108,7 +108,7 @@ class HangingListenerTests {
 		@EventListener
 		void onHeartbeat(HeartbeatEvent event) {
 			this.heartbeats.add(event.getValue());
-			if (this.hanging == Hanging.AT_HEARTBEATS) {
+			if (this.hanging == HangingListener.AT_HEARTBEATS) {
 				hang();
 			}
 		}

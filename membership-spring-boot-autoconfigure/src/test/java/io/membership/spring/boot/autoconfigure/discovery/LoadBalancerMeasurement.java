@@ -16,8 +16,8 @@ import java.util.function.ToDoubleFunction;
 
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
-import io.membership.Membership;
 import io.membership.MemberUri;
+import io.membership.Membership;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -74,12 +74,12 @@ final class LoadBalancerMeasurement {
 	 */
 	public static void main(String[] arguments) throws Exception {
 		LoadBalancerMeasurement measurement = new LoadBalancerMeasurement();
-		Arrays.stream(arguments).filter((word) -> word.contains("=")).forEach(measurement::set);
+		Arrays.stream(arguments).filter((option) -> option.contains("=")).forEach(measurement::set);
 		measurement.run();
 	}
 
-	private void set(String word) {
-		String[] parts = word.split("=", 2);
+	private void set(String option) {
+		String[] parts = option.split("=", 2);
 		if (parts[0].equals("eviction")) {
 			this.eviction = parts[1].equals("on");
 		}
@@ -120,7 +120,7 @@ final class LoadBalancerMeasurement {
 			.run()) {
 			MemberUri seed = context.getBean(Membership.class).myself().uri();
 			for (int i = 0; i < 3; i++) {
-				processes.add(ServiceProcess.start(seed, this.namespace));
+				processes.add(ForkedServiceInstance.start(seed, this.namespace));
 			}
 			Client client = context.getBean(Client.class);
 			MembershipDiscoveryClient discovery = context.getBean(MembershipDiscoveryClient.class);
@@ -181,7 +181,7 @@ final class LoadBalancerMeasurement {
 				.orElseThrow();
 			long event = client.events.stream()
 				.filter((one) -> one.uri().toString().equals(victim.getInstanceId()))
-				.mapToLong(Sighting::time)
+				.mapToLong(StatusChange::time)
 				.min()
 				.orElseThrow();
 			return new Result((int) client.calls.stream().filter((call) -> call.time() >= killed).count(),
@@ -201,7 +201,7 @@ final class LoadBalancerMeasurement {
 	}
 
 	/** The time at which a member's status changed to anything but alive. */
-	private record Sighting(long time, MemberUri uri) {
+	private record StatusChange(long time, MemberUri uri) {
 
 	}
 
@@ -213,7 +213,7 @@ final class LoadBalancerMeasurement {
 
 		private final ConcurrentLinkedQueue<Long> failures = new ConcurrentLinkedQueue<>();
 
-		private final ConcurrentLinkedQueue<Sighting> events = new ConcurrentLinkedQueue<>();
+		private final ConcurrentLinkedQueue<StatusChange> events = new ConcurrentLinkedQueue<>();
 
 		private volatile RestClient restClient;
 
@@ -229,7 +229,7 @@ final class LoadBalancerMeasurement {
 		@EventListener
 		void onStatusChange(MemberStatusChangedEvent event) {
 			if (event.status() != MemberStatus.ALIVE) {
-				this.events.add(new Sighting(System.nanoTime(), event.member().uri()));
+				this.events.add(new StatusChange(System.nanoTime(), event.member().uri()));
 			}
 		}
 

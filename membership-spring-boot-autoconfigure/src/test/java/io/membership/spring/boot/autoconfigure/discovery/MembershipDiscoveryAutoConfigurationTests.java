@@ -11,8 +11,9 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 				CommonsClientAutoConfiguration.class, ReactiveCommonsClientAutoConfiguration.class,
 				CompositeDiscoveryClientAutoConfiguration.class, ServiceRegistryAutoConfiguration.class,
 				AutoServiceRegistrationAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties("spring.application.name=orders"));
+		.withPropertyValues(LoopbackCluster.properties("spring.application.name=orders"));
 
 	// Enabling and disabling
 
@@ -89,7 +90,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.hasSingleBean(MembershipRegistration.class)
 			.hasSingleBean(MembershipServiceRegistry.class)
 			.hasSingleBean(AutoServiceRegistration.class)
-			.hasSingleBean(LoadBalancerCacheEviction.class)
+			.hasSingleBean(LoadBalancerCacheEvictor.class)
 			.hasSingleBean(DiscoveryClientHealthIndicator.class));
 	}
 
@@ -140,7 +141,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	@Test
 	void backsOffWithoutSpringCloud() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ownAutoConfigurations()))
-			.withPropertyValues(LoopbackMesh.properties())
+			.withPropertyValues(LoopbackCluster.properties())
 			.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
 			.run((context) -> {
 				assertThat(context).hasSingleBean(Membership.class);
@@ -166,10 +167,11 @@ class MembershipDiscoveryAutoConfigurationTests {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ownAutoConfigurations()))
 			.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context.getBeanFactory().getBeanNamesForType(Object.class))
-				.filteredOn((name) -> isOurs(context, name, "io.membership"))
+				.filteredOn((name) -> isInPackage(context, name, "io.membership"))
 				.allMatch((name) -> name.matches(
-						".*(Sanitizing|[tT]ally|CounterDefinition|MeshTracing|ClusterTracing|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")
-						|| isOurs(context, name, "io.membership.spring.boot.autoconfigure.exclusive")));
+						".*(Sanitizing|[tT]ally|CounterDefinition|ClusterTracing|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")
+						|| isInPackage(context, name, "io.membership.spring.boot.autoconfigure.exclusive")
+						|| isInPackage(context, name, "io.membership.spring.boot.autoconfigure.internal.exclusive")));
 	}
 
 	// Registration
@@ -191,13 +193,13 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	void becomesDiscoverableOnceItIsReady() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start();
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start();
 			this.contextRunner
 				.withPropertyValues("membership.discovery.port=8080", "membership.discovery.zone=eu-1",
 						"membership.discovery.metadata.weight=5", "membership.seeds=" + peer.myself().uri())
 				.run((context) -> {
-					LoopbackMesh.awaitStatus(context.getBean(Membership.class), peer.myself().uri(),
+					LoopbackCluster.awaitStatus(context.getBean(Membership.class), peer.myself().uri(),
 							MemberStatus.ALIVE);
 					assertThat(instances(context, "orders")).isEmpty();
 					ready(context);
@@ -219,10 +221,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	void invokesRegistrationLifecycleCallbacks() {
-		Steps steps = new Steps();
+		RecordingLifecycle steps = new RecordingLifecycle();
 		this.contextRunner.withPropertyValues("membership.discovery.port=8080")
-			.withBean("steps", Steps.class, () -> steps)
-			.withBean("ofAnotherRegistry", OtherSteps.class)
+			.withBean("steps", RecordingLifecycle.class, () -> steps)
+			.withBean("ofAnotherRegistry", OtherRegistryLifecycle.class)
 			.run((context) -> {
 				assertThat(steps.done).containsExactly("before start UNKNOWN", "after start REFUSING_TRAFFIC");
 				assertThat(context.getBean(Membership.class).myself().payload().toString()).contains("rollout=blue");
@@ -275,9 +277,9 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	void isDiscoverableAgainAfterAContextRestart() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start(
-					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "orders", "p", 8081)));
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start(LoopbackCluster.builder()
+				.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "orders", "p", 8081)));
 			this.contextRunner
 				.withPropertyValues("membership.discovery.port=8080", "membership.seeds=" + peer.myself().uri())
 				.run((context) -> {
@@ -298,9 +300,9 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	void beansFindServicesDuringAndRightAfterStartup() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start(
-					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start(LoopbackCluster.builder()
+				.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
 			this.contextRunner.withBean(EarlyCaller.class)
 				.withPropertyValues("membership.seeds=" + peer.myself().uri())
 				.run((context) -> {
@@ -322,10 +324,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	void findsInstancesOfNodesWithoutSpring() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership tarantool = mesh.start(
-					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
-			mesh.start(LoopbackMesh.builder()
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership tarantool = cluster.start(LoopbackCluster.builder()
+				.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
+			cluster.start(LoopbackCluster.builder()
 				.seeds(tarantool.myself().uri().toString())
 				.payload(ServiceDescription.PAYLOAD_KEY, List.of("garbage")));
 			this.contextRunner.withPropertyValues("membership.seeds=" + tarantool.myself().uri()).run((context) -> {
@@ -344,9 +346,9 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	void applicationListenersSeeTheUpdatedInstances() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
-			Membership peer = mesh.start(
-					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership peer = cluster.start(LoopbackCluster.builder()
+				.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
 			this.contextRunner.withUserConfiguration(Listeners.class)
 				.withPropertyValues("membership.seeds=" + peer.myself().uri())
 				.run((context) -> {
@@ -416,11 +418,11 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	private static List<String> beansOfDiscovery(AssertableApplicationContext context) {
 		return Arrays.stream(context.getBeanDefinitionNames())
-			.filter((name) -> isOurs(context, name, PACKAGE) || isOurs(context, name, INTERNAL_PACKAGE))
+			.filter((name) -> isInPackage(context, name, PACKAGE) || isInPackage(context, name, INTERNAL_PACKAGE))
 			.toList();
 	}
 
-	private static boolean isOurs(AssertableApplicationContext context, String name, String prefix) {
+	private static boolean isInPackage(AssertableApplicationContext context, String name, String prefix) {
 		Class<?> type = context.getType(name);
 		return type != null && type.getName().startsWith(prefix)
 				&& !type.getName().startsWith(MembershipDiscoveryAutoConfigurationTests.class.getName());
@@ -491,7 +493,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	 * A callback for any registration type. It fails during deregistration, which must
 	 * not prevent the shutdown.
 	 */
-	static class Steps implements RegistrationLifecycle<Registration>, ApplicationContextAware {
+	static class RecordingLifecycle implements RegistrationLifecycle<Registration>, ApplicationContextAware {
 
 		private final List<String> done = new CopyOnWriteArrayList<>();
 
@@ -502,30 +504,30 @@ class MembershipDiscoveryAutoConfigurationTests {
 			this.context = context;
 		}
 
-		private void note(String step) {
+		private void recordStep(String step) {
 			this.done.add(step + " " + status(this.context));
 		}
 
 		@Override
 		public void postProcessBeforeStartRegister(Registration registration) {
 			registration.getMetadata().put("rollout", "blue");
-			note("before start");
+			recordStep("before start");
 		}
 
 		@Override
 		public void postProcessAfterStartRegister(Registration registration) {
-			note("after start");
+			recordStep("after start");
 		}
 
 		@Override
 		public void postProcessBeforeStopRegister(Registration registration) {
-			note("before stop");
+			recordStep("before stop");
 			throw new IllegalStateException("Only a test");
 		}
 
 		@Override
 		public void postProcessAfterStopRegister(Registration registration) {
-			note("after stop");
+			recordStep("after stop");
 		}
 
 	}
@@ -534,7 +536,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	 * A callback for another registry's type. It would fail if it received a
 	 * {@link MembershipRegistration}.
 	 */
-	static class OtherSteps implements RegistrationLifecycle<OtherRegistration> {
+	static class OtherRegistryLifecycle implements RegistrationLifecycle<OtherRegistration> {
 
 		@Override
 		public void postProcessBeforeStartRegister(OtherRegistration registration) {

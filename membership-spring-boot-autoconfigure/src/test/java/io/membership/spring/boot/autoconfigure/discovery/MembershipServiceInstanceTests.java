@@ -69,7 +69,7 @@ class MembershipServiceInstanceTests {
 	}
 
 	private static MembershipServiceInstance instance(String uri, Map<?, ?> payload) {
-		return TestInstances.instance(uri, payload);
+		return TestServiceInstances.instance(uri, payload);
 	}
 
 }

@@ -1,6 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,22 +34,22 @@ class MembershipServiceRegistryEndpointAutoConfigurationTests {
 		.withConfiguration(AutoConfigurations.of(EndpointAutoConfiguration.class, MembershipAutoConfiguration.class,
 				MembershipDiscoveryAutoConfiguration.class, MembershipServiceRegistryAutoConfiguration.class,
 				MembershipServiceRegistryEndpointAutoConfiguration.class, ServiceRegistryAutoConfiguration.class))
-		.withPropertyValues(
-				LoopbackMesh.properties("management.endpoints.web.exposure.include=serviceregistry", "server.port=0"));
+		.withPropertyValues(LoopbackCluster.properties("management.endpoints.web.exposure.include=serviceregistry",
+				"server.port=0"));
 
 	@ParameterizedTest
 	@CsvSource({ "OUT_OF_SERVICE, OUT_OF_SERVICE", "out_of_service, OUT_OF_SERVICE", "DOWN, OUT_OF_SERVICE", "UP, UP",
 			"CANCEL_OVERRIDE, UP" })
 	@SuppressWarnings("unchecked")
-	void statusIsSetInBothTheOtherRegistryAndTheCluster(String status, String seen) {
+	void statusIsSetInBothTheOtherRegistryAndTheCluster(String status, String expected) {
 		this.contextRunner.withUserConfiguration(OtherRegistry.class).run((context) -> {
 			ready(context);
 			ServiceRegistryEndpoint endpoint = context.getBean(ServiceRegistryEndpoint.class);
-			endpoint.setStatus("OUT_OF_SERVICE".equals(seen) ? "UP" : "OUT_OF_SERVICE");
+			endpoint.setStatus("OUT_OF_SERVICE".equals(expected) ? "UP" : "OUT_OF_SERVICE");
 			endpoint.setStatus(status);
 			then(context.getBean("otherRegistry", ServiceRegistry.class)).should()
 				.setStatus(context.getBean("otherRegistration", Registration.class), status);
-			assertThat(statusInMesh(context)).isEqualTo(seen);
+			assertThat(statusInCluster(context)).isEqualTo(expected);
 			assertThat(endpoint.getStatus().getBody()).isEqualTo("status from the other registry");
 		});
 	}
@@ -65,7 +65,7 @@ class MembershipServiceRegistryEndpointAutoConfigurationTests {
 		AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
 	}
 
-	private static String statusInMesh(AssertableApplicationContext context) {
+	private static String statusInCluster(AssertableApplicationContext context) {
 		return context.getBean(MembershipServiceRegistry.class)
 			.getStatus(context.getBean(MembershipRegistration.class));
 	}

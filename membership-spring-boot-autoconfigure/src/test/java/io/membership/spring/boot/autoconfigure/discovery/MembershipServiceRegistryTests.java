@@ -26,11 +26,11 @@ class MembershipServiceRegistryTests {
 	private final MockEnvironment environment = new MockEnvironment().withProperty("spring.application.name", "orders")
 		.withProperty("local.server.port", "8080");
 
-	private final LocalService service = new LocalService(this.properties, this.environment);
+	private final LocalServiceDescriber describer = new LocalServiceDescriber(this.properties, this.environment);
 
-	private final MembershipRegistration registration = new MembershipRegistration(this.membership, this.service);
+	private final MembershipRegistration registration = new MembershipRegistration(this.membership, this.describer);
 
-	private final MembershipServiceRegistry registry = new MembershipServiceRegistry(this.membership, this.service);
+	private final MembershipServiceRegistry registry = new MembershipServiceRegistry(this.membership, this.describer);
 
 	@Test
 	void registersAsRefusingTrafficUntilReady() {

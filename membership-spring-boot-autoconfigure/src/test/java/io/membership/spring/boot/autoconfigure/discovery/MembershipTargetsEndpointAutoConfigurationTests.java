@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestApplication;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ class MembershipTargetsEndpointAutoConfigurationTests {
 		WebApplicationContextRunner runner = new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 					MembershipTargetsEndpointAutoConfiguration.class))
-			.withPropertyValues(LoopbackMesh.properties());
+			.withPropertyValues(LoopbackCluster.properties());
 		runner.run((context) -> assertThat(context).doesNotHaveBean(MembershipTargetsEndpoint.class));
 		runner.withPropertyValues(EXPOSED)
 			.run((context) -> assertThat(context).hasSingleBean(MembershipTargetsEndpoint.class));

@@ -29,9 +29,9 @@ class ServiceRegistryEndpointTests {
 					"management.endpoints.web.exposure.include=serviceregistry")
 			.run()) {
 			RestTestClient client = clientOf(application, port);
-			assertAnswers(client, "DOWN", 400);
-			assertAnswers(client, "OUT_OF_SERVICE", 200);
-			assertShows(client, "OUT_OF_SERVICE");
+			assertSetStatusReturns(client, "DOWN", 400);
+			assertSetStatusReturns(client, "OUT_OF_SERVICE", 200);
+			assertStatusIs(client, "OUT_OF_SERVICE");
 		}
 	}
 
@@ -43,11 +43,11 @@ class ServiceRegistryEndpointTests {
 			.sources(OtherRegistry.class)
 			.run()) {
 			RestTestClient client = clientOf(application, "server.port");
-			assertAnswers(client, "DOWN", 200);
-			assertShows(client, "status from the other registry");
-			String inMesh = application.getBean(MembershipServiceRegistry.class)
+			assertSetStatusReturns(client, "DOWN", 200);
+			assertStatusIs(client, "status from the other registry");
+			String clusterStatus = application.getBean(MembershipServiceRegistry.class)
 				.getStatus(application.getBean(MembershipRegistration.class));
-			assertThat(inMesh).isEqualTo("OUT_OF_SERVICE");
+			assertThat(clusterStatus).isEqualTo("OUT_OF_SERVICE");
 		}
 	}
 
@@ -57,18 +57,18 @@ class ServiceRegistryEndpointTests {
 			.build();
 	}
 
-	private static void assertShows(RestTestClient client, String status) {
+	private static void assertStatusIs(RestTestClient client, String status) {
 		client.get().uri("/actuator/serviceregistry").exchange().expectBody(String.class).isEqualTo(status);
 	}
 
-	private static void assertAnswers(RestTestClient client, String status, int answer) {
+	private static void assertSetStatusReturns(RestTestClient client, String status, int httpStatus) {
 		client.post()
 			.uri("/actuator/serviceregistry")
 			.contentType(MediaType.APPLICATION_JSON)
 			.body(Map.of("status", status))
 			.exchange()
 			.expectStatus()
-			.isEqualTo(answer);
+			.isEqualTo(httpStatus);
 	}
 
 }

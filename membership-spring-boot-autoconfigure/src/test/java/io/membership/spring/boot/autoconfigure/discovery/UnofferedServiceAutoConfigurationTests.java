@@ -3,8 +3,9 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.Map;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.discovery.registration.MissingSpringCloudWarning;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,7 +30,7 @@ class UnofferedServiceAutoConfigurationTests {
 
 	private final WebApplicationContextRunner contextRunner = new WebApplicationContextRunner()
 		.withConfiguration(CONFIGURATIONS)
-		.withPropertyValues(LoopbackMesh.properties())
+		.withPropertyValues(LoopbackCluster.properties())
 		.withClassLoader(new FilteredClassLoader("org.springframework.cloud"));
 
 	@Test
@@ -37,9 +38,11 @@ class UnofferedServiceAutoConfigurationTests {
 		this.contextRunner.run((context) -> {
 			Membership membership = context.getBean(Membership.class);
 			String seed = membership.myself().uri().toString();
-			try (LoopbackMesh mesh = new LoopbackMesh()) {
-				mesh.start(LoopbackMesh.builder().seeds(seed).payload("discovery", Map.of("s", "orders", "p", 8080)));
-				mesh.start(LoopbackMesh.builder().seeds(seed).payload("discovery", Map.of("s", "billing", "p", 8081)));
+			try (LoopbackCluster cluster = new LoopbackCluster()) {
+				cluster.start(
+						LoopbackCluster.builder().seeds(seed).payload("discovery", Map.of("s", "orders", "p", 8080)));
+				cluster.start(
+						LoopbackCluster.builder().seeds(seed).payload("discovery", Map.of("s", "billing", "p", 8081)));
 				Awaitility.await()
 					.untilAsserted(() -> assertThat(membership.members().values())
 						.filteredOn((member) -> member.payload().containsKey("discovery"))
@@ -52,16 +55,16 @@ class UnofferedServiceAutoConfigurationTests {
 
 	@Test
 	void doesNotWarnIfRegistrationIsPossibleOrUnwanted() {
-		this.contextRunner.run((context) -> assertThat(context).hasSingleBean(UnofferedServiceWarning.class));
+		this.contextRunner.run((context) -> assertThat(context).hasSingleBean(MissingSpringCloudWarning.class));
 		this.contextRunner.withClassLoader(getClass().getClassLoader())
-			.run((context) -> assertThat(context).doesNotHaveBean(UnofferedServiceWarning.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(MissingSpringCloudWarning.class));
 		this.contextRunner.withPropertyValues("membership.discovery.register=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(UnofferedServiceWarning.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(MissingSpringCloudWarning.class));
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
-			.withPropertyValues(LoopbackMesh.properties())
+			.withPropertyValues(LoopbackCluster.properties())
 			.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
 			.run((context) -> assertThat(context).hasSingleBean(Membership.class)
-				.doesNotHaveBean(UnofferedServiceWarning.class));
+				.doesNotHaveBean(MissingSpringCloudWarning.class));
 	}
 
 }

@@ -14,7 +14,9 @@ import java.util.stream.IntStream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstances;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +51,7 @@ class UnreachableInstanceTests {
 
 	private static final int CALLS = 20;
 
-	private final LoopbackMesh mesh = new LoopbackMesh();
+	private final LoopbackCluster cluster = new LoopbackCluster();
 
 	private HttpServer server;
 
@@ -58,7 +60,7 @@ class UnreachableInstanceTests {
 	private Membership seed;
 
 	@BeforeEach
-	void begin() throws IOException {
+	void setUp() throws IOException {
 		this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 		this.server.createContext("/", (exchange) -> {
 			exchange.sendResponseHeaders(204, -1);
@@ -73,8 +75,8 @@ class UnreachableInstanceTests {
 	}
 
 	@AfterEach
-	void end() {
-		this.mesh.close();
+	void tearDown() {
+		this.cluster.close();
 		this.server.stop(0);
 	}
 
@@ -84,7 +86,7 @@ class UnreachableInstanceTests {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
-			client.getBean(PauseClock.class).pass(Duration.ofSeconds(1));
+			client.getBean(ManualClock.class).advance(Duration.ofSeconds(1));
 			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
 		}
@@ -104,7 +106,7 @@ class UnreachableInstanceTests {
 			});
 			late.start();
 			try {
-				client.getBean(PauseClock.class).pass(Duration.ofSeconds(1));
+				client.getBean(ManualClock.class).advance(Duration.ofSeconds(1));
 				Awaitility.await().until(() -> {
 					assertThat(failures(client, Caller.REST_CLIENT)).isZero();
 					return calls.get() >= CALLS;
@@ -135,7 +137,7 @@ class UnreachableInstanceTests {
 
 	private Membership service(int port) {
 		String[] seeds = (this.seed != null) ? new String[] { this.seed.myself().uri().toString() } : new String[0];
-		return this.mesh.start(LoopbackMesh.builder()
+		return this.cluster.start(LoopbackCluster.builder()
 			.seeds(seeds)
 			.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "orders", "p", port)));
 	}
@@ -144,7 +146,7 @@ class UnreachableInstanceTests {
 		ConfigurableApplicationContext client = new SpringApplicationBuilder(Client.class)
 			.properties("test.needs=cloud,balancer")
 			.web(WebApplicationType.NONE)
-			.properties(LoopbackMesh.properties("spring.application.name=client",
+			.properties(LoopbackCluster.properties("spring.application.name=client",
 					"membership.seeds=" + this.seed.myself().uri()))
 			.properties(properties)
 			.run();
@@ -207,7 +209,7 @@ class UnreachableInstanceTests {
 	 * A manual clock that drives both the ejections and the cache evictions that follow
 	 * them.
 	 */
-	static final class PauseClock {
+	static final class ManualClock {
 
 		private final AtomicLong nanos = new AtomicLong();
 
@@ -217,7 +219,7 @@ class UnreachableInstanceTests {
 			return (task) -> this.due.add(Map.entry(this.nanos.get() + delay.toNanos(), task));
 		}
 
-		void pass(Duration time) {
+		void advance(Duration time) {
 			long now = this.nanos.addAndGet(time.toNanos());
 			while (!this.due.isEmpty() && this.due.element().getKey() <= now) {
 				this.due.remove().getValue().run();
@@ -231,18 +233,18 @@ class UnreachableInstanceTests {
 	static class Client {
 
 		@Bean
-		PauseClock time() {
-			return new PauseClock();
+		ManualClock time() {
+			return new ManualClock();
 		}
 
 		@Bean
-		EjectedInstances ejectedInstances(Membership membership, PauseClock time) {
-			return new EjectedInstances(membership, TestInstances::memberOf, time.nanos::get);
+		EjectedInstances ejectedInstances(Membership membership, ManualClock time) {
+			return new EjectedInstances(membership, TestServiceInstances::memberOf, time.nanos::get);
 		}
 
 		@Bean
-		LoadBalancerCacheEviction eviction(ListableBeanFactory beans, PauseClock time) {
-			return new LoadBalancerCacheEviction(beans, time::after);
+		LoadBalancerCacheEvictor eviction(ListableBeanFactory beans, ManualClock time) {
+			return new LoadBalancerCacheEvictor(beans, time::after);
 		}
 
 		@Bean

@@ -11,10 +11,10 @@ import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.spring.boot.autoconfigure.FailingCommits;
-import io.membership.spring.boot.autoconfigure.FakeMesh;
+import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
+import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import io.membership.spring.boot.autoconfigure.PayloadMapperAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -61,12 +61,12 @@ import static org.mockito.Mockito.verify;
 @ExtendWith(OutputCaptureExtension.class)
 class MembershipClusterEventAutoConfigurationTests {
 
-	private final FakeMesh mesh = new FakeMesh();
+	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, PayloadMapperAutoConfiguration.class,
 				MembershipClusterEventAutoConfiguration.class))
-		.withBean(Membership.class, this.mesh::join)
+		.withBean(Membership.class, this.cluster::join)
 		.withBean(Listener.class)
 		.withUserConfiguration(Packages.class)
 		.withPropertyValues("spring.application.name=shop");
@@ -84,7 +84,7 @@ class MembershipClusterEventAutoConfigurationTests {
 			assertThat(received(other)).containsExactly(event);
 			assertThat(other.getBean(Listener.class).origins).containsExactly("127.0.0.1:1");
 			assertThat(context.getBean(Listener.class).origins).isEmpty();
-			assertThat(this.mesh.events()).extracting(PublishedEvent::name).containsExactly("prices-changed");
+			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("prices-changed");
 		}));
 	}
 
@@ -104,7 +104,7 @@ class MembershipClusterEventAutoConfigurationTests {
 		this.contextRunner.run((context) -> {
 			context.publishEvent("text");
 			context.publishEvent(new Object());
-			assertThat(this.mesh.events()).isEmpty();
+			assertThat(this.cluster.events()).isEmpty();
 		});
 	}
 
@@ -121,7 +121,7 @@ class MembershipClusterEventAutoConfigurationTests {
 					assertThat(received(billing)).containsExactlyInAnyOrder(new StockCounted(3), new InvoicesDue());
 					assertThat(received(context)).containsExactly(new InvoicesDue(), new StockCounted(1),
 							new StockCounted(2));
-					assertThat(this.mesh.events()).extracting(PublishedEvent::name)
+					assertThat(this.cluster.events()).extracting(PublishedEvent::name)
 						.containsExactly("billing/invoices-due", "shop/stock-counted", "shop/stock-counted",
 								"Billing/stock-counted");
 				}));
@@ -133,9 +133,9 @@ class MembershipClusterEventAutoConfigurationTests {
 			transaction(context).executeWithoutResult((status) -> {
 				context.publishEvent(new StockCounted(1));
 				assertThat(received(context)).containsExactly(new StockCounted(1));
-				assertThat(this.mesh.events()).isEmpty();
+				assertThat(this.cluster.events()).isEmpty();
 			});
-			assertThat(this.mesh.events()).hasSize(1);
+			assertThat(this.cluster.events()).hasSize(1);
 		});
 	}
 
@@ -147,15 +147,17 @@ class MembershipClusterEventAutoConfigurationTests {
 	void transactionalListenersReceiveRemoteEventsOnlyWithFallbackExecution() {
 		ApplicationContextRunner runner = this.transactionRunner
 			.withConfiguration(AutoConfigurations.of(TransactionAutoConfiguration.class))
-			.withBean(Patient.class);
+			.withBean(TransactionalListeners.class);
 		runner.run((context) -> runner.run((other) -> {
 			transaction(context).executeWithoutResult((status) -> {
 				context.publishEvent(new StockCounted(1));
-				assertThat(context.getBean(Patient.class).calls).isEmpty();
+				assertThat(context.getBean(TransactionalListeners.class).calls).isEmpty();
 			});
-			assertThat(context.getBean(Patient.class).calls).containsExactlyInAnyOrder("default", "fallback");
-			await().until(() -> !received(other).isEmpty() && !other.getBean(Patient.class).calls.isEmpty());
-			assertThat(other.getBean(Patient.class).calls).containsExactly("fallback");
+			assertThat(context.getBean(TransactionalListeners.class).calls).containsExactlyInAnyOrder("default",
+					"fallback");
+			await().until(
+					() -> !received(other).isEmpty() && !other.getBean(TransactionalListeners.class).calls.isEmpty());
+			assertThat(other.getBean(TransactionalListeners.class).calls).containsExactly("fallback");
 		}));
 	}
 
@@ -166,7 +168,7 @@ class MembershipClusterEventAutoConfigurationTests {
 				context.publishEvent(new StockCounted(1));
 				status.setRollbackOnly();
 			});
-			assertThat(this.mesh.events()).isEmpty();
+			assertThat(this.cluster.events()).isEmpty();
 		});
 	}
 
@@ -185,7 +187,7 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	@Test
 	void rateLimitedClusterRejectsTheEvent() {
-		this.mesh.setBusy(true);
+		this.cluster.setBusy(true);
 		this.transactionRunner.run((context) -> {
 			assertThatExceptionOfType(EventRejectedException.class)
 				.isThrownBy(() -> context.publishEvent(new StockCounted(1)));
@@ -201,7 +203,7 @@ class MembershipClusterEventAutoConfigurationTests {
 			context.getBean(Membership.class).close();
 			context.publishEvent(new StockCounted(1));
 			assertThat(received(context)).hasSize(1);
-			assertThat(this.mesh.events()).isEmpty();
+			assertThat(this.cluster.events()).isEmpty();
 		});
 	}
 
@@ -221,15 +223,15 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	@Test
 	void unknownAndUnreadableEventsAreCounted() {
-		Membership stranger = this.mesh.join();
+		Membership sender = this.cluster.join();
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
-			context.getBean(Tally.Meters.class).bindTo(context.getBean(MeterRegistry.class));
-			stranger.publish("java.lang.String", "a");
-			stranger.publish("other", Map.of());
-			stranger.publish("membership.other", Map.of());
-			stranger.publish("stock-counted", Map.of("count", "many"));
-			stranger.publish("stock-counted", Map.of("count", 7, "later", true));
-			stranger.publish("invoices-due", null);
+			context.getBean(CounterDefinition.MicrometerSink.class).bindTo(context.getBean(MeterRegistry.class));
+			sender.publish("java.lang.String", "a");
+			sender.publish("other", Map.of());
+			sender.publish("membership.other", Map.of());
+			sender.publish("stock-counted", Map.of("count", "many"));
+			sender.publish("stock-counted", Map.of("count", 7, "later", true));
+			sender.publish("invoices-due", null);
 			await().until(() -> received(context).size() == 2);
 			assertThat(received(context)).containsExactly(new StockCounted(7), new InvoicesDue());
 			context.publishEvent(new StockCounted(8));
@@ -243,7 +245,7 @@ class MembershipClusterEventAutoConfigurationTests {
 	/** This default of Jackson 3 allows a new property to be added to an event. */
 	@Test
 	void propertiesThatOlderInstancesOmitMustBeNullable() {
-		Membership old = this.mesh.join();
+		Membership old = this.cluster.join();
 		this.contextRunner.run((context) -> {
 			old.publish("stock-counted", Map.of());
 			old.publish("prices-changed", Map.of("currency", "EUR"));
@@ -259,7 +261,7 @@ class MembershipClusterEventAutoConfigurationTests {
 					MembershipClusterEventAutoConfiguration.class))
 			.run((child) -> {
 				child.publishEvent(new StockCounted(1));
-				assertThat(this.mesh.events()).hasSize(1);
+				assertThat(this.cluster.events()).hasSize(1);
 				assertThat(received(parent)).hasSize(1);
 			}));
 	}
@@ -277,14 +279,14 @@ class MembershipClusterEventAutoConfigurationTests {
 		this.contextRunner.withClassLoader(new FilteredClassLoader("org.springframework.transaction", "io.micrometer"))
 			.run((context) -> {
 				context.publishEvent(new StockCounted(1));
-				assertThat(this.mesh.events()).hasSize(1);
+				assertThat(this.cluster.events()).hasSize(1);
 			});
 	}
 
 	@Test
 	void failingListenerDoesNotAffectOtherListeners(CapturedOutput output) {
-		this.contextRunner.withBean(Failing.class).run((context) -> {
-			this.mesh.join().publish("stock-counted", Map.of("count", 1));
+		this.contextRunner.withBean(FailingListener.class).run((context) -> {
+			this.cluster.join().publish("stock-counted", Map.of("count", 1));
 			await().until(() -> !received(context).isEmpty());
 			assertThat(output).contains("a fault of the first listener");
 		});
@@ -299,13 +301,13 @@ class MembershipClusterEventAutoConfigurationTests {
 					.withBean(Listener.class)
 					.run((child) -> {
 						List<ApplicationContext> tree = List.of(root, context, child);
-						this.mesh.join().publish("stock-counted", Map.of("count", 1));
+						this.cluster.join().publish("stock-counted", Map.of("count", 1));
 						await().until(() -> !received(child).isEmpty());
 						assertThat(tree)
 							.allSatisfy((one) -> assertThat(received(one)).containsExactly(new StockCounted(1)));
-						this.mesh.events().clear();
+						this.cluster.events().clear();
 						tree.forEach((one) -> one.publishEvent(new StockCounted(2)));
-						assertThat(this.mesh.events()).hasSize(3);
+						assertThat(this.cluster.events()).hasSize(3);
 					}));
 		}
 	}
@@ -313,8 +315,9 @@ class MembershipClusterEventAutoConfigurationTests {
 	@Test
 	void eventThatIsDroppedAfterAFailedCommitIsLogged(CapturedOutput output) {
 		this.contextRunner.run((context) -> {
-			FailingCommits.run(new TransactionSystemException("lost"), () -> context.publishEvent(new StockCounted(1)));
-			assertThat(this.mesh.events()).isEmpty();
+			FailingCommitTransactionManager.run(new TransactionSystemException("lost"),
+					() -> context.publishEvent(new StockCounted(1)));
+			assertThat(this.cluster.events()).isEmpty();
 			assertThat(output).contains("may still have committed the transaction: shop/stock-counted");
 		});
 	}
@@ -333,7 +336,7 @@ class MembershipClusterEventAutoConfigurationTests {
 			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new NoGetters("EUR")))
 				.withMessageContainingAll("{}", "'currency'", "getters");
 			context.publishEvent(new Signal());
-			assertThat(this.mesh.events()).extracting(PublishedEvent::name).containsExactly("signal");
+			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("signal");
 		});
 	}
 
@@ -355,9 +358,9 @@ class MembershipClusterEventAutoConfigurationTests {
 		}
 		@Profile("never")
 		@ClusterEvent("said")
-		record Said() {
+		record Published() {
 		}
-		record Waiting() {
+		record AwaitingListener() {
 
 			@EventListener
 			@SuppressWarnings("unused") // called by Spring
@@ -365,10 +368,10 @@ class MembershipClusterEventAutoConfigurationTests {
 			}
 
 		}
-		this.contextRunner.withBean(Waiting.class).run((context) -> {
+		this.contextRunner.withBean(AwaitingListener.class).run((context) -> {
 			assertThat(output).contains(Awaited.class.getName(), "@AutoConfigurationPackage");
-			List.of(new Awaited(), new Said(), new Said()).forEach(context::publishEvent);
-			assertThat(output).containsOnlyOnce(Awaited.class.getName()).containsOnlyOnce(Said.class.getName());
+			List.of(new Awaited(), new Published(), new Published()).forEach(context::publishEvent);
+			assertThat(output).containsOnlyOnce(Awaited.class.getName()).containsOnlyOnce(Published.class.getName());
 		});
 	}
 
@@ -455,7 +458,7 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	}
 
-	static class Failing {
+	static class FailingListener {
 
 		@EventListener
 		@Order(1)
@@ -506,7 +509,7 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	}
 
-	static class Patient {
+	static class TransactionalListeners {
 
 		private final List<String> calls = new CopyOnWriteArrayList<>();
 

@@ -13,6 +13,11 @@ import javax.sql.DataSource;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveRuntimeHints;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JdbcExclusiveWork;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.LibraryTaskRecovery;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
@@ -86,10 +91,10 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	private final JdbcTemplate jdbc = new JdbcTemplate(this.database);
 
-	private final ApplicationContextRunner bare = new ApplicationContextRunner()
+	private final ApplicationContextRunner withoutDataSource = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class));
 
-	private final ApplicationContextRunner runner = this.bare.withBean(DataSource.class,
+	private final ApplicationContextRunner runner = this.withoutDataSource.withBean(DataSource.class,
 			() -> new DelegatingDataSource(this.database));
 
 	@AfterEach
@@ -100,10 +105,10 @@ class MembershipExclusiveAutoConfigurationTests {
 	@Test
 	void applicationWithoutExclusiveJobsDoesNotUseTheDatabase() {
 		DataSource untouched = Mockito.mock(DataSource.class);
-		this.bare.withBean(DataSource.class, () -> untouched)
+		this.withoutDataSource.withBean(DataSource.class, () -> untouched)
 			.withPropertyValues("management.endpoints.web.exposure.include=*")
 			.run((context) -> {
-				assertThat(context).doesNotHaveBean(RepositoryHeir.class);
+				assertThat(context).doesNotHaveBean(LibraryTaskRecovery.class);
 				assertThat(context.getBean(MembershipExclusiveEndpoint.class).works().works()).isEmpty();
 				Mockito.verifyNoInteractions(untouched);
 			});
@@ -209,17 +214,17 @@ class MembershipExclusiveAutoConfigurationTests {
 	@ValueSource(booleans = { false, true })
 	void nextHolderCatchesUpATriggerOnceUnlessItWasCommitted(boolean committed) {
 		ApplicationContextRunner yearly = this.runner.withUserConfiguration(Scheduling.class).withBean(Yearly.class);
-		yearly.run((one) -> yearly.run((heir) -> {
-			Yearly job = heir.getBean(Yearly.class);
-			fire(heir);
+		yearly.run((one) -> yearly.run((successor) -> {
+			Yearly job = successor.getBean(Yearly.class);
+			triggerScheduledTasks(successor);
 			if (committed) {
-				fire(one);
+				triggerScheduledTasks(one);
 			}
 			one.close();
-			JdbcExclusiveWork work = heir.getBean(JdbcExclusiveWork.class);
+			JdbcExclusiveWork work = successor.getBean(JdbcExclusiveWork.class);
 			work.coordinator().awaitHeartbeat();
 			await().until(() -> job.runs().size() == (committed ? 0 : 1)
-					&& work.registry().works().stream().noneMatch(WorkState::isRunning));
+					&& work.registry().locks().stream().noneMatch(LocalLockState::isRunning));
 			work.setAllowed(false);
 			work.setAllowed(true);
 			job.close();
@@ -235,7 +240,7 @@ class MembershipExclusiveAutoConfigurationTests {
 		ApplicationContextRunner scheduling = this.runner.withUserConfiguration(Scheduling.class);
 		ApplicationContextRunner renamed = scheduling.withBean("renamed", Yearly.class);
 		scheduling.withBean(Yearly.class).run((old) -> renamed.run((one) -> renamed.run((other) -> {
-			List.of(old, one, other).forEach((context) -> fire(context));
+			List.of(old, one, other).forEach((context) -> triggerScheduledTasks(context));
 			JdbcExclusiveWork last = other.getBean(JdbcExclusiveWork.class);
 			last.setAllowed(false);
 			old.close();
@@ -243,9 +248,9 @@ class MembershipExclusiveAutoConfigurationTests {
 			one.close();
 			last.setAllowed(true);
 
-			WorkState books = last.registry().work("books");
-			await()
-				.until(() -> books.isHeld() && books.jobs().stream().noneMatch(Job::isWaiting) && !books.isRunning());
+			LocalLockState books = last.registry().lock("books");
+			await().until(() -> books.isHeld() && books.jobs().stream().noneMatch(ExclusiveJob::isWaiting)
+					&& !books.isRunning());
 			assertThat(other.getBean(Yearly.class).runs()).isEmpty();
 		})));
 	}
@@ -254,16 +259,16 @@ class MembershipExclusiveAutoConfigurationTests {
 	void onlyInstanceRetriesATriggerOnceAfterAConnectionFailure() {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicInteger calls = new AtomicInteger();
-			context.getBean(Monthly.class).does(() -> {
+			context.getBean(Monthly.class).setBody(() -> {
 				calls.incrementAndGet();
 				throw new CannotCreateTransactionException("The pool is empty");
 			});
-			assertThatRuntimeException().isThrownBy(() -> fire(context));
+			assertThatRuntimeException().isThrownBy(() -> triggerScheduledTasks(context));
 
-			WorkState state = context.getBean(JdbcExclusiveWork.class).registry().work("monthly");
+			LocalLockState state = context.getBean(JdbcExclusiveWork.class).registry().lock("monthly");
 			await().until(() -> calls.get() == 2 && !state.isRunning());
-			assertThat(state.heldLease().isOver()).isFalse();
-			assertThat(state.jobs()).noneMatch(Job::isWaiting);
+			assertThat(state.heldLease().hasEnded()).isFalse();
+			assertThat(state.jobs()).noneMatch(ExclusiveJob::isWaiting);
 		});
 	}
 
@@ -274,14 +279,14 @@ class MembershipExclusiveAutoConfigurationTests {
 			AtomicBoolean paid = new AtomicBoolean();
 			Monthly job = context.getBean(Monthly.class);
 			JdbcTransactionManager manager = context.getBean(JdbcTransactionManager.class);
-			job.does(() -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
-				job.does(() -> paid.set(true));
+			job.setBody(() -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
+				job.setBody(() -> paid.set(true));
 				if (ended) {
 					JdbcUtils.closeConnection(DataSourceUtils.getConnection(manager.getDataSource()));
 				}
 				throw new IllegalStateException("Not paid");
 			}));
-			assertThatRuntimeException().isThrownBy(() -> fire(context));
+			assertThatRuntimeException().isThrownBy(() -> triggerScheduledTasks(context));
 			await().until(() -> this.jdbc.queryForObject("SELECT DONE FROM MEMBERSHIP_CRON", Long.class) > 0);
 			assertThat(paid.get()).isEqualTo(ended);
 		});
@@ -290,19 +295,19 @@ class MembershipExclusiveAutoConfigurationTests {
 	@Test
 	void retryableAttemptIsNotSkippedAsADuplicate() {
 		this.runner.withUserConfiguration(Scheduling.class, Retried.class).run((context) -> {
-			fire(context);
+			triggerScheduledTasks(context);
 			assertThat(context.getBean(Retried.class).calls()).isEqualTo(2);
 		});
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { LifecycleCollector.class, DisposableCollector.class, BeanCollector.class,
-			ManagerOfRequest.class })
+			RequestScopedManager.class })
 	void applicationWithoutExclusiveJobsStartsWithCollectingOrScopedBeans(Class<?> beans) {
-		this.bare.withUserConfiguration(beans).run((context) -> assertThat(context).hasNotFailed());
+		this.withoutDataSource.withUserConfiguration(beans).run((context) -> assertThat(context).hasNotFailed());
 	}
 
-	private static void fire(ApplicationContext context) {
+	private static void triggerScheduledTasks(ApplicationContext context) {
 		context.getBean(ScheduledTaskHolder.class)
 			.getScheduledTasks()
 			.forEach((task) -> task.getTask().getRunnable().run());
@@ -316,26 +321,26 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@Test
 	void asyncMethodHasItsLeaseOnTheExecutingThread() {
-		this.runner.withBean(Aside.class)
-			.run((context) -> assertThat(context.getBean(Aside.class).pay().join()).isTrue());
+		this.runner.withBean(AsyncJob.class)
+			.run((context) -> assertThat(context.getBean(AsyncJob.class).pay().join()).isTrue());
 	}
 
 	@Test
 	void recoveryRunsOnOneInstanceAndFailsOverIfThatInstanceEnds() {
 		List<Long> failed = new CopyOnWriteArrayList<>();
-		List<Long> told = new CopyOnWriteArrayList<>();
-		List<Long> gone = new ArrayList<>();
-		ApplicationContextRunner able = this.runner.withBean(Heir.class, () -> (id, uri) -> told.add(id));
-		able.run((context) -> gone.add(context.getBean(ExclusiveWork.class).processId()));
+		List<Long> recovered = new CopyOnWriteArrayList<>();
+		List<Long> endedIds = new ArrayList<>();
+		ApplicationContextRunner recovering = this.runner.withBean(Heir.class, () -> (id, uri) -> recovered.add(id));
+		recovering.run((context) -> endedIds.add(context.getBean(ExclusiveWork.class).processId()));
 		this.runner.withBean(Heir.class, () -> (id, uri) -> {
 			failed.add(id);
 			throw new IllegalStateException("Not now");
-		}).run((unable) -> able.run((one) -> able.run((other) -> {
-			await().until(() -> failed.containsAll(gone));
-			gone.add(unable.getBean(ExclusiveWork.class).processId());
-			unable.close();
+		}).run((failing) -> recovering.run((one) -> recovering.run((other) -> {
+			await().until(() -> failed.containsAll(endedIds));
+			endedIds.add(failing.getBean(ExclusiveWork.class).processId());
+			failing.close();
 			await().until(() -> this.jdbc.queryForList("SELECT ID FROM MEMBERSHIP_SESSION").size() == 2);
-			assertThat(told).containsExactlyInAnyOrderElementsOf(gone);
+			assertThat(recovered).containsExactlyInAnyOrderElementsOf(endedIds);
 		})));
 	}
 
@@ -343,7 +348,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	void unavailableDatabaseSkipsJobsButDoesNotFailStartup(CapturedOutput output) {
 		DelegatingDataSource source = new DelegatingDataSource(
 				new DriverManagerDataSource("jdbc:none:?password=secret"));
-		this.bare.withBean(DataSource.class, () -> source).withBean(Payouts.class).run((context) -> {
+		this.withoutDataSource.withBean(DataSource.class, () -> source).withBean(Payouts.class).run((context) -> {
 			HealthIndicator health = context.getBean(HealthIndicator.class);
 			assertThat(context.getBean(Payouts.class).pay()).isNull();
 			assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
@@ -363,9 +368,9 @@ class MembershipExclusiveAutoConfigurationTests {
 			ApplicationContextRunner child = new ApplicationContextRunner()
 				.withParent(parent.getSourceApplicationContext())
 				.withBean(Payouts.class);
-			child.withInitializer(new ExclusiveInChildren())
+			child.withInitializer(new ExclusiveChildContextInitializer())
 				.run((context) -> assertThat(context.getBean(Payouts.class).pay()).isOne());
-			refuses(child, "has no effect");
+			assertStartupFails(child, "has no effect");
 		});
 	}
 
@@ -373,7 +378,8 @@ class MembershipExclusiveAutoConfigurationTests {
 	@CsvSource({ "lease, 15", "commit-timeout, 15s", "table-prefix, a b", "history-size, 1", "overdue-after, 0s",
 			"data-source, other", "initialize-schema, never" })
 	void invalidPropertyFailsStartup(String name, String value) {
-		refuses(this.runner.withBean(Payouts.class).withPropertyValues("membership.exclusive." + name + "=" + value),
+		assertStartupFails(
+				this.runner.withBean(Payouts.class).withPropertyValues("membership.exclusive." + name + "=" + value),
 				"membership.exclusive." + name + " has an invalid value");
 	}
 
@@ -381,22 +387,23 @@ class MembershipExclusiveAutoConfigurationTests {
 	void unsupportedSetupFailsStartup() throws SQLException {
 		DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
 		Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName()).thenReturn("Oracle");
-		ApplicationContextRunner paying = this.bare.withBean(Payouts.class);
+		ApplicationContextRunner paying = this.withoutDataSource.withBean(Payouts.class);
 
-		refuses(paying, "no DataSource");
-		refuses(paying.withBean(DataSource.class, () -> oracle), "do not support the database Oracle");
-		refuses(this.bare.withBean(Public.class)
+		assertStartupFails(paying, "no DataSource");
+		assertStartupFails(paying.withBean(DataSource.class, () -> oracle), "do not support the database Oracle");
+		assertStartupFails(this.withoutDataSource.withBean(PublicJob.class)
 			.withClassLoader(new FilteredClassLoader("org.springframework.boot.jdbc")), "needs a database");
-		refuses(this.runner.withBean(Payouts.class)
-			.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
+		assertStartupFails(
+				this.runner.withBean(Payouts.class)
+					.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
 				"cannot be fenced with the transaction manager");
-		refuses(this.runner.withBean(Later.class), "begins after it has returned");
+		assertStartupFails(this.runner.withBean(ReactiveJob.class), "begins after it has returned");
 	}
 
 	@Test
 	void contradictoryAttributesFailStartup() {
-		refuses(this.runner.withBean(NegativeRetries.class), "has retries = -1");
-		refuses(this.runner.withBean(NeverResumed.class), "catchUp = false forbids repeating");
+		assertStartupFails(this.runner.withBean(NegativeRetries.class), "has retries = -1");
+		assertStartupFails(this.runner.withBean(NeverResumed.class), "catchUp = false forbids repeating");
 	}
 
 	@Test
@@ -404,7 +411,7 @@ class MembershipExclusiveAutoConfigurationTests {
 		this.runner.withClassLoader(new FilteredClassLoader("org.springframework.batch"))
 			.withPropertyValues("membership.exclusive.inherit-batch-jobs=true",
 					"membership.exclusive.inherit-event-publications=true")
-			.run((context) -> assertThat(context).doesNotHaveBean(RepositoryHeir.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(LibraryTaskRecovery.class));
 	}
 
 	@Test
@@ -419,7 +426,7 @@ class MembershipExclusiveAutoConfigurationTests {
 				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"));
 	}
 
-	private static void refuses(ApplicationContextRunner runner, String reason) {
+	private static void assertStartupFails(ApplicationContextRunner runner, String reason) {
 		runner.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(reason));
 	}
 
@@ -470,7 +477,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 		private volatile Runnable job;
 
-		void does(Runnable job) {
+		void setBody(Runnable job) {
 			this.job = job;
 		}
 
@@ -506,7 +513,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	record LifecycleCollector(List<SmartLifecycle> all) {
 	}
 
-	static class ManagerOfRequest {
+	static class RequestScopedManager {
 
 		@Bean
 		@RequestScope
@@ -522,7 +529,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@EnableAsync
-	static class Aside {
+	static class AsyncJob {
 
 		@Async
 		@Exclusive("payouts")
@@ -536,7 +543,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	 * Is public, because a proxy in another class loader cannot extend a package-private
 	 * class.
 	 */
-	public static class Public {
+	public static class PublicJob {
 
 		@Exclusive("payouts")
 		public void pay() {
@@ -560,7 +567,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	}
 
-	static class Later {
+	static class ReactiveJob {
 
 		@Exclusive("payouts")
 		Mono<Void> pay() {

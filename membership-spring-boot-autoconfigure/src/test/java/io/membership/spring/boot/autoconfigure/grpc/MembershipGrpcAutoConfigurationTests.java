@@ -24,7 +24,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
@@ -59,8 +59,8 @@ import static org.mockito.Mockito.verifyNoInteractions;
 @Tag("slow")
 class MembershipGrpcAutoConfigurationTests {
 
-	private static final MethodDescriptor<Integer, Integer> WHO = MethodDescriptor
-		.newBuilder(new OneByte(), new OneByte())
+	private static final MethodDescriptor<Integer, Integer> IDENTIFY = MethodDescriptor
+		.newBuilder(new OneByteMarshaller(), new OneByteMarshaller())
 		.setType(MethodDescriptor.MethodType.UNARY)
 		.setFullMethodName("Orders/Who")
 		.build();
@@ -71,9 +71,10 @@ class MembershipGrpcAutoConfigurationTests {
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipDiscoveryAutoConfiguration.class,
 						MembershipServiceRegistryAutoConfiguration.class, MembershipGrpcAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties("spring.application.name=orders"));
+		.withPropertyValues(LoopbackCluster.properties("spring.application.name=orders"));
 
-	private final ApplicationContextRunner telling = this.runner.withPropertyValues(GrpcPort.PROPERTY + "=true");
+	private final ApplicationContextRunner publishingRunner = this.runner
+		.withPropertyValues(GrpcPortPublisher.PROPERTY + "=true");
 
 	@AfterEach
 	void stop() {
@@ -84,26 +85,27 @@ class MembershipGrpcAutoConfigurationTests {
 	@SuppressWarnings("unchecked") // the bean accepts any builder type
 	void callsFollowServersThatJoinAndLeave() {
 		// The first application in this JVM belongs to a different cluster
-		this.runner.run((stranger) -> this.telling.run((context) -> {
-			GrpcChannelBuilderCustomizer<NettyChannelBuilder> targets = context.getBean(MeshTargets.class);
+		this.runner.run((unrelated) -> this.publishingRunner.run((context) -> {
+			GrpcChannelBuilderCustomizer<NettyChannelBuilder> targets = context
+				.getBean(MembershipNameResolverProvider.class);
 			DefaultGrpcChannelFactory<NettyChannelBuilder> channels = new DefaultGrpcChannelFactory<>(List.of(targets),
 					new ClientInterceptorsConfigurer(context));
 			channels.setVirtualTargets((target) -> target);
-			try (LoopbackMesh mesh = new LoopbackMesh()) {
+			try (LoopbackCluster cluster = new LoopbackCluster()) {
 				ManagedChannel channel = channels.createChannel("membership:///orders");
-				assertThatThrownBy(() -> answers(channel))
+				assertThatThrownBy(() -> respondingServers(channel))
 					.hasMessageContaining("No servers available for service: orders");
-				started(context, serve(1));
+				publishServerStarted(context, serve(1));
 				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
 						ReadinessState.ACCEPTING_TRAFFIC);
-				await().ignoreExceptions().until(() -> answers(channel), Set.of(1)::equals);
+				await().ignoreExceptions().until(() -> respondingServers(channel), Set.of(1)::equals);
 				// Earlier releases publish only one port
-				Membership other = mesh.start(LoopbackMesh.builder()
+				Membership other = cluster.start(LoopbackCluster.builder()
 					.seeds(context.getBean(Membership.class).myself().uri())
 					.payload("discovery", Map.of("s", "orders", "p", serve(2))));
-				await().until(() -> answers(channel), Set.of(1, 2)::equals);
+				await().until(() -> respondingServers(channel), Set.of(1, 2)::equals);
 				other.leave();
-				await().until(() -> answers(channel), Set.of(1)::equals);
+				await().until(() -> respondingServers(channel), Set.of(1)::equals);
 				assertThat(channels.createChannel("membership:9090").authority()).as("a host named membership")
 					.isEqualTo("membership:9090");
 			}
@@ -115,12 +117,12 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "other, 9090", "gRPC_port, 443" })
-	void publishesThePortUnlessTheApplicationSetsIt(String name, String told) {
-		this.telling.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
-			started(context, 9090);
-			started(context, -1);
+	void publishesThePortUnlessTheApplicationSetsIt(String name, String expectedPort) {
+		this.publishingRunner.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
+			publishServerStarted(context, 9090);
+			publishServerStarted(context, -1);
 			assertThat(ServiceDescription.of(context.getBean(Membership.class).myself()).metadata())
-				.containsEntry("gRPC_port", told);
+				.containsEntry("gRPC_port", expectedPort);
 		});
 	}
 
@@ -128,19 +130,20 @@ class MembershipGrpcAutoConfigurationTests {
 	void payloadDoesNotGrowByDefault() {
 		this.runner.run((context) -> {
 			Membership node = context.getBean(Membership.class);
-			String most = fill(node);
+			String largestValue = fillPayload(node);
 			node.setPayload("own", null);
-			started(context, 9090);
-			node.setPayload("own", most);
+			publishServerStarted(context, 9090);
+			node.setPayload("own", largestValue);
 			assertThat(ServiceDescription.of(node.myself()).metadata()).isEmpty();
 		});
 	}
 
 	@Test
 	void startupFailsIfThePortDoesNotFitInThePayload() {
-		this.telling.run((context) -> {
-			fill(context.getBean(Membership.class));
-			assertThatThrownBy(() -> started(context, 9090)).hasMessageContainingAll(GrpcPort.PROPERTY, "too large");
+		this.publishingRunner.run((context) -> {
+			fillPayload(context.getBean(Membership.class));
+			assertThatThrownBy(() -> publishServerStarted(context, 9090))
+				.hasMessageContainingAll(GrpcPortPublisher.PROPERTY, "too large");
 		});
 	}
 
@@ -149,11 +152,11 @@ class MembershipGrpcAutoConfigurationTests {
 	void otherChannelsAreNotCustomized() {
 		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class);
 		this.runner.run((context) -> Stream.of("Orders_2", "", "static://localhost:9090", "[::1]:9090", "${unknown}")
-			.forEach((channel) -> context.getBean(MeshTargets.class).customize(channel, builder)));
+			.forEach((channel) -> context.getBean(MembershipNameResolverProvider.class).customize(channel, builder)));
 		verifyNoInteractions(builder);
 	}
 
-	private static String fill(Membership node) {
+	private static String fillPayload(Membership node) {
 		for (String text = "x".repeat(1500);; text = text.substring(1)) {
 			String tried = text;
 			if (catchThrowable(() -> node.setPayload("own", tried)) == null) {
@@ -162,7 +165,7 @@ class MembershipGrpcAutoConfigurationTests {
 		}
 	}
 
-	private static void started(ApplicationContext context, int port) {
+	private static void publishServerStarted(ApplicationContext context, int port) {
 		context.publishEvent(
 				new GrpcServerStartedEvent(mock(GrpcServerLifecycle.class), mock(Server.class), "127.0.0.1", port));
 	}
@@ -170,9 +173,9 @@ class MembershipGrpcAutoConfigurationTests {
 	private int serve(int number) throws IOException {
 		Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
 			.addService(ServerServiceDefinition.builder("Orders")
-				.addMethod(WHO, ServerCalls.asyncUnaryCall((request, answer) -> {
-					answer.onNext(number);
-					answer.onCompleted();
+				.addMethod(IDENTIFY, ServerCalls.asyncUnaryCall((request, response) -> {
+					response.onNext(number);
+					response.onCompleted();
 				}))
 				.build())
 			.build();
@@ -180,13 +183,13 @@ class MembershipGrpcAutoConfigurationTests {
 		return server.start().getPort();
 	}
 
-	private static Set<Integer> answers(ManagedChannel channel) {
-		return Stream.generate(() -> ClientCalls.blockingUnaryCall(channel, WHO, CallOptions.DEFAULT, 0))
+	private static Set<Integer> respondingServers(ManagedChannel channel) {
+		return Stream.generate(() -> ClientCalls.blockingUnaryCall(channel, IDENTIFY, CallOptions.DEFAULT, 0))
 			.limit(4)
 			.collect(Collectors.toSet());
 	}
 
-	private static final class OneByte implements MethodDescriptor.Marshaller<Integer> {
+	private static final class OneByteMarshaller implements MethodDescriptor.Marshaller<Integer> {
 
 		@Override
 		public InputStream stream(Integer value) {

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.health;
 import java.time.Duration;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class MembershipHealthContributorAutoConfigurationTests {
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 				MembershipHealthContributorAutoConfiguration.class, HealthContributorAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void statusFollowsTheLifecycleOfTheNode() {

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestApplication;
 import org.junit.jupiter.api.Test;
@@ -23,12 +23,12 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MembershipReadinessAutoConfigurationTests {
 
-	private static final String TWO = "membership.readiness.minimum-members=2";
+	private static final String MINIMUM_OF_TWO = "membership.readiness.minimum-members=2";
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipReadinessAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void whenNoMinimumIsSetBacksOff() {
@@ -38,14 +38,14 @@ class MembershipReadinessAutoConfigurationTests {
 
 	@Test
 	void whenMembershipIsDisabledBacksOff() {
-		this.contextRunner.withPropertyValues(TWO, "membership.enabled=false")
+		this.contextRunner.withPropertyValues(MINIMUM_OF_TWO, "membership.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(MembershipReadinessHealthIndicator.class));
 	}
 
 	@Test
 	void withoutHealthBacksOff() {
-		this.contextRunner.withPropertyValues(TWO)
+		this.contextRunner.withPropertyValues(MINIMUM_OF_TWO)
 			.withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean("membershipReadinessHealthContributor"));
@@ -53,7 +53,7 @@ class MembershipReadinessAutoConfigurationTests {
 
 	@Test
 	void whenUserDefinesContributorBacksOff() {
-		this.contextRunner.withPropertyValues(TWO)
+		this.contextRunner.withPropertyValues(MINIMUM_OF_TWO)
 			.withBean("membershipReadinessHealthIndicator", HealthIndicator.class, () -> () -> null)
 			.run((context) -> assertThat(context).hasSingleBean(HealthIndicator.class));
 	}
@@ -69,44 +69,46 @@ class MembershipReadinessAutoConfigurationTests {
 
 	@Test
 	void readinessGroupIncludesTheIndicator() {
-		try (LoopbackMesh mesh = new LoopbackMesh(); ConfigurableApplicationContext application = run(TWO)) {
-			assertAnswers(application, "/actuator/health/readiness", 503);
-			assertAnswers(application, "/actuator/health/liveness", 200);
-			join(application, mesh);
-			assertAnswers(application, "/actuator/health/readiness", 200);
+		try (LoopbackCluster cluster = new LoopbackCluster();
+				ConfigurableApplicationContext application = run(MINIMUM_OF_TWO)) {
+			assertHttpStatus(application, "/actuator/health/readiness", 503);
+			assertHttpStatus(application, "/actuator/health/liveness", 200);
+			join(application, cluster);
+			assertHttpStatus(application, "/actuator/health/readiness", 200);
 		}
 	}
 
 	@Test
 	void customReadinessGroupIncludesTheIndicator() {
-		try (LoopbackMesh mesh = new LoopbackMesh();
-				ConfigurableApplicationContext application = run(TWO,
+		try (LoopbackCluster cluster = new LoopbackCluster();
+				ConfigurableApplicationContext application = run(MINIMUM_OF_TWO,
 						"management.endpoint.health.group.readiness.include=readinessState,ping",
 						"management.endpoint.health.group.other.include=readinessState")) {
-			assertAnswers(application, "/actuator/health/readiness", 503);
-			assertAnswers(application, "/actuator/health/other", 200);
-			join(application, mesh);
-			assertAnswers(application, "/actuator/health/readiness", 200);
+			assertHttpStatus(application, "/actuator/health/readiness", 503);
+			assertHttpStatus(application, "/actuator/health/other", 200);
+			join(application, cluster);
+			assertHttpStatus(application, "/actuator/health/readiness", 200);
 		}
 	}
 
 	@Test
 	void additionalPathsIncludeTheIndicator() {
-		try (LoopbackMesh mesh = new LoopbackMesh();
-				ConfigurableApplicationContext application = run(TWO,
+		try (LoopbackCluster cluster = new LoopbackCluster();
+				ConfigurableApplicationContext application = run(MINIMUM_OF_TWO,
 						"management.endpoint.health.probes.add-additional-paths=true", "management.server.port=0")) {
-			assertAnswers(application, "/readyz", 503);
-			assertAnswers(application, "/livez", 200);
-			join(application, mesh);
-			assertAnswers(application, "/readyz", 200);
+			assertHttpStatus(application, "/readyz", 503);
+			assertHttpStatus(application, "/livez", 200);
+			join(application, cluster);
+			assertHttpStatus(application, "/readyz", 200);
 		}
 	}
 
 	@Test
 	void indicatorExistsWithoutAReadinessGroup() {
-		try (ConfigurableApplicationContext application = run(TWO, "management.endpoint.health.probes.enabled=false")) {
-			assertAnswers(application, "/actuator/health/readiness", 404);
-			assertAnswers(application, "/actuator/health/membershipReadiness", 503);
+		try (ConfigurableApplicationContext application = run(MINIMUM_OF_TWO,
+				"management.endpoint.health.probes.enabled=false")) {
+			assertHttpStatus(application, "/actuator/health/readiness", 404);
+			assertHttpStatus(application, "/actuator/health/membershipReadiness", 503);
 		}
 	}
 
@@ -118,14 +120,14 @@ class MembershipReadinessAutoConfigurationTests {
 			.run();
 	}
 
-	private static void join(ConfigurableApplicationContext application, LoopbackMesh mesh) {
+	private static void join(ConfigurableApplicationContext application, LoopbackCluster cluster) {
 		Membership membership = application.getBean(Membership.class);
-		Membership peer = mesh.start();
+		Membership peer = cluster.start();
 		membership.addMember(peer.myself().uri());
-		LoopbackMesh.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
+		LoopbackCluster.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);
 	}
 
-	private static void assertAnswers(ConfigurableApplicationContext application, String path, int status) {
+	private static void assertHttpStatus(ConfigurableApplicationContext application, String path, int status) {
 		TestApplication.client(application).get().uri(path).exchange().expectStatus().isEqualTo(status);
 	}
 

@@ -43,7 +43,7 @@ import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for {@link JdbcSeedProvider}, {@link SeedTable} and {@link SeedTableSchema}.
+ * Tests for {@link JdbcSeedProvider}, {@link SeedTable} and {@link SeedTableInitializer}.
  */
 class JdbcSeedProviderTests {
 
@@ -93,9 +93,9 @@ class JdbcSeedProviderTests {
 	@Test
 	void newNodeDeletesOldRows() {
 		provider("one:3301").seeds();
-		this.now = this.now.plus(JdbcSeedProvider.REMOVAL).plusMillis(1);
+		this.now = this.now.plus(JdbcSeedProvider.RETENTION).plusMillis(1);
 		provider("other:3301").seeds();
-		assertThat(entries("MEMBERSHIP_SEED")).isOne();
+		assertThat(countRows("MEMBERSHIP_SEED")).isOne();
 	}
 
 	/** The second node's clock is ahead, so all other rows look expired to it. */
@@ -128,9 +128,9 @@ class JdbcSeedProviderTests {
 		JdbcSeedProvider provider = provider("one:3301");
 		provider.destroy();
 		provider.seeds();
-		assertThat(entries("MEMBERSHIP_SEED")).isOne();
+		assertThat(countRows("MEMBERSHIP_SEED")).isOne();
 		provider.destroy();
-		assertThat(entries("MEMBERSHIP_SEED")).isZero();
+		assertThat(countRows("MEMBERSHIP_SEED")).isZero();
 	}
 
 	@Test
@@ -148,10 +148,10 @@ class JdbcSeedProviderTests {
 				true)) {
 			single.getConnection().setAutoCommit(false);
 			SeedTable table = new SeedTable(single, SeedTable.DEFAULT_NAME);
-			new SeedTableSchema(single, table, DatabaseInitializationMode.EMBEDDED)
+			new SeedTableInitializer(single, table, DatabaseInitializationMode.EMBEDDED)
 				.create(new BadSqlGrammarException("", "", new SQLException()));
 			table.renew("default", "one:3301", 1);
-			assertThat(entries("MEMBERSHIP_SEED")).isOne();
+			assertThat(countRows("MEMBERSHIP_SEED")).isOne();
 		}
 	}
 
@@ -195,7 +195,7 @@ class JdbcSeedProviderTests {
 		Statement statement = other.getConnection().createStatement();
 		given(statement.getUpdateCount()).willReturn(-1);
 		given(statement.getWarnings()).willReturn(null);
-		new SeedTableSchema(other, new SeedTable(other, "NODES"), DatabaseInitializationMode.ALWAYS)
+		new SeedTableInitializer(other, new SeedTable(other, "NODES"), DatabaseInitializationMode.ALWAYS)
 			.create(new BadSqlGrammarException("", "", new SQLException()));
 		then(statement).should().execute(ArgumentMatchers.startsWith("CREATE TABLE NODES ("));
 		assertThat(output).doesNotContain("NODES is in an in-memory database");
@@ -207,7 +207,7 @@ class JdbcSeedProviderTests {
 		SeedTable table = new SeedTable(this.dataSource, "OPERATIONS.NODES");
 		assertThat(provider(table, DatabaseInitializationMode.ALWAYS, "default", "default").seeds())
 			.containsExactly(ONE);
-		assertThat(entries("OPERATIONS.NODES")).isOne();
+		assertThat(countRows("OPERATIONS.NODES")).isOne();
 	}
 
 	@Test
@@ -230,18 +230,19 @@ class JdbcSeedProviderTests {
 		return provider(uri, "default", "default");
 	}
 
-	private JdbcSeedProvider provider(String uri, String mesh, String... meshes) {
+	private JdbcSeedProvider provider(String uri, String clusterName, String... acceptedClusterNames) {
 		this.self = MemberUri.parse(uri);
 		return provider(new SeedTable(this.dataSource, SeedTable.DEFAULT_NAME), DatabaseInitializationMode.EMBEDDED,
-				mesh, meshes);
+				clusterName, acceptedClusterNames);
 	}
 
-	private JdbcSeedProvider provider(SeedTable table, DatabaseInitializationMode mode, String mesh, String... meshes) {
-		return new JdbcSeedProvider(table, new SeedTableSchema(this.dataSource, table, mode), mesh, Set.of(meshes),
-				() -> this.self, Clock.fixed(this.now, ZoneOffset.UTC));
+	private JdbcSeedProvider provider(SeedTable table, DatabaseInitializationMode mode, String clusterName,
+			String... acceptedClusterNames) {
+		return new JdbcSeedProvider(table, new SeedTableInitializer(this.dataSource, table, mode), clusterName,
+				Set.of(acceptedClusterNames), () -> this.self, Clock.fixed(this.now, ZoneOffset.UTC));
 	}
 
-	private int entries(String table) {
+	private int countRows(String table) {
 		return client().sql("SELECT COUNT(*) FROM " + table).query(Integer.class).single();
 	}
 

@@ -6,7 +6,7 @@ import javax.sql.DataSource;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +32,7 @@ class MembershipJdbcAutoConfigurationTests {
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipJdbcAutoConfiguration.class))
 		.withBean("orders", DataSource.class, () -> this.dataSource)
-		.withPropertyValues(LoopbackMesh.properties("membership.jdbc.enabled=true"));
+		.withPropertyValues(LoopbackCluster.properties("membership.jdbc.enabled=true"));
 
 	@BeforeEach
 	void createDatabase() {
@@ -42,7 +42,7 @@ class MembershipJdbcAutoConfigurationTests {
 	@Test
 	void applicationsWithOneDatabaseFindEachOther() {
 		this.contextRunner
-			.run((one) -> this.contextRunner.run((other) -> LoopbackMesh.awaitStatus(one.getBean(Membership.class),
+			.run((one) -> this.contextRunner.run((other) -> LoopbackCluster.awaitStatus(one.getBean(Membership.class),
 					other.getBean(Membership.class).myself().uri(), MemberStatus.ALIVE)));
 	}
 

@@ -19,7 +19,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver.MessageType;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestApplication;
 import io.micrometer.core.instrument.Measurement;
@@ -53,12 +53,12 @@ class MembershipMetricsAutoConfigurationTests {
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 				MembershipMetricsAutoConfiguration.class, MetricsAutoConfiguration.class,
 				CompositeMeterRegistryAutoConfiguration.class, SimpleMetricsExportAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void registersAllMetersAtZero() {
 		SimpleMeterRegistry registry = new SimpleMeterRegistry();
-		try (Membership membership = LoopbackMesh.builder().build()) {
+		try (Membership membership = LoopbackCluster.builder().build()) {
 			new MembershipMetrics(() -> membership).bindTo(registry);
 			assertThat(registry.getMeters().stream().map(MembershipMetricsAutoConfigurationTests::text))
 				.containsExactlyInAnyOrderElementsOf(expectedMeters());
@@ -78,10 +78,10 @@ class MembershipMetricsAutoConfigurationTests {
 	@Test
 	void theUserGuideListsExactlyTheMetersThatAreRegistered() throws IOException {
 		SimpleMeterRegistry registry = new SimpleMeterRegistry();
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
+		try (LoopbackCluster mesh = new LoopbackCluster()) {
 			Membership membership = mesh.start();
 			new MembershipMetrics(() -> membership).bindTo(registry);
-			giveTrouble(mesh, membership);
+			flapAndCrashPeer(mesh, membership);
 			await().untilAsserted(() -> {
 				Set<String> rows = registry.getMeters()
 					.stream()
@@ -99,14 +99,14 @@ class MembershipMetricsAutoConfigurationTests {
 	 * Makes a peer rejoin twice and then crash, so that both per-member gauges are
 	 * registered.
 	 */
-	private static void giveTrouble(LoopbackMesh mesh, Membership observer) {
-		Membership peer = mesh.start(LoopbackMesh.builder().seeds(observer.myself().uri()));
-		LoopbackMesh.awaitStatus(observer, peer.myself().uri(), MemberStatus.ALIVE);
+	private static void flapAndCrashPeer(LoopbackCluster mesh, Membership observer) {
+		Membership peer = mesh.start(LoopbackCluster.builder().seeds(observer.myself().uri()));
+		LoopbackCluster.awaitStatus(observer, peer.myself().uri(), MemberStatus.ALIVE);
 		for (int time = 0; time < 2; time++) {
 			peer.leave();
-			LoopbackMesh.awaitStatus(observer, peer.myself().uri(), MemberStatus.LEFT);
+			LoopbackCluster.awaitStatus(observer, peer.myself().uri(), MemberStatus.LEFT);
 			peer.rejoin();
-			LoopbackMesh.awaitStatus(observer, peer.myself().uri(), MemberStatus.ALIVE);
+			LoopbackCluster.awaitStatus(observer, peer.myself().uri(), MemberStatus.ALIVE);
 		}
 		peer.crash();
 	}
@@ -179,7 +179,7 @@ class MembershipMetricsAutoConfigurationTests {
 
 	@Test
 	void countsProtocolActivity() {
-		try (LoopbackMesh mesh = new LoopbackMesh()) {
+		try (LoopbackCluster mesh = new LoopbackCluster()) {
 			Membership peer = mesh.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
@@ -264,7 +264,7 @@ class MembershipMetricsAutoConfigurationTests {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipMetricsAutoConfiguration.class))
-			.withPropertyValues(LoopbackMesh.properties())
+			.withPropertyValues(LoopbackCluster.properties())
 			.run((context) -> assertThat(context).hasSingleBean(Membership.class)
 				.doesNotHaveBean(MembershipMetrics.class));
 	}
@@ -275,7 +275,7 @@ class MembershipMetricsAutoConfigurationTests {
 			.withConfiguration(
 					AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipMetricsAutoConfiguration.class))
 			.withClassLoader(new FilteredClassLoader("io.micrometer"))
-			.withPropertyValues(LoopbackMesh.properties())
+			.withPropertyValues(LoopbackCluster.properties())
 			.run((context) -> assertThat(context).hasNotFailed()
 				.hasSingleBean(Membership.class)
 				.doesNotHaveBean("membershipMetrics"));

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 
 import io.membership.Membership;
 import io.membership.Ownership;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -45,7 +45,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	private final ApplicationContextRunner emptyRunner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipOwnershipAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	private final ApplicationContextRunner contextRunner = this.emptyRunner.withPropertyValues("work=jobs")
 		.withBean(Jobs.class);
@@ -70,7 +70,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	@Test
 	void callsAreCounted() {
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
-			context.getBean(Tally.Meters.class).bindTo(context.getBean(MeterRegistry.class));
+			context.getBean(CounterDefinition.MicrometerSink.class).bindTo(context.getBean(MeterRegistry.class));
 			Jobs jobs = context.getBean(Jobs.class);
 			await().until(() -> jobs.remind() != null);
 			context.getBean(Membership.class).ownership("jobs").withdraw();

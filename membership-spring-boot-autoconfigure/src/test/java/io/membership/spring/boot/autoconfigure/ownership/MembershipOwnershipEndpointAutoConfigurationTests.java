@@ -7,7 +7,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint.OwnerDescriptor;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint.WorkDescriptor;
-import io.membership.spring.boot.autoconfigure.LoopbackMesh;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class MembershipOwnershipEndpointAutoConfigurationTests {
 	private final WebApplicationContextRunner contextRunner = new WebApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 				MembershipOwnershipEndpointAutoConfiguration.class))
-		.withPropertyValues(LoopbackMesh.properties());
+		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	void backsOffUnlessExposed() {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.membership.EncryptionKey;
-import io.membership.spring.boot.autoconfigure.internal.property.Spelling;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyValueInspector;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;
@@ -30,34 +30,34 @@ import org.springframework.core.env.ConfigurableEnvironment;
  */
 public final class EncryptionKeySanitizingFunction implements SanitizingFunction {
 
-	private static final String PROPERTIES = "membership.encryption.";
+	private static final String PREFIX = "membership.encryption.";
 
 	/** Matches a special character as JSON, a URL or a shell escapes it. */
-	private static final String ESCAPED = "\\\\u[0-9a-fA-F]{4}|(?:%[0-9a-fA-F]{2})+|\\\\.";
+	private static final String ESCAPED_CHARACTER = "\\\\u[0-9a-fA-F]{4}|(?:%[0-9a-fA-F]{2})+|\\\\.";
 
-	private static final String LETTER = "[A-Za-z0-9]";
+	private static final String ALPHANUMERIC = "[A-Za-z0-9]";
 
 	/**
 	 * The minimum length of a key that is matched inside a word. A shorter key must match
 	 * a whole word, because it could occur in unrelated text.
 	 */
-	private static final int LONG = 12;
+	private static final int MIN_SUBSTRING_KEY_LENGTH = 12;
 
 	/**
 	 * The minimum interval between reads of the keys. An endpoint sanitizes hundreds of
 	 * values per request.
 	 */
-	private static final long PAUSE = Duration.ofSeconds(1).toNanos();
+	private static final long REREAD_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
 	private final Binder binder;
 
-	private volatile long readAt;
+	private volatile long lastReadNanos;
 
 	/**
 	 * The search pattern for each key. Replaced keys are kept, because other members may
 	 * still use them.
 	 */
-	private final Map<String, Pattern> keys = new ConcurrentHashMap<>();
+	private final Map<String, Pattern> keyPatterns = new ConcurrentHashMap<>();
 
 	public EncryptionKeySanitizingFunction(ConfigurableEnvironment environment) {
 		this.binder = new Binder(ConfigurationPropertySources.from(environment.getPropertySources()),
@@ -67,10 +67,10 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 
 	@Override
 	public SanitizableData apply(SanitizableData data) {
-		return (isAboutEncryption(data.getKey()) || showsKey(data.getValue())) ? data.withSanitizedValue() : data;
+		return (isEncryptionProperty(data.getKey()) || containsKey(data.getValue())) ? data.withSanitizedValue() : data;
 	}
 
-	private static boolean isAboutEncryption(String property) {
+	private static boolean isEncryptionProperty(String property) {
 		return property.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "").startsWith("membershipencryption");
 	}
 
@@ -78,31 +78,31 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 	 * Returns whether a value contains a key. Maps and collections are skipped, because
 	 * their elements are sanitized individually.
 	 */
-	private boolean showsKey(@Nullable Object value) {
+	private boolean containsKey(@Nullable Object value) {
 		if (value == null || value instanceof Map || value instanceof Collection) {
 			return false;
 		}
-		if (System.nanoTime() - this.readAt > PAUSE) {
+		if (System.nanoTime() - this.lastReadNanos > REREAD_INTERVAL_NANOS) {
 			readKeys();
 		}
-		String text = (value instanceof char[] letters) ? new String(letters) : value.toString();
-		return this.keys.values().stream().anyMatch((key) -> key.matcher(text).find());
+		String text = (value instanceof char[] characters) ? new String(characters) : value.toString();
+		return this.keyPatterns.values().stream().anyMatch((key) -> key.matcher(text).find());
 	}
 
 	private void readKeys() {
 		read("key", Bindable.of(String.class)).ifBound(this::add);
 		read("keys", Bindable.listOf(String.class)).ifBound((texts) -> texts.forEach(this::add));
-		this.readAt = System.nanoTime();
+		this.lastReadNanos = System.nanoTime();
 	}
 
 	private <T> BindResult<T> read(String property, Bindable<T> type) {
-		return this.binder.bind(PROPERTIES + property, type, new IgnoreErrorsBindHandler());
+		return this.binder.bind(PREFIX + property, type, new IgnoreErrorsBindHandler());
 	}
 
 	private void add(String text) {
-		String key = essence(text);
+		String key = secretPart(text);
 		if (!key.isEmpty()) {
-			this.keys.computeIfAbsent(key, EncryptionKeySanitizingFunction::pattern);
+			this.keyPatterns.computeIfAbsent(key, EncryptionKeySanitizingFunction::pattern);
 		}
 	}
 
@@ -110,20 +110,21 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 	 * Returns the secret part of a key, without surrounding quotes, the Base64 prefix or
 	 * padding.
 	 */
-	private static String essence(String text) {
-		String key = Spelling.bare(text);
+	private static String secretPart(String text) {
+		String key = PropertyValueInspector.strip(text);
 		int prefix = EncryptionKey.BASE64.length();
 		return (key.regionMatches(true, 0, EncryptionKey.BASE64, 0, prefix) ? key.substring(prefix).strip() : key)
 			.replaceAll("=+$", "");
 	}
 
 	private static Pattern pattern(String key) {
-		String written = key.codePoints()
+		String regex = key.codePoints()
 			.mapToObj(Character::toString)
-			.map((letter) -> letter.matches(LETTER) ? letter : "(?:" + ESCAPED + "|" + Pattern.quote(letter) + ")")
+			.map((character) -> character.matches(ALPHANUMERIC) ? character
+					: "(?:" + ESCAPED_CHARACTER + "|" + Pattern.quote(character) + ")")
 			.collect(Collectors.joining());
-		return Pattern
-			.compile((key.length() < LONG) ? "(?<!" + LETTER + ")" + written + "(?!" + LETTER + ")" : written);
+		return Pattern.compile((key.length() < MIN_SUBSTRING_KEY_LENGTH)
+				? "(?<!" + ALPHANUMERIC + ")" + regex + "(?!" + ALPHANUMERIC + ")" : regex);
 	}
 
 }

@@ -66,7 +66,8 @@ final class ReadOnlyEndpointConfiguration {
 	 * Returns the error body if the request writes to a read-only endpoint, or {@code
 	 * null} otherwise.
 	 */
-	private static @Nullable String refusal(ObjectProvider<PathMappedEndpoints> provider, String method, String path) {
+	private static @Nullable String errorBody(ObjectProvider<PathMappedEndpoints> provider, String method,
+			String path) {
 		for (EndpointId id : ENDPOINTS_BY_METHOD.getOrDefault(method, List.of())) {
 			if (isReadOnlyAt(provider.getIfUnique(), id, path)) {
 				return RESPONSE.formatted(id);
@@ -113,11 +114,11 @@ final class ReadOnlyEndpointConfiguration {
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 	@ConditionalOnClass(DispatcherServlet.class)
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	static class Servlet implements HandlerExceptionResolver {
+	static class ServletConfiguration implements HandlerExceptionResolver {
 
 		private final ObjectProvider<PathMappedEndpoints> endpoints;
 
-		Servlet(ObjectProvider<PathMappedEndpoints> endpoints) {
+		ServletConfiguration(ObjectProvider<PathMappedEndpoints> endpoints) {
 			this.endpoints = endpoints;
 		}
 
@@ -128,16 +129,16 @@ final class ReadOnlyEndpointConfiguration {
 					|| !ServletRequestPathUtils.hasCachedPath(request)) {
 				return null;
 			}
-			String refusal = refusal(this.endpoints, request.getMethod(),
+			String errorBody = errorBody(this.endpoints, request.getMethod(),
 					ServletRequestPathUtils.getCachedPathValue(request));
-			if (refusal == null) {
+			if (errorBody == null) {
 				return null;
 			}
 			response.setStatus(HttpStatus.METHOD_NOT_ALLOWED.value());
 			response.setHeader(HttpHeaders.ALLOW, "GET");
 			response.setContentType(MediaType.APPLICATION_JSON_VALUE);
 			try {
-				response.getOutputStream().print(refusal);
+				response.getOutputStream().print(errorBody);
 				return new ModelAndView();
 			}
 			catch (IOException ex) {
@@ -155,15 +156,15 @@ final class ReadOnlyEndpointConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
 	@ConditionalOnClass(DispatcherHandler.class)
-	static class Reactive {
+	static class ReactiveConfiguration {
 
 		@Bean("membership.readOnlyEndpointFilter")
 		WebFilter membershipReadOnlyEndpointFilter(ObjectProvider<PathMappedEndpoints> endpoints) {
 			return (exchange, chain) -> {
 				ServerHttpRequest request = exchange.getRequest();
-				String refusal = refusal(endpoints, request.getMethod().name(),
+				String errorBody = errorBody(endpoints, request.getMethod().name(),
 						request.getPath().pathWithinApplication().value());
-				if (refusal == null) {
+				if (errorBody == null) {
 					return chain.filter(exchange);
 				}
 				ServerHttpResponse response = exchange.getResponse();
@@ -171,7 +172,7 @@ final class ReadOnlyEndpointConfiguration {
 				response.getHeaders().set(HttpHeaders.ALLOW, "GET");
 				response.getHeaders().setContentType(MediaType.APPLICATION_JSON);
 				return response
-					.writeWith(Mono.just(response.bufferFactory().wrap(refusal.getBytes(StandardCharsets.UTF_8))));
+					.writeWith(Mono.just(response.bufferFactory().wrap(errorBody.getBytes(StandardCharsets.UTF_8))));
 			};
 		}
 

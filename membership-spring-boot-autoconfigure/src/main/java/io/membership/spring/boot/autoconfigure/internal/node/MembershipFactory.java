@@ -18,10 +18,10 @@ import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
 import io.membership.spring.boot.autoconfigure.MembershipOptionsCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipPayloadCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHost;
+import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHostConfigurer;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
-import io.membership.spring.boot.autoconfigure.internal.property.UnresolvedPlaceholder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.UnresolvedPlaceholderDetector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ public final class MembershipFactory {
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.MembershipFactory");
 
-	private static final List<String> SERVER_PORTS = List.of("server.port:8080", "management.server.port",
+	private static final List<String> SERVER_PORT_PROPERTIES = List.of("server.port:8080", "management.server.port",
 			"spring.grpc.server.port", "spring.rsocket.server.port");
 
 	private final MembershipProperties properties;
@@ -64,26 +64,26 @@ public final class MembershipFactory {
 	 * TCP ports
 	 */
 	public Membership create(Platform platform, BooleanSupplier serversStarted) {
-		sayIfNobodyCanBeFound();
+		logIfNoSeedSource();
 		MembershipBuilder builder = Membership.builder().platform(platform);
 		configureAddress(builder);
 		builder.transport(transport()).deferTcpPortUntil(serversStarted);
 		configureBroadcast(builder);
 		apply("membership.cluster-name", this.properties.getClusterName(), (name) -> {
-			UnresolvedPlaceholder.check("membership.cluster-name", name);
+			UnresolvedPlaceholderDetector.check("membership.cluster-name", name);
 			builder.clusterName(name);
 		}, "Use the same name on all members of the cluster, or remove the property.");
 		List<String> accepted = this.properties.getAcceptClusterNames();
 		for (int i = 0; i < accepted.size(); i++) {
 			apply("membership.accept-cluster-names[" + i + "]", accepted.get(i), (name) -> {
-				UnresolvedPlaceholder.check("membership.accept-cluster-names", name);
+				UnresolvedPlaceholderDetector.check("membership.accept-cluster-names", name);
 				builder.acceptedClusterNames(name);
 			}, "Use the cluster's previous or future name ('default' if it has no name), or remove"
 					+ " 'membership.accept-cluster-names'.");
 		}
 		builder.acceptedClusterNames(accepted);
-		LiveSettings settings = LiveSettings.of(this.properties,
-				new OptionsFactory(this.beans.getBeanProvider(MembershipOptionsCustomizer.class)));
+		RefreshableSettings settings = RefreshableSettings.of(this.properties,
+				new MembershipOptionsFactory(this.beans.getBeanProvider(MembershipOptionsCustomizer.class)));
 		settings.configure(builder);
 		builder.seeds(this.connectionDetails.getSeeds());
 		builder.seedProviders(() -> this.beans.getBeanProvider(SeedProvider.class).orderedStream().iterator());
@@ -103,7 +103,7 @@ public final class MembershipFactory {
 	 * configuration is correct for a node that is the seed of all others. Seed providers
 	 * are not instantiated here, because they may depend on the node.
 	 */
-	private void sayIfNobodyCanBeFound() {
+	private void logIfNoSeedSource() {
 		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
 				&& this.properties.getSnapshotFile() == null && BeanFactoryUtils
 					.beanNamesForTypeIncludingAncestors(this.beans, SeedProvider.class, true, false).length == 0) {
@@ -114,7 +114,7 @@ public final class MembershipFactory {
 	}
 
 	private void configureAddress(MembershipBuilder builder) {
-		AdvertisedHost.of(this.properties).configure(builder);
+		AdvertisedHostConfigurer.of(this.properties).configure(builder);
 		apply("membership.port", this.properties.getPort(), builder::port,
 				"Use a port from 1 to 65535, or 0 for any free port.");
 		builder.portAutoIncrement(this.properties.isPortAutoIncrement());
@@ -130,7 +130,7 @@ public final class MembershipFactory {
 		Environment environment = this.beans.getBeanProvider(Environment.class).getIfUnique();
 		int port = this.properties.getPort();
 		if (this.properties.getTransport() == MembershipTransport.AUTO && environment != null && port != 0) {
-			for (String server : SERVER_PORTS) {
+			for (String server : SERVER_PORT_PROPERTIES) {
 				if (environment.resolvePlaceholders("${" + server + "}").strip().equals(String.valueOf(port))) {
 					logger.info(
 							"This node uses UDP only, because TCP port {} is configured for a server of the application.",
@@ -162,9 +162,9 @@ public final class MembershipFactory {
 	 */
 	private @Nullable Path snapshotFile() {
 		Path file = this.properties.getSnapshotFile();
-		if (file != null && UnresolvedPlaceholder.isIn(file.toString())) {
+		if (file != null && UnresolvedPlaceholderDetector.containsPlaceholder(file.toString())) {
 			throw new InvalidMembershipPropertyException("membership.snapshot-file", file.toString(),
-					"The placeholder could not be resolved", UnresolvedPlaceholder.REMEDY);
+					"The placeholder could not be resolved", UnresolvedPlaceholderDetector.REMEDY);
 		}
 		return file;
 	}

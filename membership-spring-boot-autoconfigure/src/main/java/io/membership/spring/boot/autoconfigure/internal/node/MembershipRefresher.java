@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.node;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 
 import org.springframework.core.env.Environment;
 
@@ -25,37 +25,37 @@ public final class MembershipRefresher {
 
 	private final Environment environment;
 
-	private final OptionsFactory optionsFactory;
+	private final MembershipOptionsFactory optionsFactory;
 
-	private final RestartProperties restartProperties;
+	private final NonRefreshablePropertyMonitor restartProperties;
 
-	private LiveSettings applied;
+	private RefreshableSettings applied;
 
 	public MembershipRefresher(Membership membership, MembershipProperties properties, Environment environment,
-			OptionsFactory optionsFactory) {
+			MembershipOptionsFactory optionsFactory) {
 		this.membership = membership;
 		this.environment = environment;
 		this.optionsFactory = optionsFactory;
-		this.restartProperties = new RestartProperties(environment);
-		this.applied = LiveSettings.of(properties, optionsFactory);
+		this.restartProperties = new NonRefreshablePropertyMonitor(environment);
+		this.applied = RefreshableSettings.of(properties, optionsFactory);
 	}
 
 	/**
 	 * Returns the refresh participant for the node. It keeps the logger name that
 	 * existing logging configurations use.
 	 */
-	public Refresh.Participant participant() {
-		return new Refresh.Participant("The node", "io.membership.spring.boot.autoconfigure.MembershipRefresher", 0,
-				this::refresh);
+	public PropertyRefreshListener.Participant participant() {
+		return new PropertyRefreshListener.Participant("The node",
+				"io.membership.spring.boot.autoconfigure.MembershipRefresher", 0, this::refresh);
 	}
 
 	private synchronized void refresh() {
-		MembershipProperties properties = MembershipBinder.bindAgain(this.environment, "membership",
+		MembershipProperties properties = MembershipBinder.rebind(this.environment, "membership",
 				MembershipProperties.class, MembershipProperties::getPayload, this.applied.payload());
-		LiveSettings now = LiveSettings.of(properties, this.optionsFactory);
-		new SettingsChange(this.membership, this.applied, now).apply();
-		this.applied = now;
-		this.restartProperties.warnOfChanges();
+		RefreshableSettings updated = RefreshableSettings.of(properties, this.optionsFactory);
+		new NodeSettingsUpdate(this.membership, this.applied, updated).apply();
+		this.applied = updated;
+		this.restartProperties.warnIfChanged();
 	}
 
 }

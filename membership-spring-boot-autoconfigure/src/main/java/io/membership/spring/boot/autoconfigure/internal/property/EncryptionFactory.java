@@ -67,7 +67,7 @@ public final class EncryptionFactory {
 			throw new InvalidMembershipPropertyException(PREFIX + property, null, "The key must not be blank",
 					"Set '" + PREFIX + property + REMEDY);
 		}
-		UnresolvedPlaceholder.check(PREFIX + property, text);
+		UnresolvedPlaceholderDetector.check(PREFIX + property, text);
 		try {
 			return EncryptionKey.of(text);
 		}

@@ -49,13 +49,13 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 
 	/**
 	 * Passes a property value to a consumer, unless the value is {@code null}.
-	 * @param use the consumer; an {@link IllegalArgumentException} that it throws is
+	 * @param consumer the consumer; an {@link IllegalArgumentException} that it throws is
 	 * translated into this exception
 	 */
-	public static <T> void apply(String property, @Nullable T value, Consumer<T> use, String remedy) {
+	public static <T> void apply(String property, @Nullable T value, Consumer<T> consumer, String remedy) {
 		try {
 			if (value != null) {
-				use.accept(value);
+				consumer.accept(value);
 			}
 		}
 		catch (IllegalArgumentException ex) {
@@ -66,8 +66,8 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 	/**
 	 * Returns the value if it is between 1 and the given maximum, and throws otherwise.
 	 */
-	public static int inRange(String property, @Nullable Integer value, int most, String remedy) {
-		if (value == null || value < 1 || value > most) {
+	public static int requireInRange(String property, @Nullable Integer value, int max, String remedy) {
+		if (value == null || value < 1 || value > max) {
 			throw new InvalidMembershipPropertyException(property, value, "The value is out of range", remedy);
 		}
 		return value;
@@ -87,7 +87,8 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 	 */
 	@Override
 	public String getMessage() {
-		String value = (getValue() != null) ? " '" + Spelling.visible(getValue().toString()) + "'" : "";
+		String value = (getValue() != null) ? " '" + PropertyValueInspector.escapeInvisible(getValue().toString()) + "'"
+				: "";
 		return "Property " + getName() + " has an invalid value" + value + ": "
 				+ StringUtils.trimTrailingCharacter(String.valueOf(getReason()), '.') + ". " + this.remedy;
 	}

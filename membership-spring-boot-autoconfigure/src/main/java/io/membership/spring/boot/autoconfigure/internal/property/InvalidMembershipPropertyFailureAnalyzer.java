@@ -32,7 +32,7 @@ final class InvalidMembershipPropertyFailureAnalyzer
 		StringBuilder description = new StringBuilder("Property '").append(cause.getName()).append("' is invalid:");
 		description.append(String.format("%n%n"));
 		if (value != null) {
-			description.append(String.format("    Value: %s%n", value(cause.getName(), value)));
+			description.append(String.format("    Value: %s%n", formatValue(cause.getName(), value)));
 		}
 		Origin origin = origin(cause.getName());
 		if (origin == null) {
@@ -44,20 +44,22 @@ final class InvalidMembershipPropertyFailureAnalyzer
 		}
 		// An unresolved placeholder or a wrong encoding is the root cause of any other
 		// problem with the value
-		Spelling.Flaw distortion = (value != null) ? Spelling.distortion(value) : null;
-		description.append("    Reason: ").append((distortion != null) ? distortion.reason() : cause.getReason());
+		PropertyValueInspector.Problem corruption = (value != null) ? PropertyValueInspector.findCorruption(value)
+				: null;
+		description.append("    Reason: ").append((corruption != null) ? corruption.reason() : cause.getReason());
 		return new FailureAnalysis(description.toString(),
-				(distortion != null) ? distortion.remedy() : cause.getRemedy(), cause);
+				(corruption != null) ? corruption.remedy() : cause.getRemedy(), cause);
 	}
 
 	/**
 	 * Formats a value for the report. A duration that was configured without a unit is
 	 * shown both as written and in milliseconds.
 	 */
-	private String value(String property, String value) {
+	private String formatValue(String property, String value) {
 		String written = (this.environment != null && value.matches("\\d+ms")) ? this.environment.getProperty(property)
 				: null;
-		return value.equals(written + "ms") ? written + " (which is " + value + ")" : Spelling.visible(value);
+		return value.equals(written + "ms") ? written + " (which is " + value + ")"
+				: PropertyValueInspector.escapeInvisible(value);
 	}
 
 	private @Nullable Origin origin(String property) {

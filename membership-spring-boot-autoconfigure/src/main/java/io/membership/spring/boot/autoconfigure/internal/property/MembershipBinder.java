@@ -16,19 +16,19 @@ import org.springframework.core.env.Environment;
 
 /**
  * Binds all {@code membership.*} properties with the same normalization and validation
- * (see {@link PropertySpellingHandler}). As a bean, it applies to the binding of
+ * (see {@link ValueCheckingBindHandler}). As a bean, it applies to the binding of
  * properties beans. Its static methods return the same values to code that runs before
  * beans exist, such as conditions.
  */
 public final class MembershipBinder implements ConfigurationPropertiesBindHandlerAdvisor {
 
 	MembershipBinder(ConfigurableEnvironment environment) {
-		PropertyNames.ofMetadata().check(environment);
+		PropertyNameChecker.ofMetadata().check(environment);
 	}
 
 	@Override
 	public BindHandler apply(BindHandler parent) {
-		return new PropertySpellingHandler(parent);
+		return new ValueCheckingBindHandler(parent);
 	}
 
 	/**
@@ -41,19 +41,19 @@ public final class MembershipBinder implements ConfigurationPropertiesBindHandle
 	 * @throws BindException if the value is invalid
 	 */
 	public static <T> BindResult<T> bind(Binder binder, String name, Bindable<T> target) {
-		return binder.bind(name, target, PropertySpellingHandler.quiet(BindHandler.DEFAULT));
+		return binder.bind(name, target, ValueCheckingBindHandler.withoutWarnings(BindHandler.DEFAULT));
 	}
 
 	/**
 	 * Binds a boolean property.
 	 * @param binder the binder for the application's properties
 	 * @param name the full name, such as {@code membership.enabled}
-	 * @param byDefault the value to return if the property is missing or empty
+	 * @param defaultValue the value to return if the property is missing or empty
 	 * @return the value of the property
 	 * @throws BindException if the value is not a boolean
 	 */
-	public static boolean isOn(Binder binder, String name, boolean byDefault) {
-		return bind(binder, name, Bindable.of(Boolean.class)).orElseGet(() -> byDefault);
+	public static boolean isEnabled(Binder binder, String name, boolean defaultValue) {
+		return bind(binder, name, Bindable.of(Boolean.class)).orElseGet(() -> defaultValue);
 	}
 
 	/**
@@ -61,17 +61,18 @@ public final class MembershipBinder implements ConfigurationPropertiesBindHandle
 	 * differs between two reads is random, such as {@code ${random.uuid}}, and keeps its
 	 * previous value.
 	 * @param entries returns the map property of the bound object
-	 * @param before the previous content of that map
+	 * @param previousEntries the previous content of that map
 	 */
-	public static <T> T bindAgain(Environment environment, String prefix, Class<T> type,
-			Function<T, Map<String, String>> entries, Map<String, String> before) {
+	public static <T> T rebind(Environment environment, String prefix, Class<T> type,
+			Function<T, Map<String, String>> entries, Map<String, String> previousEntries) {
 		Supplier<T> reader = () -> bind(Binder.get(environment), prefix, Bindable.of(type))
 			.orElseGet(() -> BeanUtils.instantiateClass(type));
-		T now = reader.get();
-		Map<String, String> again = entries.apply(reader.get());
-		entries.apply(now)
-			.replaceAll((key, value) -> value.equals(again.get(key)) ? value : before.getOrDefault(key, value));
-		return now;
+		T current = reader.get();
+		Map<String, String> rereadEntries = entries.apply(reader.get());
+		entries.apply(current)
+			.replaceAll((key, value) -> value.equals(rereadEntries.get(key)) ? value
+					: previousEntries.getOrDefault(key, value));
+		return current;
 	}
 
 }

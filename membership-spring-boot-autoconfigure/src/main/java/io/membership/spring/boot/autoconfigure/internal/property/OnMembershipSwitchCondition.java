@@ -21,7 +21,7 @@ final class OnMembershipSwitchCondition extends SpringBootCondition {
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
 		MergedAnnotation<?> annotation = metadata.getAnnotations().get(ConditionalOnMembershipSwitch.class);
 		String name = annotation.getString("name");
-		boolean isOn = MembershipBinder.isOn(Binder.get(context.getEnvironment()), name,
+		boolean isOn = MembershipBinder.isEnabled(Binder.get(context.getEnvironment()), name,
 				annotation.getBoolean("matchIfMissing"));
 		return new ConditionOutcome(isOn, ConditionMessage.forCondition(ConditionalOnMembershipSwitch.class)
 			.because(name + (isOn ? " is on" : " is off")));

@@ -12,14 +12,14 @@ import org.springframework.util.ClassUtils;
  */
 final class SocketBindFailureAnalyzer extends AbstractFailureAnalyzer<SocketBindException> {
 
-	private static final boolean TESTING = ClassUtils.isPresent("org.springframework.test.context.TestContext",
-			SocketBindFailureAnalyzer.class.getClassLoader());
+	private static final boolean SPRING_TEST_PRESENT = ClassUtils
+		.isPresent("org.springframework.test.context.TestContext", SocketBindFailureAnalyzer.class.getClassLoader());
 
 	/**
 	 * An additional hint for tests. Spring caches the contexts of earlier tests, and the
 	 * node of each cached context keeps its port.
 	 */
-	private static final String FOR_TESTS = " In tests, a cached application context may hold the port."
+	private static final String TEST_HINT = " In tests, a cached application context may hold the port."
 			+ " Add 'io.membership:membership-spring-boot-starter-test', which gives each context a free port.";
 
 	@Override
@@ -33,7 +33,7 @@ final class SocketBindFailureAnalyzer extends AbstractFailureAnalyzer<SocketBind
 				"UDP port " + cause.port() + " ('membership.port') could not be bound: " + reason + ".",
 				"Stop the process that uses the port, set 'membership.port' to another port (0 for any free port),"
 						+ " or set 'membership.port-auto-increment' to true to use the next free port."
-						+ (TESTING ? FOR_TESTS : ""),
+						+ (SPRING_TEST_PRESENT ? TEST_HINT : ""),
 				cause);
 	}
 

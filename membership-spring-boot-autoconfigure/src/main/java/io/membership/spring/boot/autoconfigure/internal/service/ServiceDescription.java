@@ -54,7 +54,7 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	 * The latest accepted start time, in the year 2106. Clients may fail to display later
 	 * times.
 	 */
-	private static final long LATEST_SECONDS = (1L << 32) - 1;
+	private static final long MAX_START_SECONDS = (1L << 32) - 1;
 
 	public ServiceDescription {
 		metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
@@ -85,9 +85,9 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	 * Returns the start time of a member's process according to that member's clock, or
 	 * {@code null} if it is not published.
 	 */
-	public static @Nullable Instant startOf(Member member) {
-		long seconds = (field(member, Field.BEGUN) instanceof Number number) ? number.longValue() : 0;
-		return (seconds > 0 && seconds <= LATEST_SECONDS) ? Instant.ofEpochSecond(seconds) : null;
+	public static @Nullable Instant startTimeOf(Member member) {
+		long seconds = (field(member, Field.START_TIME) instanceof Number number) ? number.longValue() : 0;
+		return (seconds > 0 && seconds <= MAX_START_SECONDS) ? Instant.ofEpochSecond(seconds) : null;
 	}
 
 	private static @Nullable Object field(Member member, String name) {
@@ -121,12 +121,12 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	 * Returns a metadata value or the given default. The key may be written with dots or
 	 * with dashes.
 	 */
-	public String metadata(String name, String usual) {
+	public String metadata(String name, String defaultValue) {
 		return Stream.of(name, name.replace('.', '-'))
 			.map(this.metadata::get)
 			.filter((text) -> text != null && !text.isBlank())
 			.findFirst()
-			.orElse(usual);
+			.orElse(defaultValue);
 	}
 
 	/**
@@ -152,9 +152,10 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	 * Publishes this description, with the start time of this process, in the node's
 	 * payload.
 	 */
-	public void tell(Membership node) {
+	public void publishTo(Membership node) {
 		Map<String, Object> payload = toPayload();
-		payload.put(Field.BEGUN, TimeUnit.MILLISECONDS.toSeconds(ManagementFactory.getRuntimeMXBean().getStartTime()));
+		payload.put(Field.START_TIME,
+				TimeUnit.MILLISECONDS.toSeconds(ManagementFactory.getRuntimeMXBean().getStartTime()));
 		node.setPayload(PAYLOAD_KEY, payload);
 	}
 
@@ -173,12 +174,12 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		if (!(value instanceof Map<?, ?> map)) {
 			return null;
 		}
-		DescriptionReader reader = new DescriptionReader(map);
+		ServiceDescriptionReader reader = new ServiceDescriptionReader(map);
 		ServiceDescription description = new ServiceDescription(reader.required(Field.SERVICE), reader.host(Field.HOST),
 				reader.port(Field.PORT), reader.flag(Field.TLS), reader.port(Field.MANAGEMENT_PORT),
 				reader.text(Field.CONTEXT_PATH), reader.text(Field.ZONE), reader.text(Field.VERSION),
-				reader.state(Field.STATE), reader.texts(Field.METADATA));
-		return reader.isSound() ? description : null;
+				reader.state(Field.STATE), reader.stringMap(Field.METADATA));
+		return reader.isValid() ? description : null;
 	}
 
 	/**
@@ -211,7 +212,7 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		 * The start time of the process in epoch seconds. It is not part of the
 		 * description, so it does not affect equality.
 		 */
-		static final String BEGUN = "b";
+		static final String START_TIME = "b";
 
 		private Field() {
 		}

@@ -15,7 +15,7 @@ import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipOptionsCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipPayloadCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -70,8 +70,8 @@ class MembershipRefresherTests {
 		return Binder.get(this.environment).bindOrCreate("membership", MembershipProperties.class);
 	}
 
-	private OptionsFactory optionsFactory() {
-		return new OptionsFactory(this.beans.getBeanProvider(MembershipOptionsCustomizer.class));
+	private MembershipOptionsFactory optionsFactory() {
+		return new MembershipOptionsFactory(this.beans.getBeanProvider(MembershipOptionsCustomizer.class));
 	}
 
 	private void configure(Map<String, Object> more) {
@@ -262,32 +262,32 @@ class MembershipRefresherTests {
 
 	@Test
 	void allowedMembersAndNetworksAreChanged() {
-		Membership watched = watched();
+		Membership mockNode = mockNode();
 		change(Map.of("membership.allowed-members", "a:1,b:2", "membership.allowed-networks", "10.0.0.0/8"));
-		then(watched).should().setAllowedMembers(List.of(MemberUri.of("a", 1), MemberUri.of("b", 2)));
-		then(watched).should().setAllowedNetworks(List.of(CidrBlock.parse("10.0.0.0/8")));
+		then(mockNode).should().setAllowedMembers(List.of(MemberUri.of("a", 1), MemberUri.of("b", 2)));
+		then(mockNode).should().setAllowedNetworks(List.of(CidrBlock.parse("10.0.0.0/8")));
 		remove("membership.allowed-networks");
-		then(watched).should().setAllowedNetworks(List.of());
+		then(mockNode).should().setAllowedNetworks(List.of());
 	}
 
 	@Test
 	void onlyChangedSettingsAreApplied() {
-		Membership watched = watched();
+		Membership mockNode = mockNode();
 		change(Map.of("membership.allowed-members", "a:1"));
 		change(Map.of("membership.allowed-members", "a:1"));
-		then(watched).should().setAllowedMembers(any());
-		then(watched).should(never()).setAllowedNetworks(any());
-		then(watched).should(never()).setPayload(any());
-		then(watched).should(never()).setEncryption(any());
-		then(watched).should(never()).updateOptions(any());
+		then(mockNode).should().setAllowedMembers(any());
+		then(mockNode).should(never()).setAllowedNetworks(any());
+		then(mockNode).should(never()).setPayload(any());
+		then(mockNode).should(never()).setEncryption(any());
+		then(mockNode).should(never()).updateOptions(any());
 	}
 
-	private Membership watched() {
+	private Membership mockNode() {
 		configure(Map.of());
-		Membership watched = mock(Membership.class);
-		given(watched.myself()).willReturn(Membership.builder().advertise("localhost", 1).build().myself());
-		this.refresher = new MembershipRefresher(watched, properties(), this.environment, optionsFactory());
-		return watched;
+		Membership mockNode = mock(Membership.class);
+		given(mockNode.myself()).willReturn(Membership.builder().advertise("localhost", 1).build().myself());
+		this.refresher = new MembershipRefresher(mockNode, properties(), this.environment, optionsFactory());
+		return mockNode;
 	}
 
 	@Test

@@ -17,14 +17,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 /**
- * Tests for {@link ServiceDescription} and {@link DescriptionReader}.
+ * Tests for {@link ServiceDescription} and {@link ServiceDescriptionReader}.
  */
 class ServiceDescriptionTests {
 
 	private static final ServiceDescription FULL = new ServiceDescription("orders", "web1.example.com", 8443, true,
 			9090, "/shop", "eu-1", "1.2.3", ServiceState.UP, Map.of("weight", "5", "hint", "blue"));
 
-	private static final ServiceDescription LEAST = new ServiceDescription("orders", null, null, false, null, null,
+	private static final ServiceDescription MINIMAL = new ServiceDescription("orders", null, null, false, null, null,
 			null, null, ServiceState.REFUSING_TRAFFIC, Map.of());
 
 	@Test
@@ -36,13 +36,13 @@ class ServiceDescriptionTests {
 
 	@Test
 	void omitsAbsentFields() {
-		assertThat(LEAST.toPayload()).containsOnly(entry("s", "orders"), entry("a", 0));
+		assertThat(MINIMAL.toPayload()).containsOnly(entry("s", "orders"), entry("a", 0));
 	}
 
 	@Test
 	void survivesARoundTrip() {
 		assertThat(ServiceDescription.fromPayload(FULL.toPayload())).isEqualTo(FULL);
-		assertThat(ServiceDescription.fromPayload(LEAST.toPayload())).isEqualTo(LEAST);
+		assertThat(ServiceDescription.fromPayload(MINIMAL.toPayload())).isEqualTo(MINIMAL);
 	}
 
 	@Test

@@ -1,0 +1,58 @@
+package io.membership.benchmark;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.membership.benchmark.engine.BenchmarkedEngine;
+import io.membership.benchmark.engine.BenchmarkedEngines;
+import io.membership.benchmark.engine.NodeEventType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/**
+ * Runs a small cluster of each Java engine.
+ */
+class BenchmarkClusterTests {
+
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+	@ParameterizedTest
+	@ValueSource(strings = { "membership", "scalecube", "jgroups", "hazelcast", "pekko" })
+	void clusterConvergesAndDetectsLeave(String id) throws Exception {
+		List<Long> pids;
+		try (BenchmarkCluster cluster = new BenchmarkCluster(BenchmarkedEngines.of(id), TIMEOUT)) {
+			cluster.start(3);
+			int leaving = cluster.singlePort();
+			List<Integer> others = cluster.portsExcept(leaving);
+			cluster.single().leave(leaving);
+			assertThat(cluster.events()
+				.await(TIMEOUT,
+						() -> cluster.events().times(others, NodeEventType.DOWN, leaving, null, 0).getCount() == 2))
+				.isTrue();
+			cluster.replaceSingle();
+			assertThat(cluster.events().hasConverged(cluster.ports())).isTrue();
+			pids = cluster.pids();
+		}
+		assertThat(pids).hasSize(2).noneMatch((pid) -> ProcessHandle.of(pid).isPresent());
+	}
+
+	@Test
+	void singleNodeAndTenthHaveSeparateProcesses() {
+		BenchmarkedEngine engine = BenchmarkedEngines.of("membership");
+		int each = engine.nodesPerProcess();
+		assertThat(BenchmarkCluster.processes(engine, 3)).isEqualTo(2);
+		assertThat(BenchmarkCluster.processes(engine, 20)).isEqualTo(3);
+		assertThat(BenchmarkCluster.processes(engine, 2 * each)).isEqualTo(4);
+	}
+
+	@Test
+	void unknownEnginesAreRefused() {
+		assertThatIllegalArgumentException().isThrownBy(() -> BenchmarkedEngines.of("raft"))
+			.withMessageContaining("scalecube");
+	}
+
+}

@@ -1,0 +1,49 @@
+package io.membership.benchmark;
+
+import java.io.IOException;
+import java.util.List;
+
+import io.membership.benchmark.engine.EngineHost;
+import io.membership.faults.NamespaceHost;
+import io.membership.faults.NamespaceNetwork;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the hosts of a benchmark cluster: network namespaces if possible, otherwise
+ * loopback. Linux rate-limits ICMP port unreachable messages only between hosts.
+ */
+final class BenchmarkHosts implements AutoCloseable {
+
+	private final @Nullable NamespaceNetwork network = network();
+
+	private static @Nullable NamespaceNetwork network() {
+		try {
+			return new NamespaceNetwork();
+		}
+		catch (IOException ex) {
+			System.out.println("All nodes run on loopback: " + ex.getMessage());
+			return null;
+		}
+	}
+
+	boolean usesNamespaces() {
+		return this.network != null;
+	}
+
+	/** Returns a host by its index. The seed runs on host 0. */
+	EngineHost site(int number) throws IOException {
+		if (this.network == null) {
+			return new EngineHost(List.of(), "127.0.0.1", "127.0.0.1");
+		}
+		NamespaceHost host = this.network.host(number + 1);
+		return new EngineHost(host.prefix(), host.address(), this.network.host(1).address());
+	}
+
+	@Override
+	public void close() {
+		if (this.network != null) {
+			this.network.close();
+		}
+	}
+
+}

@@ -1,0 +1,361 @@
+package io.membership.benchmark;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.membership.benchmark.engine.NodeEventType;
+import io.membership.process.ChildProcess;
+import io.membership.process.CommandLineSettings;
+import io.membership.test.report.ExperimentResults;
+
+/**
+ * Runs the benchmark scenarios on one cluster and records the results.
+ */
+final class BenchmarkScenarios {
+
+	static final String IDLE = "idle share of the machine before";
+
+	static final String ALL_FROM_FIRST = "all see all, from the second start";
+
+	static final String ALL_FROM_LAST = "all see all, from the last start";
+
+	static final String CPU = "idle: CPU ms";
+
+	static final String PACKETS = "idle: packets";
+
+	static final String BYTES = "idle: bytes";
+
+	static final String MEMORY = "memory, kB";
+
+	static final String THREADS = "threads";
+
+	static final String FALSE = "starved: ";
+
+	private static final String THROTTLED = "halted at ";
+
+	/** The suffix of metric names that contain a CPU limit. */
+	private static final String PERCENT = " %";
+
+	/**
+	 * The time that throttled processes get to catch up on delayed work and output.
+	 */
+	private static final Duration CATCH_UP_TIME = Duration.ofSeconds(5);
+
+	/** The cluster size for the CPU starvation scenario. */
+	static final int STARVATION_CLUSTER_SIZE = 50;
+
+	/** The minimum cluster size for the long false-positive scenario. */
+	static final int LARGE = 1000;
+
+	static final String WATCHED = "watched: seconds";
+
+	static final String WATCHED_CPU = "watched: processors";
+
+	static final String WATCHED_FALSE = "watched: false positives";
+
+	/** Metric name suffixes for the first and the last node to detect an event. */
+	static final String FIRST = ", first";
+
+	static final String LAST = ", last";
+
+	static final String KILL = "kill -9";
+
+	static final String STOP = "SIGSTOP";
+
+	static final String LEAVE = "leave";
+
+	static final String PAYLOAD = "payload";
+
+	static final String TENTH = "10 % killed";
+
+	private static final double NANOS = 1e9;
+
+	private final BenchmarkCluster cluster;
+
+	private final CommandLineSettings settings;
+
+	private final ExperimentResults results;
+
+	private final String group;
+
+	BenchmarkScenarios(BenchmarkCluster cluster, CommandLineSettings settings, ExperimentResults results,
+			String group) {
+		this.cluster = cluster;
+		this.settings = settings;
+		this.results = results;
+		this.group = group;
+	}
+
+	/** Runs all scenarios that the settings select. */
+	void run(int nodes) throws IOException, InterruptedException, TimeoutException {
+		start(nodes);
+		long settled = System.nanoTime() + Duration.ofSeconds(this.settings.number("settle")).toNanos();
+		if (isSelected("payload") && this.cluster.engine().hasPayload()) {
+			repeat(this::payload);
+		}
+		if (isSelected("idle")) {
+			// Engines do not signal the end of their startup work, so wait a fixed time
+			TimeUnit.NANOSECONDS.sleep(settled - System.nanoTime());
+			idle();
+		}
+		if (isSelected("watch") && nodes >= LARGE && this.cluster.engine().id().equals(PerformanceGoals.SUBJECT)) {
+			watch();
+		}
+		if (isSelected("leave")) {
+			repeat(this::leave);
+		}
+		if (isSelected("kill")) {
+			repeat(this::kill);
+		}
+		if (isSelected("stop")) {
+			repeat(this::stop);
+		}
+		boolean healthy = !isSelected("starve") || nodes != STARVATION_CLUSTER_SIZE || starve();
+		if (healthy && isSelected("tenth") && nodes >= 10) {
+			repeat((repetition) -> killTenth(nodes));
+		}
+	}
+
+	private boolean isSelected(String part) {
+		return this.settings.list("parts").contains(part);
+	}
+
+	/** Repeats a scenario until the repetition count or the time budget is reached. */
+	private void repeat(Repetition repetition) throws IOException, InterruptedException, TimeoutException {
+		long end = System.nanoTime() + Duration.ofSeconds(this.settings.number("budget")).toNanos();
+		int times = 0;
+		while (times < this.settings.number("repetitions") && (times == 0 || System.nanoTime() < end)) {
+			this.cluster.events().clearHistory();
+			repetition.run(times);
+			times++;
+		}
+	}
+
+	private void add(String metric, double value) {
+		System.out.printf("%s: %s %.3f%n", this.group, metric, value);
+		this.results.add(this.group, metric, value);
+	}
+
+	/** Records the detection times of the first and the last node. */
+	private void add(String metric, LongSummaryStatistics times, int expected, long since) {
+		add(metric + FIRST, (times.getCount() > 0) ? (times.getMin() - since) / NANOS : Double.POSITIVE_INFINITY);
+		add(metric + LAST,
+				(times.getCount() == expected) ? (times.getMax() - since) / NANOS : Double.POSITIVE_INFINITY);
+	}
+
+	private void start(int nodes) throws IOException, InterruptedException, TimeoutException {
+		this.cluster.start(nodes);
+		LongSummaryStatistics starts = this.cluster.events().times(NodeEventType.START, 0);
+		long second = this.cluster.events().times(NodeEventType.START, starts.getMin() + 1).getMin();
+		long complete = this.cluster.events().lastUp();
+		add(ALL_FROM_FIRST, (complete - second) / NANOS);
+		add(ALL_FROM_LAST, Math.max(0, complete - starts.getMax()) / NANOS);
+	}
+
+	private void idle() throws IOException, InterruptedException, TimeoutException {
+		List<Long> pids = this.cluster.pids();
+		ProcFiles.Traffic before = ProcFiles.sent(this.cluster.pidsOfHosts());
+		double cpuBefore = ProcFiles.cpuSeconds(pids);
+		long begin = System.nanoTime();
+		// Sleep through the measurement interval
+		Thread.sleep(Duration.ofSeconds(this.settings.number("idle")).toMillis());
+		double memberSeconds = (System.nanoTime() - begin) / NANOS * this.cluster.ports().size();
+		double cpu = ProcFiles.cpuSeconds(pids) - cpuBefore;
+		ProcFiles.Traffic after = ProcFiles.sent(this.cluster.pidsOfHosts());
+		add(CPU, cpu * 1000 / memberSeconds);
+		if (!this.cluster.pidsOfHosts().isEmpty()) {
+			add(PACKETS, (after.packets() - before.packets()) / memberSeconds);
+			add(BYTES, (after.bytes() - before.bytes()) / memberSeconds);
+		}
+		double threads = 0;
+		double memory = 0;
+		for (String sample : this.cluster.sample()) {
+			String[] figures = sample.split(" ", 3);
+			threads += Double.parseDouble(figures[1]);
+			memory += Double.parseDouble(figures[2]);
+		}
+		add(THREADS, threads / this.cluster.sampled());
+		add(MEMORY, memory / 1000 / this.cluster.sampled());
+	}
+
+	private void watch() throws IOException, InterruptedException {
+		List<Integer> all = this.cluster.ports();
+		this.cluster.events().clearHistory();
+		double cpuBefore = ProcFiles.cpuSeconds(this.cluster.pids());
+		long begin = System.nanoTime();
+		// Observe for a fixed time, because no event is expected
+		Thread.sleep(Duration.ofSeconds(this.settings.number("watch")).toMillis());
+		double seconds = (System.nanoTime() - begin) / NANOS;
+		add(WATCHED, seconds);
+		add(WATCHED_CPU, (ProcFiles.cpuSeconds(this.cluster.pids()) - cpuBefore) / seconds);
+		add(WATCHED_FALSE, (double) this.cluster.events().countDownEvents(all, all, begin));
+	}
+
+	private void payload(int repetition) throws IOException, InterruptedException {
+		int subject = this.cluster.seed();
+		List<Integer> others = this.cluster.portsExcept(subject);
+		String value = "value-" + repetition;
+		long since = System.nanoTime();
+		this.cluster.setPayload(value);
+		this.cluster.events()
+			.await(this.cluster.timeout(),
+					() -> this.cluster.events()
+						.times(others, NodeEventType.PAYLOAD, subject, value, since)
+						.getCount() == others.size());
+		add(PAYLOAD, this.cluster.events().times(others, NodeEventType.PAYLOAD, subject, value, since), others.size(),
+				since);
+	}
+
+	private void leave(int repetition) throws IOException, InterruptedException, TimeoutException {
+		int leaving = this.cluster.singlePort();
+		long asked = System.nanoTime();
+		this.cluster.single().leave(leaving);
+		awaitDown(List.of(leaving), asked);
+		long since = this.cluster.events().times(NodeEventType.LEAVE, asked).getMin();
+		add(LEAVE, detectionTimes(leaving, asked), others(leaving), since);
+		this.cluster.replaceSingle();
+	}
+
+	private void kill(int repetition) throws IOException, InterruptedException, TimeoutException {
+		rest();
+		int killed = this.cluster.singlePort();
+		long since = System.nanoTime();
+		this.cluster.single().close();
+		awaitDown(List.of(killed), since);
+		add(KILL, detectionTimes(killed, since), others(killed), since);
+		this.cluster.replaceSingle();
+	}
+
+	/** Waits a fixed time for connections to open and ICMP rate limits to recover. */
+	private void rest() throws InterruptedException {
+		TimeUnit.SECONDS.sleep(this.settings.number("rest"));
+	}
+
+	private void stop(int repetition) throws IOException, InterruptedException, TimeoutException {
+		int stopped = this.cluster.singlePort();
+		try (ChildProcess.Pause stop = this.cluster.single().pause()) {
+			long since = System.nanoTime();
+			awaitDown(List.of(stopped), since);
+			add(STOP, detectionTimes(stopped, since), others(stopped), since);
+			this.cluster.single().close();
+		}
+		this.cluster.replaceSingle();
+	}
+
+	private void killTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
+		this.cluster.replaceTenth(nodes);
+		rest();
+		long since = System.nanoTime();
+		List<Integer> killed = this.cluster.killTenth();
+		awaitDown(killed, since);
+		LongSummaryStatistics times = new LongSummaryStatistics();
+		killed.forEach((port) -> times.combine(detectionTimes(port, since)));
+		add(TENTH, times, killed.size() * this.cluster.ports().size(), since);
+	}
+
+	private int others(int port) {
+		return this.cluster.portsExcept(port).size();
+	}
+
+	private LongSummaryStatistics detectionTimes(int subject, long since) {
+		return this.cluster.events().times(this.cluster.portsExcept(subject), NodeEventType.DOWN, subject, null, since);
+	}
+
+	/**
+	 * Waits until all other nodes report the given nodes as down, or until the timeout.
+	 */
+	private void awaitDown(List<Integer> gone, long since) throws InterruptedException {
+		this.cluster.events()
+			.await(this.cluster.timeout(),
+					() -> gone.stream().allMatch((port) -> detectionTimes(port, since).getCount() == others(port)));
+	}
+
+	/**
+	 * Runs the cluster under each CPU limit.
+	 * @return whether the cluster converged after every limit
+	 */
+	private boolean starve() throws IOException, InterruptedException, TimeoutException {
+		if (!CpuLimit.isPossible()) {
+			return true;
+		}
+		for (String percent : this.settings.list("quota")) {
+			if (!starve(percent)) {
+				this.results.addFailure("not all see all again within " + this.cluster.timeout().toSeconds()
+						+ " s after " + percent + " % of a processor");
+				return false;
+			}
+			killStarved(percent);
+		}
+		return true;
+	}
+
+	/** Counts false positives under one CPU limit and during the recovery from it. */
+	private boolean starve(String percent) throws IOException, InterruptedException {
+		List<Integer> all = this.cluster.ports();
+		this.cluster.events().clearHistory();
+		long since = System.nanoTime();
+		try (CpuLimit limit = limit(percent)) {
+			// Observe for a fixed time, because no event is expected
+			TimeUnit.SECONDS.sleep(this.settings.number("starve"));
+			add(throttled(percent), limit.throttledFraction() * 100);
+		}
+		TimeUnit.NANOSECONDS.sleep(CATCH_UP_TIME.toNanos());
+		boolean healthy = this.cluster.events()
+			.await(this.cluster.timeout(), () -> this.cluster.events().hasConverged(all));
+		add(starved(percent), (double) this.cluster.events().countDownEvents(all, all, since));
+		return healthy;
+	}
+
+	/**
+	 * Kills a node under the CPU limit. This checks that an engine without false
+	 * positives still detects real failures.
+	 */
+	private void killStarved(String percent) throws IOException, InterruptedException, TimeoutException {
+		this.cluster.events().clearHistory();
+		int killed = this.cluster.singlePort();
+		try (CpuLimit limit = limit(percent)) {
+			// Let the nodes use up any remaining quota first
+			TimeUnit.NANOSECONDS.sleep(CATCH_UP_TIME.toNanos());
+			limit.release(this.cluster.single().pid());
+			long since = System.nanoTime();
+			this.cluster.single().close();
+			awaitDown(List.of(killed), since);
+			add(killed(percent), detectionTimes(killed, since), others(killed), since);
+		}
+		this.cluster.replaceSingle();
+	}
+
+	private CpuLimit limit(String percent) throws IOException {
+		return CpuLimit.of(this.cluster.pids(), Integer.parseInt(percent));
+	}
+
+	/** Returns the name of the false-positive metric for a CPU limit. */
+	static String starved(String percent) {
+		return FALSE + percent + PERCENT;
+	}
+
+	/**
+	 * Returns the name of the detection time metric for a CPU limit, without its suffix.
+	 */
+	static String killed(String percent) {
+		return "killed at " + percent + PERCENT;
+	}
+
+	/** Returns the name of the metric for the percentage of throttled periods. */
+	static String throttled(String percent) {
+		return THROTTLED + percent + PERCENT;
+	}
+
+	/** One repetition of a scenario. */
+	@FunctionalInterface
+	private interface Repetition {
+
+		void run(int repetition) throws IOException, InterruptedException, TimeoutException;
+
+	}
+
+}

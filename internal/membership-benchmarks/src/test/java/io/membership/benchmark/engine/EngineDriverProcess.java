@@ -1,0 +1,115 @@
+package io.membership.benchmark.engine;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import io.membership.process.ParentProcessIo;
+
+/**
+ * Child process that runs nodes of one Java engine. It reads these commands from standard
+ * input: <pre>
+ *  start PORTS SEEDS      comma-separated lists, "-" for no seeds;
+ *                         prints "started PORT" for each node
+ *  payload PORT VALUE
+ *  leave PORT
+ *  sample                 prints "sample THREADS HEAP-BYTES"
+ * </pre>
+ */
+final class EngineDriverProcess {
+
+	private static final String NO_SEEDS = "-";
+
+	private final EngineDriver driver;
+
+	private final Map<Integer, EngineNode> nodes = new ConcurrentHashMap<>();
+
+	private final ExecutorService starters;
+
+	private final BatchingLineWriter output = BatchingLineWriter.start(System.out);
+
+	private EngineDriverProcess(EngineDriver driver) {
+		this.driver = driver;
+		this.starters = Executors.newFixedThreadPool(driver.startupParallelism());
+	}
+
+	/**
+	 * Runs nodes.
+	 * @param arguments the name of a {@link JavaEngine}
+	 */
+	public static void main(String[] arguments) throws IOException {
+		EngineDriverProcess process = new EngineDriverProcess(JavaEngine.valueOf(arguments[0]).driver());
+		ParentProcessIo.readUntilClosed((line) -> process.obey(line.split(" ", 3)));
+	}
+
+	private void obey(String[] words) {
+		switch (words[0]) {
+			case "start" ->
+				ports(words[1]).forEach((port) -> this.starters.execute(() -> start(port, ports(words[2]))));
+			case "payload" -> runAndReportFailure(() -> node(words[1]).setPayload(words[2]));
+			case "leave" -> leave(words[1]);
+			case "sample" -> sample();
+			default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
+		}
+	}
+
+	private static List<Integer> ports(String list) {
+		return list.equals(NO_SEEDS) ? List.of() : Arrays.stream(list.split(",", -1)).map(Integer::valueOf).toList();
+	}
+
+	private void start(int port, List<Integer> seeds) {
+		NodeEventWriter eventWriter = new NodeEventWriter(port, this.output);
+		eventWriter.begins(NodeEventType.START);
+		runAndReportFailure(() -> {
+			this.nodes.put(port, this.driver.start(port, seeds, eventWriter));
+			this.output.line("started " + port);
+		});
+	}
+
+	private EngineNode node(String port) {
+		EngineNode node = this.nodes.get(Integer.valueOf(port));
+		if (node == null) {
+			throw new IllegalArgumentException("No node has the port " + port);
+		}
+		return node;
+	}
+
+	private void leave(String port) {
+		runAndReportFailure(() -> {
+			EngineNode node = node(port);
+			new NodeEventWriter(Integer.parseInt(port), this.output).begins(NodeEventType.LEAVE);
+			node.leave();
+		});
+	}
+
+	@SuppressWarnings("ExplicitGC")
+	private void sample() {
+		int threads = ManagementFactory.getThreadMXBean().getThreadCount();
+		System.gc();
+		long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+		this.output.line("sample " + threads + " " + heap);
+	}
+
+	private void runAndReportFailure(ThrowingAction action) {
+		try {
+			action.run();
+		}
+		catch (Exception | LinkageError ex) {
+			this.output.line("failed " + ex);
+		}
+	}
+
+	/** An action that may throw. */
+	@FunctionalInterface
+	private interface ThrowingAction {
+
+		void run() throws Exception;
+
+	}
+
+}

@@ -1,0 +1,26 @@
+package io.membership.benchmark.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The host on which an engine process runs.
+ *
+ * @param prefix the command prefix that runs a program on the host
+ * @param address the host's address
+ * @param seedAddress the seed's address
+ */
+public record EngineHost(List<String> prefix, String address, String seedAddress) {
+
+	/**
+	 * Wraps a command so that it runs on this host, with both addresses in its
+	 * environment.
+	 */
+	List<String> command(String... arguments) {
+		List<String> command = new ArrayList<>(this.prefix);
+		command.addAll(List.of("env", "NODE_HOST=" + this.address, "SEED_HOST=" + this.seedAddress));
+		command.addAll(List.of(arguments));
+		return command;
+	}
+
+}

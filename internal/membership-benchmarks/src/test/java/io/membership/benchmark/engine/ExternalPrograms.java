@@ -1,0 +1,60 @@
+package io.membership.benchmark.engine;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
+
+/**
+ * Finds, runs and installs external programs for the benchmarks.
+ */
+final class ExternalPrograms {
+
+	private ExternalPrograms() {
+	}
+
+	/** Whether a program is on the {@code PATH}. */
+	static boolean isInstalled(String program) {
+		return Stream.of(System.getenv("PATH").split(":", -1))
+			.anyMatch((directory) -> Files.isExecutable(Path.of(directory, program)));
+	}
+
+	/**
+	 * Returns a command's first output line, or an empty string if the command fails.
+	 */
+	static String firstOutputLine(String... command) {
+		try {
+			Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+			String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+			return (process.waitFor() == 0) ? output.lines().findFirst().orElse("") : "";
+		}
+		catch (IOException ex) {
+			return "";
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return "";
+		}
+	}
+
+	/** Copies a class path resource into a directory. */
+	static Path install(String resource, Path directory) {
+		try (InputStream content = ExternalPrograms.class.getResourceAsStream(resource)) {
+			if (content == null) {
+				throw new IllegalStateException(resource + " is missing");
+			}
+			Files.createDirectories(directory);
+			Path file = directory.resolve(resource).toAbsolutePath();
+			Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
+			return file;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+}

@@ -1,0 +1,46 @@
+package io.membership.benchmark.engine;
+
+/**
+ * Writes one node's events, timestamped by the monotonic clock that all processes on a
+ * machine share. Each line has space-separated fields: {@value #MARK}, the time in
+ * nanoseconds, the observer, the {@link NodeEventType} and the subject. A time of 0 means
+ * that the reader supplies the timestamp.
+ */
+final class NodeEventWriter {
+
+	static final String MARK = "@";
+
+	private final int observer;
+
+	private final BatchingLineWriter output;
+
+	NodeEventWriter(int observer, BatchingLineWriter output) {
+		this.observer = observer;
+		this.output = output;
+	}
+
+	/** Reports that a member is up. */
+	void up(int subject) {
+		write(NodeEventType.UP, subject, "");
+	}
+
+	/** Reports that a member is down. */
+	void down(int subject) {
+		write(NodeEventType.DOWN, subject, "");
+	}
+
+	/** Reports a member's new metadata. */
+	void payload(int subject, String value) {
+		write(NodeEventType.PAYLOAD, subject, value);
+	}
+
+	/** Reports that this node begins to start or leave. */
+	void begins(NodeEventType type) {
+		write(type, this.observer, "");
+	}
+
+	private void write(NodeEventType type, int subject, String value) {
+		this.output.event(this.observer, type, subject, value);
+	}
+
+}

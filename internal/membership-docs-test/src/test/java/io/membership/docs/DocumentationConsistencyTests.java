@@ -1,0 +1,170 @@
+package io.membership.docs;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Keeps the documentation consistent. Each measured figure appears on one page, stated
+ * defaults match the generated property list, and property names exist in the code.
+ */
+class DocumentationConsistencyTests {
+
+	/**
+	 * Matches measured figures. Limits and settings are whole numbers, so a decimal with
+	 * a unit counts as measured.
+	 */
+	private static final Pattern FIGURE = Pattern.compile("(?<![\\w.])(\\d+\\.\\d+\\s(?:[mµn]?s|[kMG]B|%))(?!\\w)");
+
+	/** Decimal values that are protocol constants. */
+	private static final Set<String> CONSTANTS = Set.of("1.2 s");
+
+	/**
+	 * Matches a statement of the failure detection time, which only the benchmark page
+	 * may make.
+	 */
+	private static final Pattern DETECTION_TIME = Pattern.compile(
+			"((?:kill|crash|death)[^.|]*(?:known?|notice[ds]?|dead)\\b[^.|]*(?:after|within|in)\\s[\\d.]+\\sm?s\\b)");
+
+	/** Ways to state a default that cannot be compared with the metadata. */
+	private static final Pattern DEFAULT = Pattern
+		.compile("(`membership\\.[a-z.-]+`\\s\\(`?(?:\\d|true|false)|[Tt]he default is `?\\d"
+				+ "|(?:protocol period|entropy period|timeout)\\s\\(\\d+\\sm?s\\))");
+
+	/** A default in a sentence, or in the second column of a table. */
+	private static final Pattern STATED_DEFAULT = Pattern
+		.compile("`(membership\\.[a-z.-]+)`(?:\\s\\(default\\s| \\| )`([^`]+)`");
+
+	private static final Pattern RAW_TABLE = Pattern.compile("\\]\\((benchmarks/[\\w-]+\\.tsv)\\)");
+
+	private static final Pattern NUMBER = Pattern.compile("(\\d[\\d,]*(?:\\.\\d+)?)");
+
+	/**
+	 * Matches a quoted figure, including the start of a range, which has no unit of its
+	 * own.
+	 */
+	private static final Pattern QUOTED = Pattern
+		.compile("(?<![\\w.])(\\d+\\.\\d+)(?=(?:\\s(?:to|and)\\s[\\d.]+)?\\s(?:[mµn]?s|[kMG]B|%)(?!\\w))");
+
+	private static final Pattern NAME = Pattern.compile("`(membership(?:\\.[a-z-]+)+)[`=:]");
+
+	private final Map<String, String> pages = DocumentationFiles.all()
+		.stream()
+		.collect(Collectors.toMap((file) -> DocumentationFiles.ROOT.relativize(file).toString().replace('\\', '/'),
+				DocumentationFiles::read));
+
+	@Test
+	void measuredFigureAppearsOnOnePage() {
+		assertThat(repeated(this.pages)).isEmpty();
+		assertThat(repeated(Map.of("a", "It took 0.87 s, or 1.3 s.", "b", "After 0.87\ns, or 11.3 s.")))
+			.containsOnlyKeys("0.87 s");
+	}
+
+	/** Skips the benchmark page, which is generated from its tables. */
+	@Test
+	void quotedFiguresMatchTheLinkedTable() {
+		this.pages.remove("docs/benchmarks.md");
+
+		this.pages.forEach((page,
+				text) -> assertThat(
+						Stream.of(text.split("\n#+ ", -1)).flatMap(DocumentationConsistencyTests::notInItsTables))
+					.as(page)
+					.isEmpty());
+		assertThat(notInItsTables("[From](benchmarks/eureka.tsv) 17.4 to 152.5 s.")).containsExactly("17.4");
+	}
+
+	@Test
+	void noSentenceAppearsOnTwoPages() {
+		Stream<String> sentences = this.pages.values()
+			.stream()
+			.flatMap((text) -> Stream.of(text.replaceAll("(?s)```.*?```|\\|[^\n]*", "").split("\\.\\s|\n\n|\n\\* ", -1))
+				.map((sentence) -> sentence.strip().replaceAll("\\s+", " "))
+				.filter((sentence) -> sentence.length() > 50)
+				.distinct());
+
+		assertThat(sentences).isNotEmpty().doesNotHaveDuplicates();
+	}
+
+	@Test
+	void onlyTheBenchmarkPageStatesDetectionTimes() {
+		this.pages.remove("docs/benchmarks.md");
+		this.pages.forEach((page, text) -> assertThat(find(DETECTION_TIME, text)).as(page).isEmpty());
+		assertThat("A killed process is noticed within 2 s.").containsPattern(DETECTION_TIME);
+	}
+
+	@Test
+	void statedDefaultsMatchThePropertyList() {
+		List<MatchResult> stated = this.pages.values()
+			.stream()
+			.flatMap((text) -> Stream.of(text.split("\n\n", -1)))
+			.filter((block) -> block.contains("(default") || block.contains("| default |"))
+			.flatMap((block) -> STATED_DEFAULT.matcher(block).results())
+			.toList();
+		assertThat(stated).isNotEmpty()
+			.allSatisfy((found) -> assertThat(this.pages.get("docs/configuration.md")).as(found.group())
+				.containsPattern(Pattern.quote("* `" + found.group(1) + "` (") + "[^)]*"
+						+ Pattern.quote("`" + found.group(2) + "`)")));
+	}
+
+	@Test
+	void defaultsAreStatedOnlyInFormsThatAreCompared() {
+		assertThat(this.pages.get("docs/configuration.md")).containsPattern(DEFAULT);
+		this.pages.forEach((page,
+				text) -> assertThat(
+						find(DEFAULT, text.replaceAll("(?s)<!-- begin: properties.*<!-- end: properties", "")))
+					.as(page)
+					.isEmpty());
+	}
+
+	@Test
+	void documentedNamesExistInTheCode() throws IOException {
+		PropertyMetadata metadata = PropertyMetadata.read();
+		List<String> names = find(NAME, String.join("\n", this.pages.values()));
+		assertThat(names).contains("membership.seeds", "membership.members");
+		assertThat(names)
+			.filteredOn((name) -> !metadata.knows(name) && !SourceCodeSearch.containsText('"' + name + '"'))
+			.isEmpty();
+	}
+
+	private static Stream<String> notInItsTables(String section) {
+		List<BigDecimal> raw = find(RAW_TABLE, section).stream()
+			.flatMap((table) -> find(NUMBER, DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/" + table)))
+				.stream())
+			.map((number) -> new BigDecimal(number.replace(",", "")))
+			// A table may have milliseconds where the page has seconds
+			.flatMap((number) -> Stream.of(number, number.movePointLeft(3)))
+			.toList();
+		return raw.isEmpty() ? Stream.empty() : find(QUOTED, section).stream()
+			.map(BigDecimal::new)
+			.filter((figure) -> raw.stream()
+				.noneMatch((number) -> number.setScale(figure.scale(), RoundingMode.HALF_UP).compareTo(figure) == 0))
+			.map(BigDecimal::toPlainString);
+	}
+
+	private static Map<String, Set<String>> repeated(Map<String, String> pages) {
+		Map<String, Set<String>> places = new TreeMap<>();
+		pages.forEach((page, text) -> find(FIGURE, text)
+			.forEach((figure) -> places.computeIfAbsent(figure, (key) -> new TreeSet<>()).add(page)));
+		places.keySet().removeAll(CONSTANTS);
+		places.values().removeIf((found) -> found.size() == 1);
+		return places;
+	}
+
+	private static List<String> find(Pattern pattern, String text) {
+		return pattern.matcher(text).results().map((found) -> found.group(1).replace('\n', ' ')).distinct().toList();
+	}
+
+}

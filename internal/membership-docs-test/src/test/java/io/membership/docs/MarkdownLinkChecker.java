@@ -1,0 +1,53 @@
+package io.membership.docs;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Finds broken links between Markdown documents.
+ */
+final class MarkdownLinkChecker {
+
+	private static final Pattern CODE = Pattern.compile("```.*?```|`[^`\n]*`", Pattern.DOTALL);
+
+	private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
+
+	private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+
+	private MarkdownLinkChecker() {
+	}
+
+	/**
+	 * Returns the links whose file or anchor does not exist. External links are ignored.
+	 */
+	static List<String> broken(Path file) {
+		return LINK.matcher(CODE.matcher(DocumentationFiles.read(file)).replaceAll(""))
+			.results()
+			.map((found) -> found.group(1))
+			.filter((link) -> !link.contains("://") && !targetExists(file, link))
+			.toList();
+	}
+
+	private static boolean targetExists(Path file, String link) {
+		String path = link.replaceAll("#.*", "");
+		Path target = path.isEmpty() ? file : file.resolveSibling(path);
+		return Files.exists(target)
+				&& (!link.contains("#") || anchors(target).contains(link.substring(link.indexOf('#') + 1)));
+	}
+
+	/** Returns the anchors that GitHub generates for the document's headings. */
+	private static List<String> anchors(Path file) {
+		String document = Pattern.compile("```.*?```", Pattern.DOTALL)
+			.matcher(DocumentationFiles.read(file))
+			.replaceAll("");
+		return HEADING.matcher(document)
+			.results()
+			.map((heading) -> heading.group(1).replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1"))
+			.map((heading) -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-'))
+			.toList();
+	}
+
+}

@@ -1,0 +1,202 @@
+package io.membership.exclusive.contract;
+
+import java.io.IOException;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * Runs the contracts on each database. A server that is not installed is skipped.
+ */
+class DatabaseContractTests {
+
+	@Nested
+	class OnH2 extends OnAnyDatabase {
+
+		OnH2() {
+			super(DatabaseVendor.H2);
+		}
+
+	}
+
+	@Nested
+	@Tag("slow")
+	class OnPostgreSql extends OnServerWithIdleLimit {
+
+		OnPostgreSql() {
+			super(DatabaseVendor.POSTGRESQL);
+		}
+
+		@Nested
+		class Migration extends FlywayContract {
+
+			Migration() {
+				super(databases());
+			}
+
+		}
+
+	}
+
+	@Nested
+	@Tag("slow")
+	class OnMariaDb extends OnServerWithIdleLimit {
+
+		OnMariaDb() {
+			super(DatabaseVendor.MARIADB);
+		}
+
+	}
+
+	/** MySQL cannot limit the idle time of a transaction. */
+	@Nested
+	@Tag("slow")
+	class OnMySql extends OnServer {
+
+		OnMySql() {
+			super(DatabaseVendor.MYSQL);
+		}
+
+	}
+
+	@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+	abstract static class OnAnyDatabase {
+
+		private final DatabaseVendor vendor;
+
+		private @Nullable TestDatabaseFactory databases;
+
+		OnAnyDatabase(DatabaseVendor vendor) {
+			this.vendor = vendor;
+		}
+
+		@BeforeAll
+		void start() throws IOException {
+			this.databases = TestDatabaseFactory.start(this.vendor);
+		}
+
+		@AfterAll
+		void stop() throws IOException {
+			if (this.databases != null) {
+				this.databases.close();
+			}
+		}
+
+		TestDatabaseFactory databases() {
+			return Objects.requireNonNull(this.databases);
+		}
+
+		@Nested
+		class Fencing extends FencingContract {
+
+			Fencing() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class OtherDatabase extends OtherDatabaseContract {
+
+			OtherDatabase() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class Jpa extends JpaContract {
+
+			Jpa() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class SerializableJobs extends SerializableContract {
+
+			SerializableJobs() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class RunHistory extends RunHistoryContract {
+
+			RunHistory() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class ConnectionLoss extends ConnectionLossContract {
+
+			ConnectionLoss() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class Upgrade extends UpgradeContract {
+
+			Upgrade() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
+		class MissingRunTables extends MissingRunTablesContract {
+
+			MissingRunTables() {
+				super(databases());
+			}
+
+		}
+
+	}
+
+	abstract static class OnServer extends OnAnyDatabase {
+
+		OnServer(DatabaseVendor vendor) {
+			super(vendor);
+		}
+
+		@Nested
+		class Sessions extends SessionContract {
+
+			Sessions() {
+				super(databases());
+			}
+
+		}
+
+	}
+
+	abstract static class OnServerWithIdleLimit extends OnServer {
+
+		OnServerWithIdleLimit(DatabaseVendor vendor) {
+			super(vendor);
+		}
+
+		@Nested
+		class IdleLimit extends IdleLimitContract {
+
+			IdleLimit() {
+				super(databases());
+			}
+
+		}
+
+	}
+
+}

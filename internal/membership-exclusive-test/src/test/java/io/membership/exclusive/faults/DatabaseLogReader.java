@@ -1,0 +1,70 @@
+package io.membership.exclusive.faults;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Reads the order of takeovers and committed steps from PostgreSQL's write-ahead log or
+ * MariaDB's binary log.
+ */
+final class DatabaseLogReader {
+
+	private static final String LOCK_AND_EPOCH = ".*'(team\\d+-[a-z]+)'\\D+(\\d+)";
+
+	private static final Pattern STEP = Pattern.compile("ledger" + LOCK_AND_EPOCH);
+
+	private static final Pattern TAKEOVER = Pattern.compile("(?:_work: UPDATE|SET EPOCH)" + LOCK_AND_EPOCH);
+
+	private final JdbcTemplate jdbc;
+
+	private final boolean isPostgreSql;
+
+	DatabaseLogReader(JdbcTemplate jdbc, boolean isPostgreSql) {
+		this.jdbc = jdbc;
+		this.isPostgreSql = isPostgreSql;
+	}
+
+	void start() {
+		if (this.isPostgreSql) {
+			this.jdbc.execute("SELECT pg_create_logical_replication_slot('commits', 'test_decoding')");
+		}
+	}
+
+	/** Returns the committed steps of each lock, in the order of the log. */
+	Map<String, List<Commit>> read() {
+		Map<String, Long> epochs = new HashMap<>();
+		Map<String, List<Commit>> commits = new HashMap<>();
+		this.jdbc
+			.query(this.isPostgreSql ? "SELECT data AS info FROM pg_logical_slot_get_changes('commits', NULL, NULL)"
+					+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
+						Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
+						if (found.find()) {
+							// MariaDB logs the statement, which names the previous epoch
+							long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
+							epochs.merge(found.group(1), epoch, Math::max);
+						}
+						else if (found.reset().usePattern(STEP).find()) {
+							commits.computeIfAbsent(found.group(1), (lock) -> new ArrayList<>())
+								.add(new Commit(Long.parseLong(found.group(2)),
+										epochs.getOrDefault(found.group(1), 0L)));
+						}
+					});
+		return commits;
+	}
+
+	/**
+	 * One committed step.
+	 *
+	 * @param epoch the epoch of the run that committed it
+	 * @param currentEpoch the latest epoch that had begun before the commit
+	 */
+	record Commit(long epoch, long currentEpoch) {
+	}
+
+}

@@ -1,0 +1,56 @@
+package io.membership.exclusive.faults;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.membership.exclusive.faults.CommittedStepTable.Step;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One fault, restart or start, lasting until the cluster has recovered.
+ *
+ * @param kind the label of its row in the {@link FailoverGapReport}
+ * @param fault the injected fault, or {@code null} for a restart or start
+ * @param time when it happened
+ * @param exceptions how many runs threw an exception during it
+ */
+record FaultIncident(String kind, @Nullable Fault fault, TimeInterval time, long exceptions) {
+
+	static final String ROLLING_RESTART = "(rolling restart)";
+
+	static final String START = "(start)";
+
+	/** The kind of a fault that was not aimed at the frequent job or its holder. */
+	static final String ELSEWHERE = "(at another job or process)";
+
+	boolean isRollingRestart() {
+		return this.kind.equals(ROLLING_RESTART);
+	}
+
+	boolean isShutdown() {
+		return isRollingRestart() || this.fault == Fault.GRACEFUL_STOP || this.fault == Fault.GRACEFUL_STOP_IN_RUN;
+	}
+
+	/**
+	 * Returns the longest time between the ends of two steps, in milliseconds. A gap that
+	 * began more than a second before this incident belongs to an earlier one.
+	 */
+	long gap(List<Step> steps) {
+		return during(steps).mapToLong((i) -> end(steps, i) - end(steps, i - 1)).max().orElse(0);
+	}
+
+	long newEpochs(List<Step> steps) {
+		return during(steps).mapToLong((i) -> steps.get(i).run().epoch() - steps.get(i - 1).run().epoch()).sum();
+	}
+
+	private IntStream during(List<Step> steps) {
+		return IntStream.range(1, steps.size())
+			.filter((i) -> end(steps, i) > this.time.began() && end(steps, i - 1) > this.time.began() - 1000
+					&& end(steps, i - 1) < this.time.ended() - 750);
+	}
+
+	private static long end(List<Step> steps, int index) {
+		return steps.get(index).time().ended();
+	}
+
+}

@@ -1,0 +1,279 @@
+package io.membership.exclusive.faults;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.membership.exclusive.faults.CommittedStepTable.Step;
+import io.membership.exclusive.faults.InvocationJournal.Entry;
+import io.membership.exclusive.faults.InvocationJournal.Event;
+import io.membership.exclusive.faults.JobEvidence.Run;
+import io.membership.exclusive.faults.JobEvidence.Trigger;
+import io.membership.exclusive.faults.RunHistoryReader.Row;
+
+/**
+ * The guarantees that the fault injection test checks, each named after its violation. No
+ * check limits how long a takeover may take, so an overloaded machine cannot fail a
+ * check.
+ */
+enum GuaranteeCheck {
+
+	/** Runs that committed do not overlap in time. */
+	OVERLAP {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return overlaps(history.steps()
+				.stream()
+				.collect(Collectors.toMap(Step::run, Step::time, TimeInterval::span))
+				.values()
+				.stream());
+		}
+	},
+
+	/**
+	 * The database's log contains every committed step, and none after a newer epoch
+	 * began.
+	 */
+	LATE_COMMIT {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			if (history.commits().size() != history.steps().size()) {
+				return Stream.of(history.commits().size() + " commits for " + history.steps().size() + " steps");
+			}
+			return history.commits().stream().filter((commit) -> commit.epoch() != commit.currentEpoch());
+		}
+	},
+
+	/** Each invocation and each step belongs to a recorded run, which is invoked once. */
+	UNRECORDED_RUN {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			Set<RunId> recorded = history.rows().stream().map(Row::id).collect(Collectors.toSet());
+			Stream<RunId> invoked = history.journal()
+				.stream()
+				.filter((entry) -> entry.event() == Event.BEGAN)
+				.map(Entry::run);
+			Map<RunId, Long> invocations = invoked
+				.collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+			return Stream.concat(invocations.keySet().stream(), history.steps().stream().map(Step::run))
+				.distinct()
+				.filter((run) -> !recorded.contains(run) || invocations.getOrDefault(run, 0L) != 1);
+		}
+	},
+
+	/** A run is marked as committed if and only if it has committed a step. */
+	WRONG_COMMITTED_FLAG {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return observedRuns(history).filter((run) -> run.row().committed() == run.steps().isEmpty());
+		}
+	},
+
+	/** Each run gets an outcome and an end. */
+	UNFINISHED_RUN {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return observedRuns(history).filter((run) -> run.row().outcome() == null || run.row().time().ended() == 0);
+		}
+	},
+
+	/** The recorded outcome and reason agree with what the method did. */
+	WRONG_OUTCOME {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return observedRuns(history).filter((run) -> !isRecordedTruthfully(run, history));
+		}
+	},
+
+	/** A completed trigger time has all its steps, and no step is committed twice. */
+	LOST_OR_DOUBLE_STEP {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return history.triggers().stream().filter((trigger) -> {
+				List<Integer> steps = trigger.attempts()
+					.stream()
+					.flatMap((run) -> run.steps().stream())
+					.map(Step::number)
+					.toList();
+				int expected = trigger.isCompleted() ? history.job().steps : steps.size();
+				return !steps.equals(IntStream.range(0, expected).boxed().toList());
+			});
+		}
+	},
+
+	/** Each trigger time of a cron job has a run, or the next run counts it as missed. */
+	UNREPORTED_TRIGGER {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			if (!history.job().isCron()) {
+				return Stream.empty();
+			}
+			long period = history.job().interval;
+			List<Row> rows = history.rows().stream().filter((row) -> row.id().attempt() == 1).toList();
+			if (rows.isEmpty() || previousTrigger(rows.get(0), period) > history.observed().began()
+					|| rows.get(rows.size() - 1).id().triggerTime() + period <= history.observed().ended()) {
+				return Stream.of("The runs do not cover " + history.observed());
+			}
+			return pairs(rows, (previous, next) -> next.id().triggerTime() % period != 0
+					|| previousTrigger(next, period) != previous.id().triggerTime());
+		}
+	},
+
+	/**
+	 * A run is either the first for a later trigger time, or the next attempt after an
+	 * interrupted run that is safe to repeat.
+	 */
+	UNSAFE_REPETITION {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return pairs(history.runs(), (previous, next) -> {
+				RunId before = previous.row().id();
+				RunId after = next.row().id();
+				if (after.triggerTime() != before.triggerTime()) {
+					return after.triggerTime() < before.triggerTime() || after.attempt() != 1;
+				}
+				return after.attempt() != before.attempt() + 1
+						|| !(previous.hasOutcome(RunHistoryReader.INTERRUPTED) || previous.wasDeclaredGone())
+						|| !(isSafeToRepeat(previous, history.job()) || previous.did(Event.STOPPED));
+			});
+		}
+	},
+
+	/** The retries are limited. Resuming after a shutdown does not count. */
+	TOO_MANY_ATTEMPTS {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return history.triggers()
+				.stream()
+				.filter((trigger) -> repeatedRuns(trigger)
+					.filter((run) -> !run.hasReason(RunHistoryReader.STOPPED_FOR_SHUTDOWN))
+					.count() > WorkerJobType.RETRIES);
+		}
+	},
+
+	/** An interrupted run that is safe to repeat is repeated while retries remain. */
+	MISSING_REPETITION {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return history.triggers().stream().filter((trigger) -> {
+				Run last = trigger.last();
+				// If the holder was declared dead, its successor may have decided before
+				// the holder recorded the stop
+				boolean isKnownStop = !last.wasDeclaredGone() && last.did(Event.STOPPED);
+				long retries = repeatedRuns(trigger).filter((run) -> !isKnownShutdown(run)).count();
+				return last.hasOutcome(RunHistoryReader.INTERRUPTED)
+						&& (isKnownStop || isSafeToRepeat(last, history.job()))
+						&& (retries < WorkerJobType.RETRIES || isKnownShutdown(last));
+			});
+		}
+	},
+
+	/**
+	 * A cron job does not start before its trigger time, and a fixed delay passes after
+	 * the previous run on any instance.
+	 */
+	EARLY_START {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			return pairs(history.runs(), (previous, next) -> {
+				long due = history.job().isCron() ? next.row().id().triggerTime()
+						: knownEnd(previous) + history.job().interval;
+				return next.row().id().attempt() == 1
+						&& next.journal().stream().anyMatch((entry) -> entry.time() < due - CLOCK_TOLERANCE_MILLIS);
+			});
+		}
+	},
+
+	/** A rolling restart makes no run throw, and each trigger time is completed. */
+	UNFINISHED_IN_ROLLING_RESTART {
+		@Override
+		Stream<?> violations(JobEvidence history) {
+			List<FaultIncident> restarts = history.incidents()
+				.stream()
+				.filter(FaultIncident::isRollingRestart)
+				.toList();
+			return history.triggers()
+				.stream()
+				.filter((trigger) -> !trigger.isCompleted()
+						|| trigger.attempts().stream().anyMatch((run) -> run.did(Event.THREW)))
+				.filter((trigger) -> restarts.stream()
+					.anyMatch((restart) -> restart.time().overlaps(trigger.first().row().time())));
+		}
+	};
+
+	/** Allows for the error of an instance's estimate of the database's clock. */
+	static final long CLOCK_TOLERANCE_MILLIS = 20;
+
+	/** Returns the evidence for each violation. */
+	abstract Stream<?> violations(JobEvidence history);
+
+	static Stream<?> overlaps(Stream<TimeInterval> intervals) {
+		return pairs(intervals.sorted(Comparator.comparingLong(TimeInterval::began)).toList(), TimeInterval::overlaps);
+	}
+
+	private static <T> Stream<List<T>> pairs(List<T> list, BiPredicate<T, T> filter) {
+		return IntStream.range(1, list.size())
+			.filter((i) -> filter.test(list.get(i - 1), list.get(i)))
+			.mapToObj((i) -> list.subList(i - 1, i + 1));
+	}
+
+	private static Stream<Run> observedRuns(JobEvidence history) {
+		return history.triggers().stream().flatMap((trigger) -> trigger.attempts().stream());
+	}
+
+	private static Stream<Run> repeatedRuns(Trigger trigger) {
+		return trigger.attempts().stream().limit(trigger.attempts().size() - 1);
+	}
+
+	private static long previousTrigger(Row row, long period) {
+		return row.id().triggerTime() - (row.missed() + 1) * period;
+	}
+
+	private static boolean isSafeToRepeat(Run run, WorkerJobType job) {
+		return run.steps().isEmpty() || job.isResumable();
+	}
+
+	private static boolean isKnownShutdown(Run run) {
+		return run.hasReason(RunHistoryReader.STOPPED_FOR_SHUTDOWN) && !run.wasDeclaredGone();
+	}
+
+	private static boolean isRecordedTruthfully(Run run, JobEvidence history) {
+		if (run.row().outcome() == null) {
+			return true;
+		}
+		if (!run.hasOutcome(RunHistoryReader.INTERRUPTED)) {
+			return run.hasOutcome(RunHistoryReader.COMPLETED) ? run.did(Event.FINISHED)
+					: run.hasOutcome(RunHistoryReader.FAILED) && run.did(Event.THREW);
+		}
+		return switch (Objects.toString(run.row().reason())) {
+			case RunHistoryReader.HOLDER_GONE -> true;
+			case RunHistoryReader.STOPPED -> run.did(Event.STOPPED);
+			case RunHistoryReader.STOPPED_FOR_SHUTDOWN -> run.did(Event.STOPPED) && history.incidents()
+				.stream()
+				.anyMatch((incident) -> incident.isShutdown() && incident.time().overlaps(run.row().time()));
+			default -> !run.did(Event.FINISHED) && !run.did(Event.STOPPED);
+		};
+	}
+
+	/**
+	 * Returns the end of a run as far as the next holder can know it. A holder that was
+	 * declared dead may have continued for longer, but could no longer commit.
+	 */
+	private static long knownEnd(Run run) {
+		long lastStep = run.steps().stream().mapToLong((step) -> step.time().ended()).max().orElse(0);
+		long end = Stream
+			.concat(run.journal().stream().filter((entry) -> entry.event() != Event.BEGAN).map(Entry::time),
+					run.wasDeclaredGone() ? Stream.of(run.row().declaredGone()) : Stream.empty())
+			.min(Comparator.naturalOrder())
+			.orElse(0L);
+		return Math.max(lastStep, end);
+	}
+
+}

@@ -1,0 +1,91 @@
+package io.membership.exclusive.faults;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+import io.membership.exclusive.faults.CommittedStepTable.Step;
+import io.membership.exclusive.faults.DatabaseLogReader.Commit;
+import io.membership.exclusive.faults.InvocationJournal.Entry;
+import io.membership.exclusive.faults.InvocationJournal.Event;
+import io.membership.exclusive.faults.RunHistoryReader.Row;
+
+/**
+ * All evidence about one job in one cluster.
+ *
+ * @param job the job
+ * @param rows the rows of the run history, ordered by start time
+ * @param steps the committed steps, ordered by start time
+ * @param journal the invocations of the method
+ * @param commits the steps according to the database's log
+ * @param observed from the cluster's start until the end of its last fault; the end of
+ * the test may have cut off a run for a later trigger time
+ * @param incidents the faults and restarts in the cluster
+ */
+record JobEvidence(WorkerJobType job, List<Row> rows, List<Step> steps, List<Entry> journal, List<Commit> commits,
+		TimeInterval observed, List<FaultIncident> incidents) {
+
+	/** Joins each recorded run with its steps and journal entries. */
+	List<Run> runs() {
+		Map<RunId, List<Step>> stepsByRun = this.steps.stream().collect(Collectors.groupingBy(Step::run));
+		Map<RunId, List<Entry>> entriesByRun = this.journal.stream().collect(Collectors.groupingBy(Entry::run));
+		return this.rows.stream()
+			.map((row) -> new Run(row, stepsByRun.getOrDefault(row.id(), List.of()),
+					entriesByRun.getOrDefault(row.id(), List.of())))
+			.toList();
+	}
+
+	/** Returns the runs for each trigger time up to the end of the observation. */
+	List<Trigger> triggers() {
+		Map<Long, List<Run>> attempts = new LinkedHashMap<>();
+		for (Run run : runs()) {
+			attempts.computeIfAbsent(run.row().id().triggerTime(), (time) -> new ArrayList<>()).add(run);
+		}
+		return attempts.entrySet()
+			.stream()
+			.filter((entry) -> entry.getKey() <= this.observed.ended())
+			.map((entry) -> new Trigger(entry.getKey(), entry.getValue()))
+			.toList();
+	}
+
+	/** A recorded run, with what it really committed and did. */
+	record Run(Row row, List<Step> steps, List<Entry> journal) {
+
+		boolean hasOutcome(String outcome) {
+			return outcome.equals(this.row.outcome());
+		}
+
+		boolean hasReason(String reason) {
+			return reason.equals(this.row.reason());
+		}
+
+		boolean did(Event event) {
+			return this.journal.stream().anyMatch((entry) -> entry.event() == event);
+		}
+
+		boolean wasDeclaredGone() {
+			return this.row.declaredGone() != 0;
+		}
+
+	}
+
+	/** A trigger time, with its runs in the order of their starts. */
+	record Trigger(long time, List<Run> attempts) {
+
+		Run first() {
+			return this.attempts.get(0);
+		}
+
+		Run last() {
+			return this.attempts.get(this.attempts.size() - 1);
+		}
+
+		boolean isCompleted() {
+			return this.attempts.stream().anyMatch((run) -> run.hasOutcome(RunHistoryReader.COMPLETED));
+		}
+
+	}
+
+}

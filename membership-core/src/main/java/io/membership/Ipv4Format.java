@@ -1,0 +1,104 @@
+package io.membership;
+
+/**
+ * Parses and formats IPv4 addresses in dotted-decimal notation without leading zeros. An
+ * address is represented as an {@code int} to save memory.
+ */
+final class Ipv4Format {
+
+	/** The result of parsing text that is not an IPv4 address. */
+	static final long NONE = -1;
+
+	private static final int OCTETS = 4;
+
+	private static final int MAX_OCTET = 255;
+
+	/** The bit offset of the digit count in an entry of the octet lookup table. */
+	private static final int DIGIT_COUNT_SHIFT = 3 * Byte.SIZE;
+
+	private static final int[] OCTET_DIGITS = buildOctetDigits();
+
+	private Ipv4Format() {
+	}
+
+	/**
+	 * Parses an address.
+	 * @return the address in the low 32 bits, or {@link #NONE}
+	 */
+	static long parse(byte[] ascii, int begin, int end) {
+		long address = 0;
+		int position = begin;
+		for (int octet = 0; octet < OCTETS; octet++) {
+			int octetBegin = position;
+			int value = 0;
+			while (position < end && isDigit(ascii[position]) && value <= MAX_OCTET) {
+				value = 10 * value + ascii[position] - '0';
+				position++;
+			}
+			boolean leadingZero = position > octetBegin + 1 && ascii[octetBegin] == '0';
+			if (position == octetBegin || leadingZero || value > MAX_OCTET) {
+				return NONE;
+			}
+			address = (address << Byte.SIZE) | value;
+			if (octet < OCTETS - 1 && (position == end || ascii[position++] != '.')) {
+				return NONE;
+			}
+		}
+		return (position == end) ? address : NONE;
+	}
+
+	private static boolean isDigit(byte ascii) {
+		return ascii >= '0' && ascii <= '9';
+	}
+
+	/** Returns the length of the formatted address. */
+	static int length(int address) {
+		int length = OCTETS - 1;
+		for (int octet = 0; octet < OCTETS; octet++) {
+			length += OCTET_DIGITS[octet(address, octet)] >>> DIGIT_COUNT_SHIFT;
+		}
+		return length;
+	}
+
+	/**
+	 * Writes the formatted address.
+	 * @return the index after the last character
+	 */
+	static int write(int address, byte[] target, int begin) {
+		int position = begin;
+		for (int octet = 0; octet < OCTETS; octet++) {
+			if (octet > 0) {
+				target[position++] = '.';
+			}
+			int text = OCTET_DIGITS[octet(address, octet)];
+			for (int digits = text >>> DIGIT_COUNT_SHIFT; digits > 0; digits--) {
+				target[position++] = (byte) text;
+				text >>>= Byte.SIZE;
+			}
+		}
+		return position;
+	}
+
+	/** Returns one octet of an address, where index 0 is the most significant octet. */
+	static int octet(int address, int octet) {
+		return (address >>> ((OCTETS - 1 - octet) * Byte.SIZE)) & MAX_OCTET;
+	}
+
+	/**
+	 * Builds the lookup table of all 256 octets. Each entry packs the ASCII digits, with
+	 * the first digit in the lowest byte, and the digit count.
+	 */
+	private static int[] buildOctetDigits() {
+		int[] table = new int[MAX_OCTET + 1];
+		byte[] digits = new byte[DecimalDigitWriter.count(MAX_OCTET)];
+		for (int octet = 0; octet <= MAX_OCTET; octet++) {
+			int length = DecimalDigitWriter.write(octet, digits, 0);
+			table[octet] = length << DIGIT_COUNT_SHIFT;
+			for (int i = 0; i < length; i++) {
+				table[octet] |= digits[i] << (i * Byte.SIZE);
+			}
+		}
+		return table;
+	}
+
+}

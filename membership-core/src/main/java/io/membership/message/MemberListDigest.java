@@ -1,0 +1,135 @@
+package io.membership.message;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+
+/**
+ * Computes digests of the member list, so that two members can find out in a few bytes
+ * whether and where their lists differ. A digest is the sum of one hash per member, so it
+ * can be updated incrementally. Only alive and suspect members are included, because
+ * nodes reap other members at different times.
+ * <p>
+ * An instance is a snapshot of the member list, indexed by URI hash. All nodes split the
+ * hash range into the same buckets, regardless of which members they know.
+ */
+public final class MemberListDigest {
+
+	/** The maximum unsigned hash. */
+	public static final long MAX_HASH = -1L;
+
+	/** The entries, which are sorted by hash on the first range query. */
+	private final Entry[] entries;
+
+	private boolean sorted;
+
+	public MemberListDigest(Stream<Rumor> members) {
+		this.entries = members.map((known) -> new Entry(hash(known.uri()), known)).toArray(Entry[]::new);
+	}
+
+	public int size() {
+		return this.entries.length;
+	}
+
+	/** Returns one digest per bucket. The number of buckets must be a power of two. */
+	public List<Long> digests(int buckets) {
+		long[] digests = new long[buckets];
+		for (Entry entry : this.entries) {
+			int bucket = (int) (((entry.hash >>> Integer.SIZE) * buckets) >>> Integer.SIZE);
+			digests[bucket] += contribution(entry.hash, entry.known);
+		}
+		return Arrays.stream(digests).boxed().toList();
+	}
+
+	/**
+	 * Returns the hash ranges in which another member's digests differ. Adjacent buckets
+	 * are merged into one range.
+	 */
+	public List<Range> differences(List<Long> digests) {
+		int buckets = digests.size();
+		List<Long> localDigests = digests(buckets);
+		List<Range> ranges = new ArrayList<>();
+		int first = 0;
+		for (int bucket = 0; bucket <= buckets; bucket++) {
+			if (bucket == buckets || localDigests.get(bucket).equals(digests.get(bucket))) {
+				if (bucket > first) {
+					ranges.add(Range.ofBuckets(first, bucket, buckets));
+				}
+				first = bucket + 1;
+			}
+		}
+		return ranges;
+	}
+
+	/** Returns the entries in a hash range, sorted by hash. */
+	public List<Entry> within(Range range) {
+		if (!this.sorted) {
+			Arrays.sort(this.entries, (one, other) -> Long.compareUnsigned(one.hash, other.hash));
+			this.sorted = true;
+		}
+		int begin = lowerBound(range.from);
+		int end = (range.to == MAX_HASH) ? size() : Math.max(begin, lowerBound(range.to + 1));
+		return Arrays.asList(this.entries).subList(begin, end);
+	}
+
+	/**
+	 * Returns the index of the first entry whose hash is not less than the given hash.
+	 */
+	private int lowerBound(long hash) {
+		int lower = 0;
+		for (int step = Integer.highestOneBit(size()); step > 0; step /= 2) {
+			if (lower + step <= size() && Long.compareUnsigned(this.entries[lower + step - 1].hash, hash) < 0) {
+				lower += step;
+			}
+		}
+		return lower;
+	}
+
+	/** Returns the term that a member adds to a digest. */
+	public static long contribution(Rumor known) {
+		return isIncluded(known.status()) ? contribution(hash(known.uri()), known) : 0;
+	}
+
+	private static long contribution(long uriHash, Rumor known) {
+		long version = Hash64.fold(Hash64.fold(uriHash, known.status().code()), known.incarnation());
+		return isIncluded(known.status()) ? Hash64.fold(version, Payload.hashOf(known.payload())) : 0;
+	}
+
+	public static boolean isIncluded(MemberStatus status) {
+		return status == MemberStatus.ALIVE || status == MemberStatus.SUSPECT;
+	}
+
+	/** Returns the hash of a URI, which determines the member's bucket. */
+	public static long hash(MemberUri uri) {
+		byte[] ascii = new byte[uri.length()];
+		uri.writeTo(ascii, 0);
+		return Hash64.of(ascii);
+	}
+
+	/** A member table entry and the hash of its URI. */
+	public record Entry(long hash, Rumor known) {
+	}
+
+	/** An inclusive range of unsigned hashes. */
+	public record Range(long from, long to) {
+
+		/**
+		 * Returns the range that covers the buckets from {@code first} (inclusive) to
+		 * {@code end} (exclusive).
+		 */
+		public static Range ofBuckets(int first, int end, int buckets) {
+			long width = Long.divideUnsigned(MAX_HASH, buckets) + 1;
+			return new Range(first * width, end * width - 1);
+		}
+
+		public boolean contains(long hash) {
+			return Long.compareUnsigned(this.from, hash) <= 0 && Long.compareUnsigned(hash, this.to) <= 0;
+		}
+
+	}
+
+}

@@ -1,0 +1,80 @@
+package io.membership.message;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.Encryption;
+import io.membership.Evidence;
+import io.membership.InvalidPayloadException;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+
+/**
+ * Checks that a payload or a published event fits in one packet, regardless of which
+ * member forwards it. Oversized content is rejected with an
+ * {@link InvalidPayloadException} when the application submits it, so it is never lost
+ * silently later.
+ */
+public final class PacketSizeValidator {
+
+	/**
+	 * A URI of 43 characters, which is typical for the host names of cloud providers.
+	 */
+	private static final MemberUri LONG_URI = MemberUri.of("x".repeat(37), MemberUri.MAX_PORT);
+
+	private PacketSizeValidator() {
+	}
+
+	/**
+	 * Checks the largest packet that must carry the payload: an ACK to a member with a
+	 * long URI, in which every number has its longest encoding. If a recipient's URI is
+	 * even longer, the sender omits the rumor about the recipient, and then the payload.
+	 * Remote nodes choose their own URIs, so those URIs must not limit this node's
+	 * payload.
+	 */
+	public static void checkPayload(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
+		MemberUri uri = (self.port() != 0) ? self : MemberUri.of(self.host(), MemberUri.MAX_PORT);
+		MemberUri peer = longestPeerUri(uri);
+		Rumor rumorAboutPeer = new Rumor(peer, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, null, Short.MAX_VALUE);
+		int capacity = format.capacity(options.maxPacketSize());
+		int keys = (capacity < options.maxPacketSize()) ? Encryption.MOST_KEYS : 0;
+		RumorSupplement supplement = TarantoolMode.isEnabled(options) ? RumorSupplement.NONE
+				: RumorSupplement.ofSelf(Byte.MAX_VALUE, RumorSupplement.MAX_BOOT_ID)
+					.withKeys(Collections.nCopies(keys, -1))
+					.withAddress(-1);
+		Rumor rumorAboutSelf = new Rumor(uri, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, payload, Short.MAX_VALUE,
+				supplement);
+		ProbeData data = new ProbeData(peer, uri, Long.MAX_VALUE, Long.MAX_VALUE, largestAnnouncements(options));
+		check("payload", new Message.Ack(uri, data, List.of(rumorAboutPeer, rumorAboutSelf)), format, options);
+	}
+
+	/**
+	 * Returns the largest capability announcements that two nodes can add to a probe.
+	 */
+	private static Map<?, ?> largestAnnouncements(MembershipOptions options) {
+		if (TarantoolMode.isEnabled(options)) {
+			return Map.of();
+		}
+		Object longest = new CapabilityAnnouncement(Byte.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE).toValue();
+		return Map.of(ProbeData.SOURCE_ANNOUNCEMENT, longest, ProbeData.TARGET_ANNOUNCEMENT, longest);
+	}
+
+	/** Returns the longest peer URI that size checks assume. */
+	public static MemberUri longestPeerUri(MemberUri self) {
+		return (self.length() > LONG_URI.length()) ? self : LONG_URI;
+	}
+
+	/** Checks that the worst-case message for some content fits in one packet. */
+	public static void check(String description, Message worstCase, WireFormat format, MembershipOptions options) {
+		int size = format.sizeOf(worstCase);
+		int capacity = format.capacity(options.maxPacketSize());
+		if (size > capacity) {
+			throw new InvalidPayloadException("The " + description + " is " + (size - capacity)
+					+ " bytes too large: its packet needs " + size + " bytes, but only " + capacity
+					+ " bytes are available with a maximum packet size of " + options.maxPacketSize() + " bytes");
+		}
+	}
+
+}

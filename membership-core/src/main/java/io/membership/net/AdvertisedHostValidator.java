@@ -1,0 +1,148 @@
+package io.membership.net;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.AddressSeed;
+import io.membership.MemberUri;
+import io.membership.Seed;
+import io.membership.UnroutableAddressException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves an advertised host and checks that other members could reach it. Thread-safe.
+ * The methods block on DNS, so they must not be called on the protocol thread.
+ */
+public final class AdvertisedHostValidator {
+
+	/** This name is loopback on every host (RFC 6761 §6.3). */
+	private static final String LOCALHOST = "localhost";
+
+	/** How long to wait for DNS before unresolved seeds are ignored. */
+	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+
+	private static final int MAX_THREADS = 32;
+
+	private final Platform platform;
+
+	/**
+	 * Creates a validator.
+	 * @param platform provides DNS and the local addresses
+	 */
+	public AdvertisedHostValidator(Platform platform) {
+		this.platform = platform;
+	}
+
+	/**
+	 * Rejects an unroutable advertised host, such as loopback, if any seed is on another
+	 * machine. Host names other than {@code localhost} are accepted, because they may
+	 * resolve differently on other machines. Seeds are resolved only if the host is
+	 * unroutable, and are ignored if they do not resolve within two seconds.
+	 * @param self the URI that the node would advertise
+	 * @param seeds the seeds that the node will contact
+	 * @throws UnroutableAddressException if members on other hosts could not reach the
+	 * node
+	 */
+	public void requireReachable(MemberUri self, Collection<? extends Seed> seeds) {
+		if (isRoutableHost(self.host())) {
+			return;
+		}
+		Map<Seed, CompletableFuture<List<InetAddress>>> lookups = new LinkedHashMap<>();
+		try (LookupExecutor threads = LookupExecutor.withoutQueue("membership-self-check", MAX_THREADS)) {
+			seeds.forEach((seed) -> lookups.put(seed, lookUp(hostOf(seed), threads)));
+			CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
+				.completeOnTimeout(null, LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+				.join();
+		}
+		lookups.forEach((seed, addresses) -> {
+			if (addresses.getNow(List.of()).stream().anyMatch(this::isRemote)) {
+				throw new UnroutableAddressException(self, seed);
+			}
+		});
+	}
+
+	/**
+	 * Resolves a host, and returns an empty list if that takes more than two seconds.
+	 */
+	List<InetAddress> resolveWithTimeout(String host) {
+		if (this.platform.names().isImmediate()) {
+			return addresses(host);
+		}
+		try (LookupExecutor threads = LookupExecutor.withoutQueue("membership-self-check", 1)) {
+			return lookUp(host, threads).completeOnTimeout(List.of(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+				.join();
+		}
+	}
+
+	private boolean isRoutableHost(String host) {
+		InetAddress address = IpLiterals.parse(host);
+		if (address != null) {
+			return this.platform.isRoutable(address);
+		}
+		return !host.equalsIgnoreCase(LOCALHOST) || addresses(host).stream().anyMatch(this.platform::isRoutable);
+	}
+
+	private static @Nullable String hostOf(Seed seed) {
+		if (seed instanceof MemberUri uri) {
+			return uri.host();
+		}
+		return (seed instanceof AddressSeed name) ? name.name() : null;
+	}
+
+	private CompletableFuture<List<InetAddress>> lookUp(@Nullable String host, Executor threads) {
+		if (host == null || IpLiterals.isLiteral(host)) {
+			return CompletableFuture.completedFuture((host != null) ? addresses(host) : List.of());
+		}
+		try {
+			return CompletableFuture.supplyAsync(() -> addresses(host), threads).exceptionally((ex) -> List.of());
+		}
+		catch (RejectedExecutionException ex) {
+			return CompletableFuture.completedFuture(List.of());
+		}
+	}
+
+	private boolean isRemote(InetAddress address) {
+		return this.platform.isRoutable(address) && !isOwn(address);
+	}
+
+	/**
+	 * Resolves a host.
+	 * @param host a name or an IP literal
+	 * @return the addresses, or an empty list if the host does not resolve
+	 */
+	public List<InetAddress> addresses(String host) {
+		InetAddress literal = IpLiterals.parse(host);
+		if (literal != null) {
+			return List.of(literal);
+		}
+		try {
+			return List.of(this.platform.names().allByName(host));
+		}
+		catch (UnknownHostException ex) {
+			return List.of();
+		}
+	}
+
+	/**
+	 * Returns whether an address belongs to this machine.
+	 * @param address the address
+	 * @return {@code true} for a local address, a loopback address or the wildcard
+	 */
+	public boolean isOwn(InetAddress address) {
+		InetAddress unscoped = LocalNetworkInterfaces.withoutScope(address);
+		return address.isLoopbackAddress() || address.isAnyLocalAddress()
+				|| this.platform.ownAddresses()
+					.stream()
+					.anyMatch((local) -> LocalNetworkInterfaces.withoutScope(local.address()).equals(unscoped));
+	}
+
+}

@@ -1,0 +1,127 @@
+package io.membership.net;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+import io.membership.MemberUri;
+
+/**
+ * A snapshot of this host's network addresses. Listing thousands of addresses can take
+ * most of a second, so the protocol thread only reads snapshots. Internal API.
+ *
+ * @param addresses all addresses, in the platform's order
+ * @param ipAddresses the same addresses without their interfaces
+ * @param broadcasts the broadcast destinations
+ * @param resolvedAddresses the addresses that the advertised host resolved to
+ */
+public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress> ipAddresses,
+		List<InetAddress> broadcasts, List<InetAddress> resolvedAddresses) {
+
+	static final HostAddressSnapshot NONE = new HostAddressSnapshot(List.of(), Set.of(), List.of(), List.of());
+
+	/**
+	 * Takes a snapshot. This method blocks.
+	 * @param platform provides the addresses
+	 * @param host the host that the node advertises
+	 * @return the snapshot
+	 */
+	public static HostAddressSnapshot of(Platform platform, String host) {
+		return NONE.refreshed(platform, host);
+	}
+
+	/** Takes a new snapshot. DNS is queried only if the local addresses have changed. */
+	private HostAddressSnapshot refreshed(Platform platform, String host) {
+		List<LocalAddress> all = List.copyOf(platform.ownAddresses());
+		if (all.equals(this.addresses)) {
+			return this;
+		}
+		return new HostAddressSnapshot(all, all.stream().map(LocalAddress::address).collect(Collectors.toSet()),
+				platform.broadcastAddresses(), new AdvertisedHostValidator(platform).resolveWithTimeout(host));
+	}
+
+	/**
+	 * Refreshes a snapshot on a background thread. Must be used on the owner's thread.
+	 */
+	public static final class Refresher {
+
+		private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+		/**
+		 * The interval is this multiple of the last refresh's duration, from 1 to 10
+		 * seconds.
+		 */
+		private static final int INTERVAL_FACTOR = 10;
+
+		/**
+		 * One thread for all nodes in the process. It ends as soon as it is idle.
+		 */
+		private static final Executor EXECUTOR = new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(), (task) -> {
+					Thread thread = new Thread(task, "membership-addresses");
+					thread.setDaemon(true);
+					return thread;
+				});
+
+		private final Platform platform;
+
+		private final Executor owner;
+
+		private long dueNanos;
+
+		private boolean isRunning;
+
+		/**
+		 * Creates a refresher whose first refresh is due after one second.
+		 * @param platform provides the addresses
+		 * @param owner runs tasks on the owner's thread
+		 */
+		public Refresher(Platform platform, Executor owner) {
+			this.platform = platform;
+			this.owner = owner;
+			this.dueNanos = platform.nanoTime() + MIN_INTERVAL_NANOS;
+		}
+
+		/**
+		 * Starts a refresh, unless one is running or the next is not due yet.
+		 * @param last the current snapshot
+		 * @param self the URI of this node
+		 * @param onChange called later on the owner's thread with the new snapshot, if it
+		 * differs
+		 */
+		public void refreshIfDue(HostAddressSnapshot last, MemberUri self, Consumer<HostAddressSnapshot> onChange) {
+			long start = this.platform.nanoTime();
+			if (this.isRunning || start - this.dueNanos < 0) {
+				return;
+			}
+			this.dueNanos = start + MIN_INTERVAL_NANOS;
+			Runnable task = LookupExecutor.lookup(() -> last.refreshed(this.platform, self.host()), last, this.owner,
+					(HostAddressSnapshot found) -> {
+						this.isRunning = false;
+						this.dueNanos = start + Math.max(MIN_INTERVAL_NANOS,
+								INTERVAL_FACTOR * Math.min(this.platform.nanoTime() - start, MIN_INTERVAL_NANOS));
+						if (!found.equals(last)) {
+							onChange.accept(found);
+						}
+					});
+			Executor executor = this.platform.names().isImmediate() ? Runnable::run : EXECUTOR;
+			this.isRunning = true;
+			try {
+				executor.execute(task);
+			}
+			catch (OutOfMemoryError ex) {
+				// No thread is available. The calling probe must continue, and the next
+				// probe retries
+				this.isRunning = false;
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,46 @@
+package io.membership.net;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes and parses hosts that are IP literals, which need no DNS lookup.
+ */
+public final class IpLiterals {
+
+	private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(?:\\.(?!$)|$)){4}");
+
+	private IpLiterals() {
+	}
+
+	/**
+	 * Returns whether a host is an IP literal rather than a name.
+	 * @param host the host of a URI
+	 * @return {@code true} for an IPv4 literal or a bracketed IPv6 literal
+	 */
+	public static boolean isLiteral(String host) {
+		return host.startsWith("[") || IPV4.matcher(host).matches();
+	}
+
+	/**
+	 * Parses an IP literal.
+	 * @param host the host of a URI
+	 * @return the address, or {@code null} if the host is a name or its scope is an
+	 * interface that does not exist on this machine
+	 */
+	public static @Nullable InetAddress parse(String host) {
+		if (!isLiteral(host)) {
+			return null;
+		}
+		try {
+			return InetAddress.getByName(host);
+		}
+		catch (UnknownHostException ex) {
+			return null;
+		}
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.membership.net;
+
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists and classifies the addresses of this host's network interfaces.
+ */
+public final class LocalNetworkInterfaces {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.LocalNetworks");
+
+	/**
+	 * The names of host-local interfaces that Docker, Podman, LXC, libvirt and Kubernetes
+	 * create.
+	 */
+	private static final Pattern CONTAINER_INTERFACES = Pattern.compile(
+			"(docker|podman|cni|cni-podman|virbr|lxcbr|lxdbr|kube-ipvs)\\d+|docker_gwbridge|br-\\p{XDigit}{12}|nodelocaldns");
+
+	/**
+	 * The Linux address flags {@code IFA_F_TEMPORARY}, {@code IFA_F_DADFAILED} and {@code
+	 * IFA_F_DEPRECATED}.
+	 */
+	private static final int TEMPORARY_FLAGS = 0x01 | 0x08 | 0x20;
+
+	private LocalNetworkInterfaces() {
+	}
+
+	/**
+	 * Returns the broadcast destinations.
+	 * @return the broadcast address of each IPv4 address on an interface that is up, or
+	 * the address itself if its network has no broadcast address
+	 */
+	public static List<InetAddress> broadcastAddresses() {
+		List<InetAddress> addresses = new ArrayList<>();
+		for (NetworkInterface networkInterface : interfaces()) {
+			for (InterfaceAddress address : networkInterface.getInterfaceAddresses()) {
+				if (address.getAddress() instanceof Inet4Address) {
+					addresses.add((address.getBroadcast() != null) ? address.getBroadcast() : address.getAddress());
+				}
+			}
+		}
+		return addresses;
+	}
+
+	/**
+	 * Returns an address at which other hosts can reach this host. Container bridges rank
+	 * last; otherwise IPv4 is preferred, then the first interface.
+	 * @return the address without an IPv6 scope, or empty if no address is reachable from
+	 * other hosts
+	 */
+	public static Optional<InetAddress> ownAddress() {
+		return ownAddress(ownAddresses());
+	}
+
+	static Optional<InetAddress> ownAddress(List<LocalAddress> all) {
+		return all.stream()
+			.filter((local) -> isAdvertisable(local.address()))
+			.min(Comparator.comparing(LocalNetworkInterfaces::isContainerBridge)
+				.thenComparing((local) -> !(local.address() instanceof Inet4Address)))
+			.map((local) -> withoutScope(local.address()));
+	}
+
+	private static boolean isAdvertisable(InetAddress address) {
+		return !address.isLoopbackAddress() && !address.isLinkLocalAddress() && !address.isMulticastAddress()
+				&& !address.isAnyLocalAddress();
+	}
+
+	/**
+	 * Returns whether an address belongs to a container bridge. Every host may have the
+	 * same such address.
+	 */
+	static boolean isContainerBridge(LocalAddress local) {
+		return CONTAINER_INTERFACES.matcher(local.networkInterface()).matches();
+	}
+
+	/**
+	 * Returns the addresses of all interfaces that are up, ordered by interface index,
+	 * with temporary addresses last.
+	 * @return the addresses
+	 */
+	static List<LocalAddress> ownAddresses() {
+		List<LocalAddress> all = interfaces().stream()
+			.sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+			.flatMap((networkInterface) -> networkInterface.inetAddresses()
+				.map((address) -> new LocalAddress(networkInterface.getName(), address)))
+			.toList();
+		return sortTemporaryLast(all, Path.of("/proc/net/if_inet6"));
+	}
+
+	/**
+	 * Moves temporary (RFC 8981) and deprecated IPv6 addresses to the end. Java does not
+	 * expose these flags, so this works only on Linux.
+	 * @param table a file with one line per IPv6 address, whose fifth field holds the
+	 * flags
+	 */
+	static List<LocalAddress> sortTemporaryLast(List<LocalAddress> all, Path table) {
+		try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
+			Set<String> temporary = lines.map((line) -> line.split(" +", -1))
+				.filter((fields) -> (Integer.parseInt(fields[4], 16) & TEMPORARY_FLAGS) != 0)
+				.map((fields) -> fields[0])
+				.collect(Collectors.toSet());
+			return all.stream()
+				.sorted(Comparator
+					.comparing((local) -> temporary.contains(HexFormat.of().formatHex(local.address().getAddress()))))
+				.toList();
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.debug("Cannot determine which IPv6 addresses are temporary: {}", ex.toString());
+			return all;
+		}
+	}
+
+	/**
+	 * Returns whether other hosts could reach an address. A link-local IPv6 address is
+	 * usable only with a scope.
+	 */
+	static boolean isRoutable(InetAddress address) {
+		boolean isUnscopedLinkLocal = address instanceof Inet6Address ipv6 && ipv6.isLinkLocalAddress()
+				&& ipv6.getScopeId() == 0 && ipv6.getScopedInterface() == null;
+		return !address.isLoopbackAddress() && !address.isAnyLocalAddress() && !isUnscopedLinkLocal;
+	}
+
+	/**
+	 * Removes the IPv6 scope from an address. Java adds the interface to every local IPv6
+	 * address, but the interface name is meaningless on other hosts.
+	 */
+	static InetAddress withoutScope(InetAddress address) {
+		try {
+			return InetAddress.getByAddress(address.getAddress());
+		}
+		catch (UnknownHostException ex) {
+			throw new IllegalArgumentException("The IP address has an invalid length", ex);
+		}
+	}
+
+	private static List<NetworkInterface> interfaces() {
+		try {
+			return NetworkInterface.networkInterfaces().filter(LocalNetworkInterfaces::isUp).toList();
+		}
+		catch (SocketException ex) {
+			logger.warn(
+					"Failed to list the network interfaces: {}. Set membership.advertise.host if this node cannot find its own address",
+					ex.getMessage());
+			return List.of();
+		}
+	}
+
+	/**
+	 * Returns whether an interface is up. A container's interface may have been removed
+	 * since it was listed.
+	 */
+	static boolean isUp(NetworkInterface listed) {
+		try {
+			return listed.isUp();
+		}
+		catch (SocketException ex) {
+			logger.debug("Skipping the network interface {}, whose state cannot be read", listed.getName(), ex);
+			return false;
+		}
+	}
+
+}

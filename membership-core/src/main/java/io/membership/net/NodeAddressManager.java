@@ -1,0 +1,411 @@
+package io.membership.net;
+
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+import io.membership.MemberUri;
+import io.membership.MembershipException;
+import io.membership.NoAdvertisableAddressException;
+import io.membership.SocketBindException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Binds a node's socket and determines the URI that the node advertises. The bind address
+ * and the URI differ on multihomed hosts and behind port mappings. A restarted node tries
+ * its previous port first. Not thread-safe: while the protocol thread runs, only that
+ * thread may use this class.
+ */
+public final class NodeAddressManager {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.NodeAddress");
+
+	private static final int PORTS_TO_TRY = 100;
+
+	private final Platform platform;
+
+	private final @Nullable String bindHost;
+
+	private final boolean portAutoIncrement;
+
+	private final boolean anyPort;
+
+	private boolean requiresTcp;
+
+	private int port;
+
+	/** The configured port, or 0 for any free port. */
+	private int requestedPort;
+
+	private @Nullable String advertisedHost;
+
+	private @Nullable AdvertisedHostSelector hostSelector;
+
+	private int advertisedPort;
+
+	/** The latest snapshot of this host's addresses. */
+	private HostAddressSnapshot addressSnapshot = HostAddressSnapshot.NONE;
+
+	/** The address that the socket is bound to, or {@code null} for the wildcard. */
+	private @Nullable InetAddress boundAddress;
+
+	/**
+	 * The IPv4 address behind the advertised host name, see {@link #ipv4BehindHostName}.
+	 */
+	private int ipv4;
+
+	/**
+	 * The interface that has the advertised address, or {@code null} if the host was
+	 * configured explicitly.
+	 */
+	private @Nullable String networkInterface;
+
+	/**
+	 * Creates an unbound instance.
+	 * @param platform provides sockets and local addresses
+	 * @param bindHost the local address to listen on, or {@code null} for the wildcard
+	 * @param port the port to listen on, or 0 for any free port
+	 * @param portAutoIncrement whether to try the following ports if the port is in use
+	 * @param advertisedHost the host of the URI, or {@code null} to detect it
+	 * @param advertisedPort the port of the URI, or 0 for the bound port
+	 * @throws IllegalArgumentException if the advertised host is malformed
+	 */
+	public NodeAddressManager(Platform platform, @Nullable String bindHost, int port, boolean portAutoIncrement,
+			@Nullable String advertisedHost, int advertisedPort) {
+		this.platform = platform;
+		this.bindHost = bindHost;
+		this.port = port;
+		this.requestedPort = port;
+		this.anyPort = port == 0;
+		this.portAutoIncrement = portAutoIncrement;
+		this.advertisedHost = (advertisedHost != null) ? MemberUri.of(advertisedHost, 0).host() : null;
+		this.advertisedPort = advertisedPort;
+	}
+
+	/**
+	 * Sets how the advertised address is selected if no host was configured.
+	 * @param selector the selector, or {@code null} to use the bind address or else the
+	 * default address
+	 * @return this instance
+	 */
+	public NodeAddressManager hostSelector(@Nullable AdvertisedHostSelector selector) {
+		this.hostSelector = selector;
+		return this;
+	}
+
+	/**
+	 * Sets whether a port must also be free for TCP.
+	 * @param required whether the node requires TCP
+	 * @return this instance
+	 */
+	public NodeAddressManager requireTcp(boolean required) {
+		this.requiresTcp = required;
+		return this;
+	}
+
+	/**
+	 * Returns the URI as far as it is known before binding.
+	 * @return the URI, with port 0 if the port is not chosen yet
+	 */
+	public MemberUri expectedUri() {
+		if (this.advertisedHost != null) {
+			return uri(this.advertisedHost);
+		}
+		if (this.hostSelector != null) {
+			return uri(this.hostSelector.find(this.platform.ownAddresses()).orElseGet(NodeAddressManager::loopback));
+		}
+		InetAddress literal = (this.bindHost != null && IpLiterals.isLiteral(this.bindHost)) ? bindAddress() : null;
+		if (literal != null && !literal.isAnyLocalAddress()) {
+			return uri(literal.getHostAddress());
+		}
+		return uri(this.platform.ownHost().orElseGet(NodeAddressManager::loopback));
+	}
+
+	private static String loopback() {
+		return InetAddress.getLoopbackAddress().getHostAddress();
+	}
+
+	/**
+	 * Binds the socket, which determines the port.
+	 * @return the socket
+	 * @throws SocketBindException if the port is in use
+	 * @throws MembershipException if the bind address does not resolve, or a required TCP
+	 * port is in use
+	 */
+	public DatagramPort bind() {
+		DatagramPort socket;
+		try {
+			socket = bind(this.port, this.portAutoIncrement ? PORTS_TO_TRY : 1);
+		}
+		catch (MembershipException ex) {
+			if (!this.anyPort || this.port == 0) {
+				throw ex;
+			}
+			socket = bind(0, 1);
+		}
+		this.port = socket.localAddress().getPort();
+		return socket;
+	}
+
+	/**
+	 * Returns whether the node took a later port because the requested one was in use.
+	 * @return whether auto-increment chose the port
+	 */
+	public boolean isAutoIncremented() {
+		return this.portAutoIncrement && this.requestedPort != 0 && this.port != this.requestedPort;
+	}
+
+	private DatagramPort bind(int firstPort, int attempts) {
+		DatagramPort socket = bindUdp(firstPort, attempts);
+		try {
+			if (this.requiresTcp) {
+				socket.checkTcpPort();
+			}
+			return socket;
+		}
+		catch (IOException ex) {
+			int portInUse = socket.localAddress().getPort();
+			socket.close();
+			int remainingAttempts = Math.min(firstPort + attempts - 1, UdpSocket.MAX_PORT) - portInUse;
+			if (remainingAttempts > 0) {
+				return bind(portInUse + 1, remainingAttempts);
+			}
+			throw new MembershipException("membership.transport is tcp, but TCP port " + portInUse
+					+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
+		}
+	}
+
+	private DatagramPort bindUdp(int firstPort, int attempts) {
+		InetAddress local = bindAddress();
+		this.boundAddress = (local != null && !local.isAnyLocalAddress()) ? local : null;
+		try {
+			return this.platform.bind(local, firstPort, attempts);
+		}
+		catch (IOException ex) {
+			boolean addressUnusable = local != null && !canBindTo(local) && canBindTo(null);
+			throw new SocketBindException(firstPort, addressUnusable, ex);
+		}
+	}
+
+	/**
+	 * Tests whether an address can be bound at all. The operating system's error message
+	 * is localized, so it cannot be parsed.
+	 */
+	private boolean canBindTo(@Nullable InetAddress local) {
+		try {
+			this.platform.bind(local, 0, 1).close();
+			return true;
+		}
+		catch (IOException ex) {
+			return false;
+		}
+	}
+
+	private @Nullable InetAddress bindAddress() {
+		try {
+			return (this.bindHost != null) ? this.platform.names().allByName(this.bindHost)[0] : null;
+		}
+		catch (UnknownHostException ex) {
+			throw new MembershipException("The bind address '" + this.bindHost + "' does not resolve", ex);
+		}
+	}
+
+	/**
+	 * Determines the URI after the socket was bound. May block.
+	 * @return the URI at which other members reach this node
+	 * @throws NoAdvertisableAddressException if no host was configured and this host has
+	 * only loopback addresses, or no address matches the selector
+	 */
+	public MemberUri boundUri() {
+		String configured = configuredHost();
+		MemberUri bound = uri((configured != null) ? configured : detectHost());
+		applySnapshot(HostAddressSnapshot.of(this.platform, bound.host()));
+		this.networkInterface = (configured == null) ? interfaceOf(bound) : null;
+		return bound;
+	}
+
+	/**
+	 * Returns the URI after a {@linkplain #moveTo move}, without blocking.
+	 * @param snapshot an address snapshot that was taken for the new host
+	 * @return the URI at which other members reach this node
+	 */
+	public MemberUri movedUri(HostAddressSnapshot snapshot) {
+		applySnapshot(snapshot);
+		this.networkInterface = null;
+		return expectedUri();
+	}
+
+	/**
+	 * Returns the latest snapshot of this host's addresses.
+	 * @return the snapshot
+	 */
+	public HostAddressSnapshot addressSnapshot() {
+		return this.addressSnapshot;
+	}
+
+	private void applySnapshot(HostAddressSnapshot snapshot) {
+		this.addressSnapshot = snapshot;
+		List<LocalAddress> external = snapshot.addresses()
+			.stream()
+			.filter((local) -> isUsable(local.address()) && !LocalNetworkInterfaces.isContainerBridge(local))
+			.toList();
+		boolean isIpv6 = snapshot.resolvedAddresses()
+			.stream()
+			.anyMatch((resolved) -> resolved instanceof Inet6Address && snapshot.ipAddresses().contains(resolved)
+					&& !resolved.isLinkLocalAddress() && !resolved.isLoopbackAddress());
+		this.ipv4 = snapshot.resolvedAddresses()
+			.stream()
+			.filter((resolved) -> snapshot.ipAddresses().contains(resolved) && isUsable(resolved))
+			.findFirst()
+			.or(() -> (external.size() == 1 && !isIpv6) ? Optional.of(external.get(0).address()) : Optional.empty())
+			.map((address) -> ByteBuffer.wrap(address.getAddress()).getInt())
+			.orElse(0);
+	}
+
+	private boolean isUsable(InetAddress address) {
+		return address instanceof Inet4Address && !address.isLinkLocalAddress() && this.platform.isRoutable(address)
+				&& (this.boundAddress == null || this.boundAddress.equals(address));
+	}
+
+	private @Nullable String configuredHost() {
+		if (this.advertisedHost != null || this.hostSelector != null) {
+			return this.advertisedHost;
+		}
+		InetAddress address = bindAddress();
+		return (address != null && !address.isAnyLocalAddress()) ? address.getHostAddress() : null;
+	}
+
+	private String detectHost() {
+		return (this.hostSelector != null) ? this.hostSelector.require(this.platform)
+				: this.platform.ownHost().orElseThrow(this::noAddressException);
+	}
+
+	private @Nullable String interfaceOf(MemberUri uri) {
+		InetAddress advertised = IpLiterals.parse(uri.host());
+		return this.addressSnapshot.addresses()
+			.stream()
+			.filter((local) -> local.address().equals(advertised))
+			.map(LocalAddress::networkInterface)
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
+	 * Returns the URI to advertise after this host's addresses have changed. The URI
+	 * changes only if its address was detected automatically and the same interface now
+	 * has a replacement. Without a replacement the URI stays, because the address may
+	 * return and other interfaces may lead only to containers.
+	 * @param advertised the URI advertised so far
+	 * @param snapshot the current addresses of this host
+	 * @return the URI to advertise from now on
+	 */
+	public MemberUri currentUri(MemberUri advertised, HostAddressSnapshot snapshot) {
+		applySnapshot(snapshot);
+		if (this.networkInterface == null || interfaceOf(advertised) != null) {
+			return advertised;
+		}
+		AdvertisedHostSelector selector = (this.hostSelector != null) ? this.hostSelector
+				: AdvertisedHostSelector.ofInterface(this.networkInterface);
+		MemberUri current = selector.replacementFor(this.networkInterface, advertised.host())
+			.find(snapshot.addresses())
+			.map(this::uri)
+			.orElse(advertised);
+		if (!current.equals(advertised)) {
+			this.networkInterface = interfaceOf(current);
+			logger.warn(
+					"This host lost the address {}, so this node now advertises {}. Update any seed lists that contain the old address",
+					advertised.host(), current);
+		}
+		return current;
+	}
+
+	/**
+	 * Returns the IPv4 address behind this node's advertised host name, so that members
+	 * can reach the node before DNS is updated. This is the local address that the name
+	 * resolves to, or else the only usable local address.
+	 * @param advertised the URI at which other members reach this node
+	 * @return the address as an unsigned number; 0 if the host is an IP literal, the port
+	 * is mapped, or the address is ambiguous
+	 */
+	public int ipv4BehindHostName(MemberUri advertised) {
+		// "localhost" is loopback on every host (RFC 6761 §6.3), so no other address
+		// applies
+		boolean isLocalhost = advertised.host().equalsIgnoreCase("localhost") && resolvesToSelf();
+		return (isLocalhost || IpLiterals.isLiteral(advertised.host()) || advertised.port() != this.port) ? 0
+				: this.ipv4;
+	}
+
+	/**
+	 * Returns whether the advertised host resolved to this node's socket in the latest
+	 * snapshot.
+	 * @return {@code true} if the node listens on one of the resolved addresses
+	 */
+	public boolean resolvesToSelf() {
+		return this.addressSnapshot.resolvedAddresses().stream().anyMatch(this::listensAt);
+	}
+
+	/**
+	 * Returns whether the socket receives packets that are sent to an address.
+	 * @param address an IPv4 address as an unsigned number
+	 * @return {@code true} if the node listens on the address
+	 */
+	public boolean listensAt(int address) {
+		return listensAt(AddressBook.address(address));
+	}
+
+	private boolean listensAt(InetAddress address) {
+		if (this.boundAddress != null) {
+			return this.boundAddress.equals(address);
+		}
+		return this.addressSnapshot.ipAddresses().contains(address)
+				|| (address.isLoopbackAddress() && !this.platform.isRoutable(address));
+	}
+
+	/**
+	 * Returns whether an address belongs to this host, according to the latest snapshot.
+	 * @param address the address
+	 * @return {@code true} for a local or loopback address
+	 */
+	public boolean isOwn(InetAddress address) {
+		return address.isLoopbackAddress() || this.addressSnapshot.ipAddresses().contains(address);
+	}
+
+	private NoAdvertisableAddressException noAddressException() {
+		return AdvertisedHostSelector.noAddressException(this.platform, "that other members could reach",
+				". Set the advertised host, or bind to a loopback address");
+	}
+
+	private MemberUri uri(String host) {
+		return MemberUri.of(host, (this.advertisedPort != 0) ? this.advertisedPort : this.port);
+	}
+
+	/**
+	 * Changes the advertised host and the port, binding a new socket if necessary.
+	 * @param uri the new host and port; the bound port is kept if the new port is 0 or
+	 * equals the advertised port, which may be mapped
+	 * @param bound the current socket, or {@code null} if there is none
+	 * @return the socket to use from now on, which is new if the port changed
+	 * @throws SocketBindException if the port is in use; nothing changes in that case
+	 */
+	public @Nullable DatagramPort moveTo(MemberUri uri, @Nullable DatagramPort bound) {
+		DatagramPort socket = bound;
+		if (uri.port() != 0 && uri.port() != this.advertisedPort) {
+			if (uri.port() != this.port) {
+				socket = (bound != null) ? bind(uri.port(), 1) : null;
+				this.port = uri.port();
+				this.requestedPort = uri.port();
+			}
+			this.advertisedPort = 0;
+		}
+		this.advertisedHost = uri.host();
+		return socket;
+	}
+
+}

@@ -1,0 +1,143 @@
+package io.membership.net;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves host names with the JVM's resolver, and SRV names with JNDI. Thread-safe.
+ * <p>
+ * The JVM caches a failed lookup for ten seconds, and only the application may change
+ * that setting. The cache is case-sensitive, but DNS is not (RFC 4343). This class
+ * therefore bypasses the cache by retrying a failed name with a different capitalization,
+ * which changes twice a second.
+ */
+final class SystemNameResolver implements AddressBook.Lookup {
+
+	/** The JNDI URL for this machine's default DNS servers. */
+	static final String SYSTEM_SERVERS = "dns:";
+
+	private static final long NANOS_PER_CASE_VARIANT = TimeUnit.MILLISECONDS.toNanos(500);
+
+	/**
+	 * The number of capitalizations. Cycling through them takes longer than the JVM
+	 * caches a failure.
+	 */
+	private static final int CASE_VARIANTS = 32;
+
+	/**
+	 * If this property is set, the JVM uses no DNS server and matches names in the file
+	 * case-sensitively.
+	 */
+	private static final @Nullable String HOSTS_FILE = System.getProperty("jdk.net.hosts.file");
+
+	private final String servers;
+
+	/**
+	 * After a slow failure the cache is not bypassed until this time, to spare an
+	 * overloaded DNS server.
+	 */
+	private volatile long backoffUntilNanos = System.nanoTime();
+
+	/**
+	 * Creates a resolver.
+	 * @param servers the DNS servers for SRV lookups, see {@link SrvRecordLookup}
+	 */
+	SystemNameResolver(String servers) {
+		this.servers = servers;
+	}
+
+	@Override
+	public InetAddress[] allByName(String host) throws UnknownHostException {
+		try {
+			return resolve(host);
+		}
+		catch (UnknownHostException ex) {
+			InetAddress[] found = resolveBypassingCache(host);
+			if (found.length == 0) {
+				throw ex;
+			}
+			return found;
+		}
+	}
+
+	private InetAddress[] resolve(String host) throws UnknownHostException {
+		long start = System.nanoTime();
+		try {
+			return InetAddress.getAllByName(host);
+		}
+		catch (UnknownHostException ex) {
+			long now = System.nanoTime();
+			if (now - start > 2 * NANOS_PER_CASE_VARIANT) {
+				this.backoffUntilNanos = now + CASE_VARIANTS * NANOS_PER_CASE_VARIANT;
+			}
+			throw ex;
+		}
+	}
+
+	private InetAddress[] resolveBypassingCache(String host) {
+		long now = System.nanoTime();
+		try {
+			if (HOSTS_FILE != null) {
+				return findInHostsFile(host, Files.readAllLines(Path.of(HOSTS_FILE)));
+			}
+			return (now - this.backoffUntilNanos >= 0)
+					? resolve(caseVariant(host, Math.floorMod(now / NANOS_PER_CASE_VARIANT, CASE_VARIANTS)))
+					: new InetAddress[0];
+		}
+		catch (IOException ex) {
+			return new InetAddress[0];
+		}
+	}
+
+	/**
+	 * Returns a name with the case of its n-th letter flipped if the n-th bit of a number
+	 * is set.
+	 */
+	static String caseVariant(String host, int number) {
+		char[] name = host.toCharArray();
+		int bits = number;
+		for (int i = 0; i < name.length; i++) {
+			if (name[i] < 0x80 && Character.isLetter(name[i])) {
+				name[i] = (char) (name[i] ^ ((bits & 1) * ('a' - 'A')));
+				bits >>= 1;
+			}
+		}
+		return new String(name);
+	}
+
+	/** Returns the addresses of a name from lines in hosts(5) format. */
+	static InetAddress[] findInHostsFile(String host, List<String> lines) {
+		return lines.stream()
+			.map((line) -> line.split("#", -1)[0].strip().split("\\s+", -1))
+			.filter((fields) -> Stream.of(fields).skip(1).anyMatch(host::equalsIgnoreCase))
+			.map((fields) -> IpLiterals.parse(fields[0].contains(":") ? "[" + fields[0] + "]" : fields[0]))
+			.filter(Objects::nonNull)
+			.toArray(InetAddress[]::new);
+	}
+
+	/**
+	 * Resolves an SRV name. A minimal runtime image may lack JNDI, which only this method
+	 * needs.
+	 */
+	@Override
+	public List<MemberUri> byService(String service) throws UnknownHostException {
+		try {
+			return new SrvRecordLookup(this.servers).lookUp(service);
+		}
+		catch (NoClassDefFoundError ex) {
+			throw new UnknownHostException(
+					service + ": SRV lookups need the module java.naming, which this Java runtime lacks");
+		}
+	}
+
+}

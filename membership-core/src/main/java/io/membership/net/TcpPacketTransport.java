@@ -1,0 +1,359 @@
+package io.membership.net;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries packets over TCP as length-prefixed frames, as specified in
+ * docs/wire-protocol.md. Both ends first send a magic number, and send nothing more until
+ * they have received it. The handshake is needed because a proxy accepts connections for
+ * dead nodes, and a rumor may name any server. The kernel's send buffer is a connection's
+ * only queue.
+ */
+final class TcpPacketTransport implements StreamPort {
+
+	/**
+	 * The handshake's magic number, whose last byte is the version. Tarantool often
+	 * listens on the same TCP port; it reads these bytes as an incomplete length prefix
+	 * and logs no error.
+	 */
+	private static final int MAGIC = 0xCE4D4201;
+
+	private static final int MAX_INCOMING = 256;
+
+	private static final int RESERVED_FOR_UNVERIFIED = MAX_INCOMING / 4;
+
+	/**
+	 * The number of consecutive invalid frames that closes a connection. Each connection
+	 * is read separately, so a flood on many connections would delay timers.
+	 */
+	private static final int MAX_INVALID_FRAMES = 64;
+
+	/** The memory limit for the incomplete frames of all connections. */
+	private static final int MAX_BUFFERED_BYTES = 1 << 20;
+
+	private static final int SEND_BUFFER_BYTES = 1 << 17;
+
+	private static final int READS_PER_ITERATION = 64;
+
+	private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+	/**
+	 * The idle timeout of incoming connections. It is longer than the sender's, so the
+	 * sender normally closes first.
+	 */
+	private static final long IDLE_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.TcpStreams");
+
+	private final EventLoopTenant loop;
+
+	private final Predicate<InetAddress> isAllowed;
+
+	private final Set<SocketChannel> outgoing = new HashSet<>();
+
+	private final Set<Incoming> incoming = new HashSet<>();
+
+	private @Nullable ServerSocketChannel server;
+
+	private int bufferedBytes;
+
+	private boolean isSweepScheduled;
+
+	TcpPacketTransport(EventLoopTenant loop, Predicate<InetAddress> isAllowed) {
+		this.loop = loop;
+		this.isAllowed = isAllowed;
+	}
+
+	@Override
+	public void listen(InetSocketAddress address, Reader reader) throws IOException {
+		this.server = Sockets.listen(this.loop, address, (channel) -> {
+			if (!this.isAllowed.test(channel.socket().getInetAddress())) {
+				channel.close();
+				return;
+			}
+			sendHandshake(channel);
+			Incoming accepted = new Incoming(channel, reader);
+			this.loop.register(channel, SelectionKey.OP_READ, accepted::read);
+			enforceLimits(MAX_INCOMING - 1);
+			this.incoming.add(accepted);
+			scheduleSweep();
+		});
+	}
+
+	/**
+	 * Closes incoming connections until the limits on memory and connections hold. A
+	 * connection is unverified until its first valid message, so a share of the
+	 * connections is reserved for unverified ones. Those are closed first if they exceed
+	 * their share or memory is short.
+	 */
+	private void enforceLimits(int maxConnections) {
+		while (this.bufferedBytes > MAX_BUFFERED_BYTES) {
+			closeOneOf((connection) -> connection.frame != null);
+		}
+		while (this.incoming.size() > maxConnections) {
+			long unverified = this.incoming.stream().filter((connection) -> !connection.isVerified).count();
+			closeOneOf((connection) -> connection.isVerified || unverified >= RESERVED_FOR_UNVERIFIED);
+		}
+	}
+
+	/**
+	 * Closes one candidate, preferring an unverified connection and then the longest
+	 * idle.
+	 */
+	private void closeOneOf(Predicate<Incoming> candidates) {
+		this.incoming.stream()
+			.filter(candidates)
+			.min(Comparator.comparing((Incoming connection) -> connection.isVerified)
+				.thenComparingLong((connection) -> connection.lastMessageNanos))
+			.orElseThrow()
+			.close();
+	}
+
+	private void scheduleSweep() {
+		if (!this.isSweepScheduled && !this.incoming.isEmpty()) {
+			this.loop.schedule(SWEEP_INTERVAL, this::sweep);
+			this.isSweepScheduled = true;
+		}
+	}
+
+	private void sweep() {
+		this.isSweepScheduled = false;
+		boolean isAnyNew = false;
+		for (Incoming connection : List.copyOf(this.incoming)) {
+			isAnyNew |= connection.isNew;
+			connection.isNew = false;
+			if (System.nanoTime() - connection.lastMessageNanos > IDLE_TIMEOUT_NANOS) {
+				connection.close();
+			}
+		}
+		if (isAnyNew && this.server != null) {
+			CloseOnExec.markAsync(this.server.socket().getLocalPort());
+		}
+		scheduleSweep();
+	}
+
+	@Override
+	public Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable onOpen, Runnable onClosed)
+			throws IOException {
+		return new Outgoing(from, to, onOpen, onClosed);
+	}
+
+	@Override
+	public void close() {
+		Sockets.close(this.server);
+		this.server = null;
+		List.copyOf(this.incoming).forEach(Incoming::close);
+		this.outgoing.forEach(Sockets::close);
+		this.outgoing.clear();
+	}
+
+	private static void sendHandshake(SocketChannel channel) throws IOException {
+		write(channel, ByteBuffer.allocate(Integer.BYTES).putInt(MAGIC));
+	}
+
+	private static void checkHandshake(ByteBuffer handshake) throws IOException {
+		if (handshake.getInt(0) != MAGIC) {
+			throw new IOException("The peer is not a membership node: its handshake is invalid");
+		}
+	}
+
+	private static void write(SocketChannel channel, ByteBuffer content) throws IOException {
+		channel.write(content.flip());
+		if (content.hasRemaining()) {
+			throw new IOException("The send buffer is full because the peer is not reading");
+		}
+	}
+
+	/** Reads into a buffer, and returns whether the buffer is full. */
+	private static boolean fill(SocketChannel channel, ByteBuffer buffer) throws IOException {
+		if (channel.read(buffer) < 0) {
+			throw new EOFException();
+		}
+		return !buffer.hasRemaining();
+	}
+
+	/** A connection on which this node sends packets. */
+	private final class Outgoing implements Connection {
+
+		private final ByteBuffer handshake = ByteBuffer.allocate(Integer.BYTES);
+
+		private final SocketChannel channel;
+
+		private final Runnable onClosed;
+
+		Outgoing(InetSocketAddress from, InetSocketAddress to, Runnable onOpen, Runnable onClosed) throws IOException {
+			this.onClosed = onClosed;
+			this.channel = Sockets.connect(TcpPacketTransport.this.loop, from, to, (connected) -> {
+				connected.setOption(StandardSocketOptions.TCP_NODELAY, true);
+				connected.setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
+				sendHandshake(connected);
+				TcpPacketTransport.this.loop.register(connected, SelectionKey.OP_READ,
+						() -> read(from.getPort(), onOpen));
+			}, this::end);
+			TcpPacketTransport.this.outgoing.add(this.channel);
+		}
+
+		/**
+		 * Reads the handshake. After the handshake, the channel becomes readable only
+		 * when the peer closes it.
+		 */
+		private void read(int ownPort, Runnable onOpen) {
+			try {
+				if (!this.handshake.hasRemaining()) {
+					throw new EOFException();
+				}
+				if (fill(this.channel, this.handshake)) {
+					checkHandshake(this.handshake);
+					byte[] host = this.channel.socket().getLocalAddress().getAddress();
+					send(ByteBuffer.allocate(host.length + Short.BYTES).put(host).putShort((short) ownPort).array());
+					onOpen.run();
+				}
+			}
+			catch (IOException ex) {
+				end(ex);
+			}
+		}
+
+		/**
+		 * Closes the connection and runs the callback. An unreachable host does not count
+		 * as a refusal, so it causes no callback.
+		 */
+		private void end(Exception cause) {
+			logger.debug("An outgoing connection ended: {}", cause.toString());
+			Sockets.close(this.channel);
+			if (TcpPacketTransport.this.outgoing.remove(this.channel) && !(cause instanceof NoRouteToHostException)) {
+				this.onClosed.run();
+			}
+		}
+
+		@Override
+		public void send(byte[] packet) throws IOException {
+			write(this.channel,
+					ByteBuffer.allocate(Short.BYTES + packet.length).putShort((short) packet.length).put(packet));
+		}
+
+		@Override
+		public void abort() {
+			if (TcpPacketTransport.this.outgoing.remove(this.channel)) {
+				try (SocketChannel closing = this.channel) {
+					closing.setOption(StandardSocketOptions.SO_LINGER, 0);
+				}
+				catch (IOException ex) {
+					logger.debug("Failed to reset a connection", ex);
+				}
+			}
+		}
+
+	}
+
+	/**
+	 * An accepted connection on which this node receives packets. Its first frame holds
+	 * the sender's address.
+	 */
+	private final class Incoming {
+
+		private final SocketChannel channel;
+
+		private final Reader reader;
+
+		private final ByteBuffer handshake = ByteBuffer.allocate(Integer.BYTES);
+
+		private final ByteBuffer length = ByteBuffer.allocate(Short.BYTES);
+
+		private @Nullable ByteBuffer frame;
+
+		private @Nullable InetSocketAddress origin;
+
+		private long lastMessageNanos = System.nanoTime();
+
+		private boolean isVerified;
+
+		private int invalidFrames;
+
+		private boolean isNew = true;
+
+		Incoming(SocketChannel channel, Reader reader) {
+			this.channel = channel;
+			this.reader = reader;
+		}
+
+		@SuppressWarnings("ByteBufferBackingArray") // Each frame has its own backing
+													// array
+		void read() {
+			try {
+				for (int i = 0; i < READS_PER_ITERATION; i++) {
+					ByteBuffer part = this.handshake.hasRemaining() ? this.handshake
+							: (this.frame != null) ? this.frame : this.length;
+					if (!fill(this.channel, part)) {
+						return;
+					}
+					checkHandshake(this.handshake);
+					if (this.frame != null) {
+						endFrame();
+						handleFrame(part.array());
+					}
+					else if (!this.length.hasRemaining()) {
+						this.frame = ByteBuffer.allocate(this.length.clear().getChar(0));
+						TcpPacketTransport.this.bufferedBytes += this.frame.capacity();
+						enforceLimits(MAX_INCOMING);
+					}
+				}
+			}
+			catch (IOException ex) {
+				logger.debug("An incoming connection ended: {}", ex.toString());
+				close();
+			}
+		}
+
+		private void handleFrame(byte[] content) throws IOException {
+			if (this.origin == null) {
+				int end = Math.max(0, content.length - Short.BYTES);
+				this.origin = new InetSocketAddress(InetAddress.getByAddress(Arrays.copyOf(content, end)),
+						ByteBuffer.wrap(content).getChar(end));
+			}
+			else if (this.reader.read(content,
+					new InetSocketAddress(this.channel.socket().getInetAddress(), this.origin.getPort()),
+					this.origin)) {
+				this.isVerified = true;
+				this.lastMessageNanos = System.nanoTime();
+				this.invalidFrames = 0;
+			}
+			else if (++this.invalidFrames == MAX_INVALID_FRAMES) {
+				throw new IOException("The peer sent too many invalid frames");
+			}
+		}
+
+		private void endFrame() {
+			TcpPacketTransport.this.bufferedBytes -= (this.frame != null) ? this.frame.capacity() : 0;
+			this.frame = null;
+		}
+
+		void close() {
+			endFrame();
+			TcpPacketTransport.this.incoming.remove(this);
+			Sockets.close(this.channel);
+		}
+
+	}
+
+}

@@ -1,0 +1,134 @@
+package io.membership.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.membership.DropReason;
+import io.membership.MemberStatus;
+import io.membership.MembershipObserver;
+import io.membership.node.state.ErrorReporter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards each call to all observers. An exception from one observer is reported, and
+ * neither skips the other observers nor aborts the protocol's current step.
+ */
+final class CompositeObserver implements MembershipObserver {
+
+	private final MembershipObserver[] observers;
+
+	private final ErrorReporter failures;
+
+	CompositeObserver(List<MembershipObserver> observers, ErrorReporter failures) {
+		this.observers = observers.toArray(MembershipObserver[]::new);
+		this.failures = failures;
+	}
+
+	@Override
+	public void sent(MessageType type, int bytes) {
+		forEach(MembershipObserver::sent, type, bytes);
+	}
+
+	@Override
+	public void received(MessageType type) {
+		forEach((observer, argument, unused) -> observer.received(argument), type, 0);
+	}
+
+	@Override
+	public void receivedBytes(int bytes) {
+		forEach((observer, count, unused) -> observer.receivedBytes(count), bytes, 0);
+	}
+
+	@Override
+	public void dropped(DropReason reason) {
+		forEach((observer) -> observer.dropped(reason));
+	}
+
+	@Override
+	public void probed(ProbeOutcome outcome, Duration elapsed) {
+		forEach(MembershipObserver::probed, outcome, elapsed);
+	}
+
+	@Override
+	public void paused(Duration duration) {
+		forEach((observer) -> observer.paused(duration));
+	}
+
+	@Override
+	public void healthChanged(int multiplier) {
+		forEach((observer) -> observer.healthChanged(multiplier));
+	}
+
+	@Override
+	public void statusChanged(@Nullable MemberStatus from, MemberStatus to) {
+		forEach((observer) -> observer.statusChanged(from, to));
+	}
+
+	@Override
+	public void listenerFailed() {
+		forEach(MembershipObserver::listenerFailed);
+	}
+
+	@Override
+	public void eventsCoalesced() {
+		forEach(MembershipObserver::eventsCoalesced);
+	}
+
+	@Override
+	public void protocolFailed() {
+		forEach(MembershipObserver::protocolFailed);
+	}
+
+	@Override
+	public void seedsFailed() {
+		forEach(MembershipObserver::seedsFailed);
+	}
+
+	@Override
+	public void eventPublished() {
+		forEach(MembershipObserver::eventPublished);
+	}
+
+	@Override
+	public void eventHeard(Duration delay) {
+		forEach((observer) -> observer.eventHeard(delay));
+	}
+
+	@Override
+	public void eventsRepaired(int count) {
+		forEach((observer) -> observer.eventsRepaired(count));
+	}
+
+	@Override
+	public void eventRefused() {
+		forEach(MembershipObserver::eventRefused);
+	}
+
+	private void forEach(Consumer<MembershipObserver> call) {
+		forEach((observer, argument, unused) -> argument.accept(observer), call, 0);
+	}
+
+	/**
+	 * Passes the arguments separately, so that the calls for each packet do not allocate
+	 * a capturing lambda.
+	 */
+	private <A, B> void forEach(Notification<A, B> notification, A first, B second) {
+		for (MembershipObserver observer : this.observers) {
+			try {
+				notification.apply(observer, first, second);
+			}
+			catch (Throwable ex) {
+				this.failures.report("an observer", ex);
+			}
+		}
+	}
+
+	@FunctionalInterface
+	private interface Notification<A, B> {
+
+		void apply(MembershipObserver observer, A first, B second);
+
+	}
+
+}

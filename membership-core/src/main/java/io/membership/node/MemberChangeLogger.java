@@ -1,0 +1,199 @@
+package io.membership.node;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Logs one line for each status change, restart or removal of a member. When many members
+ * change in the same way at once, for example when this node joins a large cluster, only
+ * the first few are logged at INFO. The rest are logged at DEBUG and summarized in one
+ * INFO line.
+ */
+public final class MemberChangeLogger {
+
+	/** The number of changes of one kind that are logged individually in a window. */
+	private static final int MAX_LINES_PER_WINDOW = 10;
+
+	/** The window in which changes are counted. The summary is logged at its end. */
+	private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	/** The maximum number of members that a summary lists. */
+	private static final int MAX_LISTED_MEMBERS = 50;
+
+	/**
+	 * Service names that are safe to log. Other names could be used to forge log fields.
+	 */
+	private static final Pattern SAFE_SERVICE_NAME = Pattern.compile("[\\p{L}\\p{N}._:/-]{1,64}");
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.MemberTable");
+
+	private final LongSupplier nanoTime;
+
+	private final Map<ChangeKind, Burst> bursts = new LinkedHashMap<>(0);
+
+	/**
+	 * The member that restarted last. One restart can cause two events, but is logged
+	 * once.
+	 */
+	private @Nullable Member lastRestarted;
+
+	/**
+	 * Creates the logger for one node.
+	 * @param nanoTime the node's monotonic clock
+	 */
+	public MemberChangeLogger(LongSupplier nanoTime) {
+		this.nanoTime = nanoTime;
+	}
+
+	/**
+	 * Logs a status change, a restart or a removal, and ignores other events.
+	 * @param change supplies the event; called only if INFO is enabled
+	 */
+	public synchronized void log(Supplier<MembershipEvent> change) {
+		if (!logger.isInfoEnabled()) {
+			return;
+		}
+		MembershipEvent event = change.get();
+		Member member = event.member();
+		if (event instanceof MemberStatusChangedEvent changed) {
+			log(new ChangeKind(Objects.toString(changed.previous(), "unknown"), member.status(), false), member,
+					event.evidence());
+		}
+		else if (event instanceof MemberRemovedEvent
+				|| (event.evidence().restarted() && !member.equals(this.lastRestarted))) {
+			log(new ChangeKind(null, member.status(), event instanceof MemberRemovedEvent), member, event.evidence());
+		}
+		this.lastRestarted = event.evidence().restarted() ? member : null;
+	}
+
+	private void log(ChangeKind kind, Member member, Evidence evidence) {
+		logSummaries();
+		Level level = this.bursts.computeIfAbsent(kind, Burst::new).count(member.uri());
+		if (!logger.isEnabledForLevel(level)) {
+			return;
+		}
+		String service = serviceOf(member);
+		LoggingEventBuilder line = kind.describe(logger.atLevel(level)
+			.addKeyValue("membership.uri", member.uri().toString())
+			.addKeyValue("membership.status", member.status().displayName())
+			.addKeyValue("membership.incarnation", member.incarnation())
+			.addKeyValue("membership.cause", evidence.cause().displayName())
+			.addKeyValue("membership.evidence", evidence.toString()));
+		line = (service != null) ? line.addKeyValue("membership.service", service) : line;
+		line = evidence.restarted() ? line.addKeyValue("membership.restarted", true) : line;
+		line.log("member={}{} {}{} evidence=\"{}\"", member.uri(), (service != null) ? " service=" + service : "", kind,
+				kind.removed() ? "" : " incarnation=" + member.incarnation(), evidence);
+	}
+
+	/**
+	 * Returns the member's service name, by which operators recognize it
+	 * (docs/discovery.md, "Layout of the payload").
+	 */
+	private static @Nullable String serviceOf(Member member) {
+		return (member.payload().get("discovery") instanceof Map<?, ?> description
+				&& description.get("s") instanceof String name && SAFE_SERVICE_NAME.matcher(name).matches()) ? name
+						: null;
+	}
+
+	/** Logs the summaries of the windows that have ended. */
+	public synchronized void logSummaries() {
+		if (!this.bursts.isEmpty()) {
+			this.bursts.values().removeIf((burst) -> burst.closeIfOlderThan(WINDOW_NANOS));
+		}
+	}
+
+	/** Logs all pending summaries. */
+	public synchronized void close() {
+		this.bursts.values().removeIf((burst) -> burst.closeIfOlderThan(0));
+	}
+
+	/**
+	 * A kind of change.
+	 *
+	 * @param previous the previous status, or {@code null} for a restart or a removal
+	 * @param status the new status, or the last status of a removed member
+	 * @param removed whether the member was removed
+	 */
+	private record ChangeKind(@Nullable String previous, MemberStatus status, boolean removed) {
+
+		LoggingEventBuilder describe(LoggingEventBuilder line) {
+			return this.removed ? line.addKeyValue("membership.removed", true)
+					: (this.previous != null) ? line.addKeyValue("membership.previous", this.previous) : line;
+		}
+
+		@Override
+		public String toString() {
+			return this.removed ? "removed"
+					: (this.previous != null) ? "status=" + this.status + " was=" + this.previous : "restarted";
+		}
+
+	}
+
+	/** The changes of one kind within one window. */
+	private final class Burst {
+
+		private final ChangeKind kind;
+
+		private final long startNanos = MemberChangeLogger.this.nanoTime.getAsLong();
+
+		private int count;
+
+		/** The members that the summary lists. */
+		private final List<MemberUri> summarized = new ArrayList<>(0);
+
+		Burst(ChangeKind kind) {
+			this.kind = kind;
+		}
+
+		/**
+		 * Counts a change and returns its log level, which is DEBUG if the summary covers
+		 * the change.
+		 */
+		Level count(MemberUri member) {
+			this.count++;
+			if (this.count > MAX_LINES_PER_WINDOW && this.summarized.size() < MAX_LISTED_MEMBERS) {
+				this.summarized.add(member);
+			}
+			return (this.count > MAX_LINES_PER_WINDOW) ? Level.DEBUG : Level.INFO;
+		}
+
+		/**
+		 * Returns whether the window is at least this old, and if so logs its summary.
+		 */
+		boolean closeIfOlderThan(long nanos) {
+			boolean hasEnded = MemberChangeLogger.this.nanoTime.getAsLong() - this.startNanos >= nanos;
+			int more = this.count - MAX_LINES_PER_WINDOW;
+			if (hasEnded && more > 0) {
+				this.kind
+					.describe(logger.atInfo()
+						.addKeyValue("membership.members", more)
+						.addKeyValue("membership.status", this.kind.status().displayName()))
+					.log("{} more members {}: {}{}", more, this.kind, this.summarized,
+							(more > MAX_LISTED_MEMBERS) ? " and " + (more - MAX_LISTED_MEMBERS) + " others" : "");
+			}
+			return hasEnded;
+		}
+
+	}
+
+}

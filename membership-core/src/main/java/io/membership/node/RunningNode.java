@@ -1,0 +1,463 @@
+package io.membership.node;
+
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+import io.membership.CidrBlock;
+import io.membership.Encryption;
+import io.membership.MemberUri;
+import io.membership.MembershipCipher;
+import io.membership.MembershipObserver;
+import io.membership.MembershipOptions;
+import io.membership.MembershipState;
+import io.membership.MembershipTransport;
+import io.membership.Stranger;
+import io.membership.message.Message;
+import io.membership.message.TarantoolMode;
+import io.membership.message.WireFormat;
+import io.membership.net.AddressBook;
+import io.membership.net.DatagramPort;
+import io.membership.net.HostAddressSnapshot;
+import io.membership.net.LifelinePort;
+import io.membership.net.NodeAddressManager;
+import io.membership.net.PacketSourceFilter;
+import io.membership.net.Platform;
+import io.membership.net.ProtocolThread;
+import io.membership.net.RefusalDetector;
+import io.membership.net.SeedFinder;
+import io.membership.net.StreamPort;
+import io.membership.node.events.ListenerRegistry;
+import io.membership.node.state.ErrorReporter;
+import io.membership.node.state.MemberView;
+import io.membership.node.state.Uninterruptibles;
+import io.membership.node.transport.AddressLearner;
+import io.membership.node.transport.DroppedPacketLog;
+import io.membership.node.transport.LargePacketLossDetector;
+import io.membership.node.transport.LifelineHandshake;
+import io.membership.node.transport.MultipathDuplicateDetector;
+import io.membership.node.transport.NodeEncryption;
+import io.membership.node.transport.OwnAddressMonitor;
+import io.membership.node.transport.PacketReceiver;
+import io.membership.node.transport.PacketSender;
+import io.membership.node.transport.ProtocolScheduler;
+import io.membership.node.transport.RejectedSenderTracker;
+import io.membership.node.transport.TcpDemandTracker;
+import io.membership.node.transport.TcpFallback;
+import io.membership.node.transport.TcpPortBinder;
+import io.membership.ownership.OwnershipRegistry;
+import io.membership.publication.EventBroadcaster;
+import io.membership.swim.ProtocolState;
+import io.membership.swim.SwimProtocol;
+import io.membership.swim.state.Environment;
+import io.membership.wire.PacketCipherContext;
+import io.membership.wire.SenderReplayCache;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node from one start to the next stop. It creates the protocol, the transport and the
+ * protocol thread that owns both, and controls their lifecycle.
+ */
+final class RunningNode {
+
+	/** Half of the total time that a graceful leave may take. */
+	private static final Duration LEAVE_SEND_TIMEOUT = Duration.ofSeconds(1);
+
+	private final Platform platform;
+
+	private final NodeAddressManager address;
+
+	private final MemberView view;
+
+	private final ListenerRegistry listeners;
+
+	private final ErrorReporter failures;
+
+	private final MemberChangeLogger log;
+
+	private final NodeEncryption encryption;
+
+	private final ProtocolThread loop;
+
+	private final AddressBook addresses;
+
+	private final SeedFinder seeds;
+
+	private final RefusalDetector refusalProbes;
+
+	private final PacketSourceFilter gate;
+
+	private final LifelinePort lifelinePort;
+
+	private final StreamPort streams;
+
+	private final TcpPortBinder tcpPort;
+
+	private final TcpFallback tcpFallback;
+
+	private final PacketSender sender;
+
+	private final LifelineHandshake lifelines;
+
+	private final RejectedSenderTracker rejectedSenders;
+
+	private final PacketReceiver receiver;
+
+	private final Environment environment;
+
+	private final SwimProtocol protocol;
+
+	private volatile DatagramPort socket;
+
+	private volatile ProtocolState state;
+
+	private boolean isStarted;
+
+	/** Creates and connects the components. Nothing runs until {@link #start()}. */
+	RunningNode(Platform platform, MembershipTransport transport, DatagramPort socket, NodeAddressManager address,
+			MemberUri self, MembershipOptions options, Encryption encryption, String clusterName,
+			Set<String> acceptedNames, SeedSettings seeds, MemberView view, ListenerRegistry listeners,
+			MembershipObserver observer, ErrorReporter failures) {
+		this.platform = platform;
+		this.address = address;
+		RandomGenerator random = platform.createRandom();
+		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0);
+		this.view = view;
+		this.log = new MemberChangeLogger(platform::nanoTime);
+		this.listeners = listeners;
+		this.failures = failures;
+		this.socket = socket;
+		this.encryption = new NodeEncryption(encryption,
+				new PacketCipherContext(clusterName, acceptedNames, () -> view.self().uri(), new SecureRandom(),
+						new SenderReplayCache(), platform::wallMicros, platform::nanoTime),
+				view);
+		String threadPrefix = "membership-" + self.port();
+		this.loop = platform.createProtocolThread(threadPrefix + "-protocol", this::afterIteration, this::reportError);
+		try {
+			this.addresses = new AddressBook(threadPrefix + "-resolver", this.loop, platform.names(), failures::report);
+			this.seeds = new SeedFinder(threadPrefix + "-seeds", this.loop, platform.names(), seeds.names(),
+					seeds.providers(), observer::seedsFailed, failures::report);
+			this.refusalProbes = this.loop.createRefusalDetector();
+			this.gate = new PacketSourceFilter(platform::nanoTime, () -> options().maxDatagramsPerSource(),
+					this::isOwnSource);
+			this.lifelinePort = this.loop.createLifelines(this.gate::isInAllowedNetwork);
+			this.streams = this.loop.createStreams((from) -> this.gate.isInAllowedNetwork(from) || address.isOwn(from));
+
+			ProtocolScheduler scheduler = new ProtocolScheduler(platform::nanoTime, this.loop::schedule);
+			this.tcpPort = new TcpPortBinder(transport, scheduler, this::isTarantoolMode, this::boundAddress,
+					address::isAutoIncremented, new TcpDemandTracker(platform::nanoTime, view, this.addresses),
+					this.streams, this::receiveByTcp);
+			this.tcpFallback = new TcpFallback(transport, scheduler, observer, this::options, view, this::socket,
+					this.refusalProbes, this.streams, this.tcpPort);
+			LargePacketLossDetector lossDetector = new LargePacketLossDetector(this::maxPacketSize, platform::nanoTime,
+					view::contains);
+			this.sender = new PacketSender(this::encode, this::maxPacketSize, this::isTarantoolMode, this.addresses,
+					this.tcpFallback, observer, lossDetector, this.gate, view::isAlive,
+					(to, result) -> protocol().undeliverable(to, result));
+			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addresses::cachedAddress, view,
+					this.lifelinePort, this::boundAddress);
+
+			DroppedPacketLog drops = new DroppedPacketLog(clusterName, this.encryption::guessClusterName, observer,
+					platform::nanoTime);
+			MultipathDuplicateDetector duplicates = new MultipathDuplicateDetector(address::isOwn,
+					() -> address.addressSnapshot().resolvedAddresses(), platform::nanoTime);
+			this.rejectedSenders = new RejectedSenderTracker(
+					() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
+			AddressLearner addressLearner = new AddressLearner(this.addresses, address, this::boundAddress,
+					this::isTarantoolMode);
+			this.receiver = new PacketReceiver(this::protocol, this::isTarantoolMode, this.gate, this.encryption,
+					duplicates, drops, this.rejectedSenders, lossDetector, this.tcpFallback, this.lifelines, address,
+					this.addresses, addressLearner, view, observer, failures);
+
+			OwnAddressMonitor ownAddressMonitor = new OwnAddressMonitor(address, this.addresses,
+					new HostAddressSnapshot.Refresher(platform, this.loop), view, this::isTarantoolMode,
+					this::uriChanged);
+			MemberChangeHandler memberChanges = new MemberChangeHandler(view, this.addresses, this.rejectedSenders,
+					this.tcpFallback, lossDetector, this.lifelines, this.encryption, this.log, listeners);
+			this.environment = new NodeEnvironment(platform, scheduler, random, this.encryption, this.sender,
+					this.receiver, this.tcpFallback, lossDetector, this.lifelines, this.addresses, addressLearner,
+					ownAddressMonitor, this.seeds, view, memberChanges, listeners.published(), observer);
+			this.protocol = new SwimProtocol(this.environment, options, self, EventBroadcaster::new);
+
+			this.loop.whenDismissed(() -> {
+				this.protocol.leave();
+				this.log.close();
+			});
+			ownAddressMonitor.cacheOwnAddress(self);
+			this.receiver.listen(this.loop, socket);
+		}
+		catch (Throwable ex) {
+			this.loop.close();
+			throw ex;
+		}
+	}
+
+	/** Connects key ownership to this node. Must be called before {@link #start()}. */
+	void attachOwnership(OwnershipRegistry work, boolean isSearching) {
+		work.start(isSearching, this.environment, this.protocol);
+	}
+
+	/** Starts the protocol thread. */
+	void start() {
+		this.loop.start();
+	}
+
+	/**
+	 * Sets up the TCP port and runs the startup actions on the protocol thread. Blocks
+	 * until they are done.
+	 */
+	void initialize(Consumer<SwimProtocol> startup) {
+		this.loop.call(() -> {
+			this.tcpPort.update();
+			this.isStarted = true;
+			startup.accept(this.protocol);
+			return true;
+		});
+	}
+
+	/** Returns whether this node or its event loop group was closed. */
+	boolean isClosed() {
+		return this.loop.isClosed();
+	}
+
+	/** Runs a task on the protocol thread and waits for its result. */
+	<T extends @Nullable Object> T call(Function<SwimProtocol, T> task) {
+		return this.loop.call(() -> task.apply(this.protocol));
+	}
+
+	/** Submits a task to the protocol thread without waiting. */
+	void execute(Consumer<SwimProtocol> task) {
+		this.loop.execute(() -> task.accept(this.protocol));
+	}
+
+	/**
+	 * Waits, with a timeout, until the LEAVE messages are sent. They are delayed for
+	 * members that this node has never contacted, whose names must be resolved first.
+	 */
+	void awaitLeaveSent() {
+		CompletableFuture<Void> leaveSent = call((running) -> this.sender.pendingLeaves());
+		Uninterruptibles.await(LEAVE_SEND_TIMEOUT, (nanos) -> {
+			try {
+				leaveSent.get(nanos, TimeUnit.NANOSECONDS);
+				return true;
+			}
+			catch (ExecutionException | TimeoutException ex) {
+				return false;
+			}
+		});
+	}
+
+	/** Stops the thread and closes all sockets, even if closing one of them fails. */
+	void close() {
+		close(this.loop);
+		close(this.refusalProbes);
+		close(this.seeds);
+		close(this.addresses);
+		close(this.socket);
+		close(this.streams);
+		// Close the lifelines (idle TCP connections for crash detection) after the ports.
+		// Peers probe this node when a lifeline breaks, and must find the ports closed.
+		close(this.lifelinePort);
+		close(this.log::close);
+	}
+
+	private void close(AutoCloseable component) {
+		try {
+			component.close();
+		}
+		catch (Throwable ex) {
+			this.failures.report("closing this node", ex);
+		}
+	}
+
+	/** Changes the encryption settings. Must be called on the protocol thread. */
+	void setEncryption(Encryption changed) {
+		this.encryption.update(changed, this.protocol::encryptionChanged);
+	}
+
+	/**
+	 * Restricts the source networks. Must be called before the start or on the protocol
+	 * thread.
+	 */
+	void setAllowedNetworks(Collection<CidrBlock> networks) {
+		this.gate.setAllowedNetworks(networks);
+	}
+
+	/**
+	 * Switches to another socket and closes the old one. Must be called on the protocol
+	 * thread.
+	 */
+	void listenOn(DatagramPort replacement) {
+		DatagramPort old = this.socket;
+		if (replacement != old) {
+			this.receiver.listen(this.loop, replacement);
+			this.socket = replacement;
+			this.lifelines.markStale();
+			try {
+				this.tcpPort.update();
+			}
+			finally {
+				this.loop.close(old);
+			}
+		}
+	}
+
+	/**
+	 * Returns the cipher of each alive or suspect member, where it is known. May be
+	 * called by any thread.
+	 */
+	Map<MemberUri, MembershipCipher> ciphers() {
+		return this.encryption.ciphers();
+	}
+
+	/**
+	 * Returns for each alive member whether its member list agrees with this node's. May
+	 * be called by any thread, and blocks.
+	 */
+	Map<MemberUri, Boolean> agreement() {
+		Map<MemberUri, Boolean> agreement = new TreeMap<>(call(SwimProtocol::agreement));
+		agreement.keySet().removeIf((uri) -> !this.view.isAlive(uri));
+		return Collections.unmodifiableMap(agreement);
+	}
+
+	/**
+	 * Returns the senders whose packets are rejected, except for alive members. May be
+	 * called by any thread.
+	 */
+	List<Stranger> rejectedSenders() {
+		return this.rejectedSenders.all().stream().filter((stranger) -> !this.view.isAlive(stranger.uri())).toList();
+	}
+
+	Set<MemberUri> reachedByTcp() {
+		return this.tcpFallback.members();
+	}
+
+	TcpPortBinder tcpPort() {
+		return this.tcpPort;
+	}
+
+	Environment environment() {
+		return this.environment;
+	}
+
+	WireFormat format() {
+		return this.encryption.codec();
+	}
+
+	DatagramPort socket() {
+		return this.socket;
+	}
+
+	/**
+	 * Returns the state that health checks and metrics report. May be called by any
+	 * thread.
+	 */
+	MembershipState state(int eventBacklog) {
+		ProtocolState last = this.state;
+		return new MembershipState(true, this.socket.localAddress(),
+				Duration.ofNanos(this.platform.nanoTime() - last.periodBegunNanos()),
+				Duration.ofNanos(last.periodNanos()), last.pendingRumors(), eventBacklog, last.tombstones(),
+				last.duplicateUri(), this.failures.count(),
+				last.unanswered() ? Duration.ofNanos(this.platform.nanoTime() - last.answeredNanos()) : null);
+	}
+
+	/**
+	 * Returns whether the member list can be trusted: the next protocol period is not
+	 * overdue by more than the given time, and no other process uses this node's URI. May
+	 * be called by any thread.
+	 */
+	boolean isReliable(Duration maxDelay) {
+		ProtocolState last = this.state;
+		long due = last.periodBegunNanos() + last.periodNanos();
+		return !isClosed() && !last.duplicateUri() && this.platform.nanoTime() - due <= maxDelay.toNanos();
+	}
+
+	/**
+	 * Runs after each iteration of the event loop. Publishes the protocol's state to
+	 * other threads and performs the periodic checks.
+	 */
+	private void afterIteration() {
+		this.listeners.flush();
+		if (this.isStarted && !isClosed()) {
+			this.tcpPort.update();
+		}
+		ProtocolState previous = this.state;
+		this.state = this.protocol.state();
+		if (this.state.periodBegunNanos() != previous.periodBegunNanos()) {
+			this.listeners.checkProgress();
+			this.lifelines.refreshIfStale(this.addresses.changeCount());
+			this.log.logSummaries();
+		}
+		if (this.listeners.checkOwners()) {
+			// Schedule a wake-up, because reassigned keys get their new owner only after
+			// the handover delay
+			this.loop.schedule(options().protocolPeriod(), () -> {
+			});
+		}
+	}
+
+	private void reportError(Throwable error) {
+		this.failures.report("the protocol thread", error);
+	}
+
+	// Callbacks for the components, which are created before the protocol
+
+	private SwimProtocol protocol() {
+		return this.protocol;
+	}
+
+	private MembershipOptions options() {
+		return this.protocol.options();
+	}
+
+	private int maxPacketSize() {
+		return options().maxPacketSize();
+	}
+
+	private boolean isTarantoolMode() {
+		return TarantoolMode.isEnabled(options());
+	}
+
+	private InetSocketAddress boundAddress() {
+		return this.socket.localAddress();
+	}
+
+	private byte[] encode(MemberUri to, Message message) {
+		return this.encryption.codec().encode(message, this.protocol.recipient(to, message));
+	}
+
+	private boolean receiveByTcp(byte[] packet, InetSocketAddress from, InetSocketAddress origin) {
+		return this.receiver.receiveByTcp(packet, from, origin);
+	}
+
+	/**
+	 * Returns whether this node sent a packet to itself. Such packets must pass the
+	 * source filter. The operating system may send them from any address of this host.
+	 */
+	private boolean isOwnSource(InetSocketAddress from) {
+		boolean isSamePort = from.getPort() == boundAddress().getPort();
+		return (isSamePort && this.address.isOwn(from.getAddress()))
+				|| from.equals(this.addresses.cachedAddress(this.view.self().uri()));
+	}
+
+	private void uriChanged(MemberUri previous, MemberUri current) {
+		this.protocol.moveTo(current);
+		this.protocol.markLeft(previous);
+	}
+
+}

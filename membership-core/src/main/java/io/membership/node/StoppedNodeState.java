@@ -1,0 +1,116 @@
+package io.membership.node;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Payload;
+import io.membership.node.snapshot.NodeSnapshot;
+import io.membership.node.snapshot.SnapshotPersister;
+import io.membership.node.state.MemberView;
+import io.membership.swim.SwimProtocol;
+
+/**
+ * The state that a stopped node keeps for its next start: what remains from the last run,
+ * and the changes that the application has made since. Guarded by the lock of
+ * {@link MembershipFacade}.
+ */
+final class StoppedNodeState {
+
+	private final Set<MemberUri> added = new LinkedHashSet<>();
+
+	/**
+	 * The members to contact at the next start. While the node runs, the members that it
+	 * knew before this start.
+	 */
+	private volatile Set<MemberUri> contacts = Set.of();
+
+	private Set<MemberUri> allowed;
+
+	private Payload payload;
+
+	private long lastIncarnation;
+
+	StoppedNodeState(Payload payload, Set<MemberUri> allowed) {
+		this.payload = payload;
+		this.allowed = allowed;
+	}
+
+	Payload payload() {
+		return this.payload;
+	}
+
+	void setPayload(Payload payload) {
+		this.payload = payload;
+	}
+
+	void setAllowed(Set<MemberUri> allowed) {
+		this.allowed = allowed;
+	}
+
+	void add(MemberUri uri) {
+		this.added.add(uri);
+	}
+
+	void remove(MemberUri uri) {
+		this.added.remove(uri);
+		Set<MemberUri> others = new LinkedHashSet<>(this.contacts);
+		others.remove(uri);
+		this.contacts = Collections.unmodifiableSet(others);
+	}
+
+	/**
+	 * Starts the protocol with a higher incarnation than the last run had, so that other
+	 * members accept the node as alive.
+	 */
+	void startProtocol(SwimProtocol protocol) {
+		protocol.appear(this.lastIncarnation + 1, this.payload);
+		protocol.begin();
+		if (!this.allowed.isEmpty()) {
+			protocol.setAllowedMembers(this.allowed);
+		}
+		this.added.forEach(protocol::addMember);
+		this.added.clear();
+		protocol.rejoin(this.contacts);
+	}
+
+	/**
+	 * Loads the snapshot of an earlier process, unless the node has already run in this
+	 * process. The incarnation is restored only if the URI is unchanged.
+	 */
+	void restore(SnapshotPersister snapshots, MemberUri self) {
+		NodeSnapshot earlier = (this.lastIncarnation == 0) ? snapshots.read() : null;
+		if (earlier != null) {
+			if (earlier.self().equals(self)) {
+				this.lastIncarnation = earlier.incarnation();
+			}
+			this.contacts = earlier.members();
+			remove(self);
+		}
+	}
+
+	/** Returns a snapshot of the running node. May be called by any thread. */
+	NodeSnapshot snapshot(MemberView view) {
+		return NodeSnapshot.of(view, this.contacts);
+	}
+
+	/** Stores the members to contact at the next start. */
+	void saveContacts(NodeSnapshot last) {
+		this.contacts = last.members();
+	}
+
+	void saveIncarnation(MemberView view) {
+		this.lastIncarnation = view.self().incarnation();
+	}
+
+	/** Returns the member that represents this node while it is stopped. */
+	Member stoppedMember(MemberUri uri) {
+		return new Member(uri, MemberStatus.LEFT, Math.max(this.lastIncarnation, 1), this.payload.toMap(),
+				Instant.now(), null, null, null);
+	}
+
+}

@@ -1,0 +1,133 @@
+package io.membership.node.events;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.membership.Member;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.MembershipObserver;
+import io.membership.Subscription;
+import io.membership.node.events.ListenerThread.Termination;
+import io.membership.node.state.ErrorReporter;
+import io.membership.ownership.OwnershipRegistry;
+
+/**
+ * Holds all listeners of a node and the dispatchers that notify them.
+ * {@linkplain MembershipListener#isPrompt() Prompt} listeners receive each event first,
+ * on their own thread, so that slow listeners cannot delay them. Thread-safe.
+ */
+public final class ListenerRegistry {
+
+	/**
+	 * The maximum number of events that are batched before the listener threads are
+	 * woken.
+	 */
+	private static final int MAX_BATCH_SIZE = 64;
+
+	private final EventDispatcher prompt;
+
+	private final EventDispatcher regular;
+
+	private final PublishedEventDispatcher published;
+
+	private final CoalescingCallbackQueue ownership;
+
+	private final Consumer<Runnable> ownershipExecutor;
+
+	private final OwnershipRegistry work;
+
+	private int unflushed;
+
+	/**
+	 * Creates an empty registry whose threads are not started yet.
+	 * @param executorFactory creates a single-thread executor from a thread factory
+	 * @param work the key ownership, which is notified first and on the publishing thread
+	 */
+	public ListenerRegistry(MembershipObserver observer, ErrorReporter failures,
+			Function<ThreadFactory, ExecutorService> executorFactory, OwnershipRegistry work) {
+		this.work = work;
+		this.prompt = new EventDispatcher(observer, failures, executorFactory, null);
+		this.regular = new EventDispatcher(observer, failures, executorFactory, this.prompt);
+		this.published = new PublishedEventDispatcher(observer, failures, executorFactory,
+				HeapSizeEstimator.MAX_QUEUED_BYTES);
+		this.ownership = new CoalescingCallbackQueue("ownership", observer, failures, executorFactory);
+		this.ownershipExecutor = this.ownership::call;
+	}
+
+	public void start(String threadName) {
+		this.prompt.start(threadName + "-notes");
+		this.regular.start(threadName + "-events");
+		this.published.start(threadName + "-published");
+		this.ownership.thread().start(threadName + "-ownership");
+	}
+
+	/** Stops all listener threads. See {@link ListenerThread#shutdown}. */
+	public Termination shutdown() {
+		return Termination.of(List.of(this.prompt.release(), this.regular.release(), this.published.shutdown(),
+				this.ownership.thread().shutdown()));
+	}
+
+	public Subscription subscribe(MembershipListener listener, Map<MemberUri, Member> snapshot) {
+		return (listener.isPrompt() ? this.prompt : this.regular).subscribe(listener, snapshot);
+	}
+
+	/** Returns the dispatcher for the events that other members publish. */
+	public PublishedEventDispatcher published() {
+		return this.published;
+	}
+
+	/**
+	 * Queues an event for all listeners until the next {@link #flush()}. The two methods
+	 * must not be called concurrently.
+	 */
+	public void publish(MembershipEvent event) {
+		this.work.onMembershipEvent(event);
+		this.prompt.publish(event);
+		this.regular.publish(event);
+		if (++this.unflushed >= MAX_BATCH_SIZE) {
+			flush();
+		}
+	}
+
+	/**
+	 * Wakes the listener threads. Waking costs more than queuing, so it happens once for
+	 * each iteration of the event loop.
+	 */
+	public void flush() {
+		if (this.unflushed > 0) {
+			this.unflushed = 0;
+			this.prompt.flush();
+			this.regular.flush();
+		}
+	}
+
+	/** Returns the length of the longest event queue. */
+	public int backlog() {
+		return Math.max(Math.max(this.prompt.backlog(), this.regular.backlog()), this.published.backlog());
+	}
+
+	/** Must be called periodically. See {@link ListenerThread#checkProgress}. */
+	public void checkProgress() {
+		this.prompt.checkProgress();
+		this.regular.checkProgress();
+		this.published.checkProgress();
+		this.ownership.thread().checkProgress();
+	}
+
+	/**
+	 * Notifies the ownership listeners if the owners of keys may have changed since the
+	 * last call. Must be called after anything that can affect ownership, including the
+	 * passing of time.
+	 * @return whether the owners may have changed
+	 */
+	public boolean checkOwners() {
+		return this.work.checkOwners(this.ownershipExecutor);
+	}
+
+}

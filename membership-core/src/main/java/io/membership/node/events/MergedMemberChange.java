@@ -1,0 +1,133 @@
+package io.membership.node.events;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberIncarnationChangedEvent;
+import io.membership.MemberPayloadChangedEvent;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MembershipEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the events for one member while the listeners are behind. The result describes a
+ * single change from the state before the first event to the state after the last one.
+ */
+final class MergedMemberChange {
+
+	/** The member before the first event, or {@code null} if it was new. */
+	private @Nullable Member before;
+
+	/**
+	 * Only the boot ID and the restart flag of the first event are kept, because its
+	 * payload may be large and outdated.
+	 */
+	private final @Nullable Long firstBootId;
+
+	private final boolean firstRestarted;
+
+	private boolean isSingle = true;
+
+	private MembershipEvent last;
+
+	MergedMemberChange(MembershipEvent first) {
+		this.before = memberBefore(first);
+		this.firstBootId = first.member().bootId();
+		this.firstRestarted = first.evidence().restarted();
+		this.last = first;
+	}
+
+	private static @Nullable Member memberBefore(MembershipEvent event) {
+		Member after = event.member();
+		if (event instanceof MemberStatusChangedEvent change) {
+			return (change.previous() != null) ? copy(after, change.previous(), after.incarnation()) : null;
+		}
+		if (event instanceof MemberIncarnationChangedEvent change) {
+			return copy(after, after.status(), change.previous());
+		}
+		if (event instanceof MemberPayloadChangedEvent change) {
+			return withPayload(after, change.previous());
+		}
+		return after;
+	}
+
+	private static Member copy(Member member, MemberStatus status, long incarnation) {
+		return new Member(member.uri(), status, incarnation, member.payload(), member.timestamp(), member.clockDelta(),
+				member.roundTripTime(), member.evidence(), member.bootId());
+	}
+
+	private static Member withPayload(Member member, Map<String, @Nullable Object> payload) {
+		return new Member(member.uri(), member.status(), member.incarnation(), payload, member.timestamp(),
+				member.clockDelta(), member.roundTripTime(), member.evidence(), member.bootId());
+	}
+
+	/**
+	 * Adds the next event. A simultaneous change of status and payload arrives as two
+	 * events with an equal member, and only the second one carries the previous payload.
+	 */
+	void add(MembershipEvent event) {
+		if (this.isSingle && this.before != null && event instanceof MemberPayloadChangedEvent change
+				&& event.member().equals(this.last.member())) {
+			this.before = withPayload(this.before, change.previous());
+		}
+		this.last = withSmallerPayload(event);
+		this.isSingle = false;
+	}
+
+	/**
+	 * Replaces the payload in a removal event with the payload that the listeners know,
+	 * if that is smaller. No limit applies to the total size of the payloads of removed
+	 * members.
+	 */
+	private MembershipEvent withSmallerPayload(MembershipEvent event) {
+		if (event instanceof MemberRemovedEvent && this.before != null && HeapSizeEstimator
+			.estimate(event.member().payload()) > HeapSizeEstimator.estimate(this.before.payload())) {
+			return new MemberRemovedEvent(withPayload(event.member(), this.before.payload()), event.evidence());
+		}
+		return event;
+	}
+
+	/** Returns whether the member was added and removed before the listeners saw it. */
+	boolean wasAddedAndRemoved() {
+		return this.before == null && this.last instanceof MemberRemovedEvent;
+	}
+
+	/** Returns the events to deliver, or an empty list if there is no net change. */
+	List<MembershipEvent> events() {
+		Member after = this.last.member();
+		Evidence evidence = hasRestarted() ? this.last.evidence().afterRestart() : this.last.evidence();
+		if (this.last instanceof MemberRemovedEvent) {
+			return (this.before != null) ? List.of(this.last) : List.of();
+		}
+		if (this.before == null) {
+			return List.of(new MemberStatusChangedEvent(after, null, evidence));
+		}
+		List<MembershipEvent> events = new ArrayList<>();
+		if (after.status() != this.before.status()) {
+			events.add(new MemberStatusChangedEvent(after, this.before.status(), evidence));
+		}
+		if (!after.payload().equals(this.before.payload())) {
+			events.add(new MemberPayloadChangedEvent(after, this.before.payload(), evidence));
+		}
+		if (events.isEmpty() && (after.incarnation() != this.before.incarnation() || evidence.restarted())) {
+			events.add(new MemberIncarnationChangedEvent(after, this.before.incarnation(), evidence));
+		}
+		return events;
+	}
+
+	/**
+	 * Returns whether the member restarted. A merge must not hide that, because listeners
+	 * may hold connections to the old process.
+	 */
+	private boolean hasRestarted() {
+		Long earlier = this.firstBootId;
+		Long later = this.last.member().bootId();
+		return this.firstRestarted || (earlier != null && later != null && !earlier.equals(later));
+	}
+
+}

@@ -1,0 +1,76 @@
+package io.membership.node.snapshot;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.node.state.MemberView;
+
+/**
+ * The state that a node persists in order to rejoin its cluster after a restart: its
+ * incarnation and the URIs of other members. Immutable.
+ * <p>
+ * The statuses of other members are omitted, because they would be stale. Their
+ * incarnations are omitted too; otherwise each payload change in the cluster would
+ * rewrite every node's file.
+ *
+ * @param self the node's URI
+ * @param incarnation the node's incarnation
+ * @param members the URIs of other members
+ */
+public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> members) {
+
+	/**
+	 * Far more than a node contacts, so that enough of them are still running after an
+	 * outage.
+	 */
+	static final int MAX_MEMBERS = 1000;
+
+	public NodeSnapshot {
+		members = Collections.unmodifiableSet(new LinkedHashSet<>(members));
+	}
+
+	/**
+	 * Takes a snapshot of a member list. A node without alive peers has not rejoined its
+	 * cluster yet, so it also keeps the members that it knew earlier.
+	 */
+	public static NodeSnapshot of(MemberView view, Collection<MemberUri> earlier) {
+		Map<MemberUri, Member> known = view.snapshot();
+		Member self = view.self();
+		List<Member> others = known.values()
+			.stream()
+			.filter((member) -> !member.uri().equals(self.uri()) && member.status() != MemberStatus.LEFT)
+			.toList();
+		Set<MemberUri> members = others.stream()
+			.sorted(Comparator.comparing(Member::status).thenComparing((member) -> rank(self, member)))
+			.limit(MAX_MEMBERS)
+			.map(Member::uri)
+			.collect(Collectors.toCollection(TreeSet::new));
+		if (others.stream().noneMatch((member) -> member.status() == MemberStatus.ALIVE)) {
+			earlier.stream()
+				.filter((uri) -> !known.containsKey(uri))
+				.limit(MAX_MEMBERS - members.size())
+				.forEach(members::add);
+		}
+		return new NodeSnapshot(self.uri(), self.incarnation(), members);
+	}
+
+	/**
+	 * Orders the members for truncation. The order is stable, but differs for each node,
+	 * so that nodes keep different subsets.
+	 */
+	private static int rank(Member self, Member member) {
+		int hash = self.uri().hashCode() * 31 + member.uri().hashCode();
+		return (hash ^ (hash >>> 16)) * 0x45d9f3b;
+	}
+
+}

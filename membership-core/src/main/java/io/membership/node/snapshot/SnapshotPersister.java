@@ -1,0 +1,182 @@
+package io.membership.node.snapshot;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.membership.node.state.ErrorReporter;
+import io.membership.node.state.Uninterruptibles;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves a node's snapshot, if a file is configured: after changes at a limited rate, and
+ * when the node stops. It writes on its own thread, because a disk can take seconds. The
+ * protocol and the listeners therefore never wait for the disk, and slow listeners do not
+ * delay a write. Guarded by the lock of the node's facade.
+ */
+public final class SnapshotPersister {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.SnapshotKeeper");
+
+	/** The interval between checks for changes. */
+	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+	/** The minimum interval between writes, including failed writes. */
+	private static final Duration WRITE_INTERVAL = Duration.ofSeconds(3);
+
+	/** How long the shutdown waits for the final write. */
+	private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
+
+	private final @Nullable SnapshotFile file;
+
+	private final ErrorReporter failures;
+
+	private final Duration checkInterval;
+
+	private final Duration writeInterval;
+
+	private @Nullable WriterThread writer;
+
+	public SnapshotPersister(@Nullable Path file, ErrorReporter failures) {
+		this(file, failures, CHECK_INTERVAL, WRITE_INTERVAL);
+	}
+
+	SnapshotPersister(@Nullable Path file, ErrorReporter failures, Duration checkInterval, Duration writeInterval) {
+		this.file = (file != null) ? new SnapshotFile(file) : null;
+		this.failures = failures;
+		this.checkInterval = checkInterval;
+		this.writeInterval = writeInterval;
+	}
+
+	/** Returns the snapshot of an earlier process, or {@code null} if there is none. */
+	@Nullable public NodeSnapshot read() {
+		return (this.file != null) ? this.file.read() : null;
+	}
+
+	/** Starts the writer thread. The supplier must be thread-safe. */
+	public void start(String threadName, Supplier<NodeSnapshot> current) {
+		if (this.file != null) {
+			this.writer = new WriterThread(this.file, threadName, current);
+			this.writer.start();
+		}
+	}
+
+	/**
+	 * Tells the writer thread to stop after the final snapshot. Does not block.
+	 * @param last the final snapshot, or {@code null} to write nothing more
+	 */
+	public void stop(@Nullable NodeSnapshot last) {
+		if (this.writer != null) {
+			this.writer.last = last;
+			this.writer.stopped.countDown();
+		}
+	}
+
+	/** Waits, with a timeout, until the final snapshot is written. */
+	public void await() {
+		if (this.writer != null) {
+			this.writer.await();
+			this.writer = null;
+		}
+	}
+
+	/** The writer thread for one run of the node. */
+	private final class WriterThread {
+
+		private final SnapshotFile file;
+
+		private final Supplier<NodeSnapshot> current;
+
+		private final Thread thread;
+
+		private final CountDownLatch stopped = new CountDownLatch(1);
+
+		private Duration nextDelay;
+
+		private @Nullable NodeSnapshot written;
+
+		private volatile @Nullable NodeSnapshot last;
+
+		/** Whether the shutdown has stopped waiting for the final write. */
+		private volatile boolean abandoned;
+
+		WriterThread(SnapshotFile file, String threadName, Supplier<NodeSnapshot> current) {
+			this.file = file;
+			this.current = current;
+			this.nextDelay = SnapshotPersister.this.checkInterval;
+			BooleanSupplier step = this::saveNext;
+			this.thread = new Thread(() -> SnapshotPersister.this.failures.runLoop("the snapshot writer", step),
+					threadName);
+			this.thread.setDaemon(true);
+		}
+
+		void start() {
+			this.thread.start();
+		}
+
+		/**
+		 * Waits, writes the snapshot if it has changed, and returns whether to continue.
+		 */
+		private boolean saveNext() {
+			boolean isLast = awaitStop();
+			// Assume the longer interval, so that it also applies if this step throws
+			this.nextDelay = SnapshotPersister.this.writeInterval;
+			NodeSnapshot snapshot = isLast ? this.last : this.current.get();
+			// Clear the interrupt status, which would close the file channel during the
+			// write
+			Thread.interrupted();
+			if (this.abandoned || snapshot == null) {
+				return false;
+			}
+			if (!write(snapshot)) {
+				this.nextDelay = SnapshotPersister.this.checkInterval;
+			}
+			return !isLast;
+		}
+
+		/**
+		 * Waits for the interval, and returns whether the node has stopped. An interrupt
+		 * only causes an early check, which is harmless.
+		 */
+		private boolean awaitStop() {
+			try {
+				return this.stopped.await(this.nextDelay.toNanos(), TimeUnit.NANOSECONDS);
+			}
+			catch (InterruptedException ex) {
+				return this.stopped.getCount() == 0;
+			}
+		}
+
+		/**
+		 * Writes the snapshot if it has changed, and returns whether a write was
+		 * attempted.
+		 */
+		private boolean write(NodeSnapshot snapshot) {
+			if (snapshot.equals(this.written)) {
+				return false;
+			}
+			if (this.file.write(snapshot)) {
+				this.written = snapshot;
+			}
+			return true;
+		}
+
+		void await() {
+			if (!Uninterruptibles.join(this.thread, SHUTDOWN_TIMEOUT)) {
+				logger.warn(
+						"The final snapshot was not written in time: file={} timeout={}. The disk may be slow; the next"
+								+ " start uses the previous snapshot.",
+						this.file, SHUTDOWN_TIMEOUT);
+				this.abandoned = true;
+				this.thread.interrupt();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,143 @@
+package io.membership.node.state;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts and logs unexpected errors. Each kind of error is logged at most once a minute,
+ * with its context and stack trace. Reporting never throws, even when the JVM is out of
+ * memory. Thread-safe.
+ */
+public final class ErrorReporter {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Failures");
+
+	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+	private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+	/** The maximum number of distinct kinds. Further kinds share one rate limit. */
+	static final int MAX_KINDS = 64;
+
+	private final Runnable counter;
+
+	private final LongSupplier nanoTime;
+
+	private final AtomicLong count = new AtomicLong();
+
+	private final Map<String, ErrorKind> kinds = new HashMap<>();
+
+	/**
+	 * Creates a reporter.
+	 * @param counter called for each error; may throw
+	 */
+	public ErrorReporter(Runnable counter) {
+		this(counter, System::nanoTime);
+	}
+
+	ErrorReporter(Runnable counter, LongSupplier nanoTime) {
+		this.counter = counter;
+		this.nanoTime = nanoTime;
+	}
+
+	/** Returns the number of reported errors. */
+	public long count() {
+		return this.count.get();
+	}
+
+	/**
+	 * Counts an error, and logs it unless the rate limit is reached.
+	 * @param context the activity that failed; converted to a string only if it is logged
+	 * @param error the error
+	 */
+	public void report(Object context, Throwable error) {
+		this.count.incrementAndGet();
+		try {
+			this.counter.run();
+		}
+		catch (Throwable ex) {
+			// Ignored, so that the original error is still logged
+		}
+		try {
+			log(context, error);
+		}
+		catch (Throwable ex) {
+			// Logging failed too, and the caller must be able to continue
+		}
+	}
+
+	/**
+	 * Runs a step until it returns {@code false}. If the step throws, the error is
+	 * reported and the loop continues.
+	 * @param context the activity, for the log
+	 * @param step returns whether to continue
+	 */
+	public void runLoop(String context, BooleanSupplier step) {
+		boolean hasMore = true;
+		while (hasMore) {
+			try {
+				hasMore = step.getAsBoolean();
+			}
+			catch (Throwable ex) {
+				report(context, ex);
+				// Back off, because a lacking resource will not return immediately. A
+				// pending interrupt would skip the wait.
+				Thread.interrupted();
+				LockSupport.parkNanos(RETRY_DELAY_NANOS);
+			}
+		}
+	}
+
+	private void log(Object context, Throwable error) {
+		Long suppressedCount = kind(error).tryAcquire(this.nanoTime.getAsLong());
+		if (suppressedCount != null) {
+			logger.error("Unexpected error in {}{}", context,
+					(suppressedCount > 0) ? " (" + suppressedCount + " similar errors were suppressed)" : "", error);
+		}
+	}
+
+	private ErrorKind kind(Throwable error) {
+		StackTraceElement[] trace = error.getStackTrace();
+		// The location of a StackOverflowError or OutOfMemoryError is arbitrary
+		boolean hasLocation = trace.length > 0 && !(error instanceof VirtualMachineError);
+		String name = error.getClass().getName() + (hasLocation ? trace[0].toString() : "");
+		synchronized (this.kinds) {
+			boolean isOverLimit = this.kinds.size() >= MAX_KINDS && !this.kinds.containsKey(name);
+			return this.kinds.computeIfAbsent(isOverLimit ? "" : name, (key) -> new ErrorKind());
+		}
+	}
+
+	/** The log rate limit for errors of one class that are thrown at one location. */
+	private static final class ErrorKind {
+
+		private @Nullable Long loggedNanos;
+
+		private long suppressed;
+
+		/**
+		 * Returns the number of errors that were suppressed since the last log line, or
+		 * {@code null} if this error must be suppressed too.
+		 */
+		synchronized @Nullable Long tryAcquire(long nowNanos) {
+			if (this.loggedNanos != null && nowNanos - this.loggedNanos < LOG_INTERVAL_NANOS) {
+				this.suppressed++;
+				return null;
+			}
+			long suppressedCount = this.suppressed;
+			this.loggedNanos = nowNanos;
+			this.suppressed = 0;
+			return suppressedCount;
+		}
+
+	}
+
+}

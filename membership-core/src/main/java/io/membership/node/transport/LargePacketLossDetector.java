@@ -1,0 +1,184 @@
+package io.membership.node.transport;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+import io.membership.MemberUri;
+import io.membership.MembershipObserver.MessageType;
+import io.membership.message.Message;
+import io.membership.support.BoundedMap;
+import io.membership.swim.state.Environment;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that packets exceed the path MTU, and logs a warning with the fix. Such a
+ * network drops large packets silently while small packets arrive.
+ * <p>
+ * The detector tracks requests that are large or have large responses. It warns when a
+ * peer leaves several of them unanswered although other packets from that peer arrive. It
+ * also warns when the operating system repeatedly fails to send large packets but sends
+ * small ones. The text of that error is localized, so it is not examined. Confined to the
+ * protocol thread.
+ */
+public final class LargePacketLossDetector {
+
+	static final int SAFE_BYTES = Environment.SAFE_BYTES;
+
+	/** The number of consecutive losses that are attributed to other causes. */
+	static final int TOLERATED_LOSSES = 4;
+
+	private static final int MAX_PEERS = 1024;
+
+	/** The loss count restarts if two requests are further apart than this. */
+	private static final long MAX_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.LostDatagrams");
+
+	private final IntSupplier maxPacketSize;
+
+	private final LongSupplier nanoTime;
+
+	private final Predicate<MemberUri> isMember;
+
+	/** Large PINGs that await an ACK. */
+	private final RequestTracker pings = new RequestTracker();
+
+	/** Anti-entropy digests, whose responses are large. */
+	private final RequestTracker digests = new RequestTracker();
+
+	/**
+	 * Large packets that the operating system failed to send. Sending one successfully
+	 * clears the entry.
+	 */
+	private final RequestTracker sendFailures = new RequestTracker();
+
+	private @Nullable Long warnedNanos;
+
+	/**
+	 * Creates a detector.
+	 * @param isMember tests for membership. Non-members are not tracked, because they may
+	 * never respond.
+	 */
+	public LargePacketLossDetector(IntSupplier maxPacketSize, LongSupplier nanoTime, Predicate<MemberUri> isMember) {
+		this.maxPacketSize = maxPacketSize;
+		this.nanoTime = nanoTime;
+		this.isMember = isMember;
+	}
+
+	/** Records a sent message. */
+	void sent(MemberUri to, Message message, int bytes) {
+		this.sendFailures.onTraffic(to, bytes > SAFE_BYTES);
+		if (!this.isMember.test(to)) {
+			return;
+		}
+		if (message instanceof Message.SyncDigests) {
+			this.digests.onRequest(to);
+		}
+		else if (bytes > SAFE_BYTES && message.type() == MessageType.PING) {
+			this.pings.onRequest(to);
+		}
+	}
+
+	/** Records a received message. */
+	void received(Message message) {
+		MemberUri sender = message.sender();
+		if (sender != null) {
+			this.pings.onTraffic(sender, message.type() == MessageType.ACK);
+			this.digests.onTraffic(sender, message instanceof Message.SyncRange);
+		}
+	}
+
+	/** Discards the state for a peer. */
+	public void forget(MemberUri peer) {
+		this.pings.pending.remove(peer);
+		this.digests.pending.remove(peer);
+		this.sendFailures.pending.remove(peer);
+	}
+
+	/** Records that the operating system failed to send a packet. */
+	void sendFailed(MemberUri to, int bytes) {
+		if (bytes > SAFE_BYTES && this.isMember.test(to)) {
+			this.sendFailures.onRequest(to);
+		}
+	}
+
+	/** Warns, at a limited rate, that large packets to or from a peer are lost. */
+	public void warn(MemberUri peer) {
+		if (tryAcquireWarning()) {
+			logger.atWarn()
+				.addKeyValue("membership.uri", peer::toString)
+				.log("Large packets to or from {} seem to be lost while small ones arrive. The network's MTU is probably"
+						+ " too small. Lower membership.max-packet-size (maxPacketSize, now {} B) on all members, and"
+						+ " keep payloads within it (logged at most every 10 min)", peer,
+						this.maxPacketSize.getAsInt());
+		}
+	}
+
+	private boolean tryAcquireWarning() {
+		long now = this.nanoTime.getAsLong();
+		boolean due = this.warnedNanos == null || now - this.warnedNanos >= WARNING_INTERVAL_NANOS;
+		if (due) {
+			this.warnedNanos = now;
+		}
+		return due;
+	}
+
+	/** Tracks the unanswered requests of one kind for each peer. */
+	private final class RequestTracker {
+
+		private final Map<MemberUri, Request> pending = new BoundedMap<>(MAX_PEERS);
+
+		void onRequest(MemberUri peer) {
+			long now = LargePacketLossDetector.this.nanoTime.getAsLong();
+			Request last = this.pending.get(peer);
+			int lost = (last == null || now - last.sentNanos > MAX_GAP_NANOS) ? 0
+					: last.lost + (last.sawOtherTraffic ? 1 : 0);
+			this.pending.put(peer, new Request(now, lost));
+			if (lost > TOLERATED_LOSSES) {
+				warn(peer);
+			}
+		}
+
+		void onTraffic(MemberUri peer, boolean isResponse) {
+			if (this.pending.isEmpty()) {
+				return;
+			}
+			Request request = this.pending.get(peer);
+			if (isResponse) {
+				this.pending.remove(peer);
+			}
+			else if (request != null) {
+				request.sawOtherTraffic = true;
+			}
+		}
+
+	}
+
+	/** An unanswered request. */
+	private static final class Request {
+
+		private final long sentNanos;
+
+		/**
+		 * The number of earlier requests that went unanswered although other packets from
+		 * the peer arrived.
+		 */
+		private final int lost;
+
+		private boolean sawOtherTraffic;
+
+		Request(long sentNanos, int lost) {
+			this.sentNanos = sentNanos;
+			this.lost = lost;
+		}
+
+	}
+
+}

@@ -1,0 +1,330 @@
+package io.membership.node.transport;
+
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.net.LifelinePort;
+import io.membership.node.state.MemberView;
+import io.membership.support.Backoff;
+import io.membership.swim.Cancellable;
+import io.membership.swim.LifelineListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets up and maintains lifelines. A lifeline is an idle TCP connection between two
+ * members that breaks when either process crashes.
+ * <p>
+ * The member with the lower URI is the client. It sends a request packet with a random
+ * nonce. The other member, the server, opens a port and replies with the nonce, the port
+ * and a one-time token. As a result, gossip cannot make a node connect, and a non-member
+ * cannot make it listen. The server also sends one request, which prompts a client to
+ * retry if its own request arrived too early. The wire protocol calls the client the
+ * guest, and the server the host.
+ */
+public final class LifelineHandshake {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Invitations");
+
+	private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+
+	private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+
+	/**
+	 * After this many consecutive failures, a restart of the peer is unlikely to be the
+	 * cause.
+	 */
+	private static final int FAILURES_BEFORE_LOG = 3;
+
+	private final SecureRandom secrets = new SecureRandom();
+
+	private final ProtocolScheduler scheduler;
+
+	private final BiConsumer<MemberUri, Message> sender;
+
+	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
+
+	private final MemberView view;
+
+	private final LifelinePort port;
+
+	private final Supplier<InetSocketAddress> boundAddress;
+
+	private final Map<MemberUri, Peer> peers = new LinkedHashMap<>(0);
+
+	private boolean failureLogged;
+
+	/** Whether a member's process or this node's socket may have changed. */
+	private boolean isStale;
+
+	private int lastAddressChanges;
+
+	public LifelineHandshake(ProtocolScheduler scheduler, BiConsumer<MemberUri, Message> sender,
+			Function<MemberUri, @Nullable InetSocketAddress> addressOf, MemberView view, LifelinePort port,
+			Supplier<InetSocketAddress> boundAddress) {
+		this.scheduler = scheduler;
+		this.sender = sender;
+		this.addressOf = addressOf;
+		this.view = view;
+		this.port = port;
+		this.boundAddress = boundAddress;
+	}
+
+	public boolean isSupported() {
+		return this.port != LifelinePort.NONE;
+	}
+
+	/** Maintains a lifeline to a member until the returned handle is canceled. */
+	public Cancellable maintain(MemberUri member, LifelineListener listener) {
+		Peer peer = new Peer(member, listener);
+		this.peers.put(member, peer);
+		peer.refresh();
+		return () -> {
+			this.peers.remove(member);
+			peer.close();
+		};
+	}
+
+	/**
+	 * Replaces each lifeline for which the process or the address at either end has
+	 * changed. The old connection would not break by itself if its host is gone, or if
+	 * another process now has the address.
+	 */
+	void refresh() {
+		this.peers.values().forEach(Peer::refresh);
+	}
+
+	/** Records that a member's process or this node's socket may have changed. */
+	public void markStale() {
+		this.isStale = true;
+	}
+
+	/**
+	 * Calls {@link #refresh()} if either end of a lifeline may have changed.
+	 * @param addressChanges the total number of address changes in the address cache
+	 */
+	public void refreshIfStale(int addressChanges) {
+		if (this.isStale || this.lastAddressChanges != addressChanges) {
+			refresh();
+			this.isStale = false;
+			this.lastAddressChanges = addressChanges;
+		}
+	}
+
+	void receive(Message.Lifeline message) {
+		Peer peer = this.peers.get(message.sender());
+		if (peer != null) {
+			peer.refresh();
+			peer.receive(message);
+		}
+	}
+
+	/**
+	 * Opens a connection. If the platform does not support lifelines, returns a handle
+	 * that never opens, so that the attempt is not repeated.
+	 */
+	private Cancellable open(Supplier<Cancellable> connection) {
+		try {
+			return connection.get();
+		}
+		catch (UnsupportedOperationException ex) {
+			if (!this.failureLogged) {
+				this.failureLogged = true;
+				logger.warn(
+						"The platform does not support lifelines (TCP crash detection): implement LifelinePort.invite and connect in {},"
+								+ " or set membership.lifelines.enabled=false (logged once)",
+						this.port.getClass().getName());
+			}
+			return () -> {
+			};
+		}
+	}
+
+	/** The handshake and connection state for one member. */
+	private final class Peer implements LifelineListener {
+
+		private final MemberUri member;
+
+		private final LifelineListener listener;
+
+		/** The identities and addresses of both ends when the handshake started. */
+		private List<?> endpoints = List.of();
+
+		private Cancellable retryTimer = () -> {
+		};
+
+		private final Backoff backoff = new Backoff(LifelineHandshake.this.scheduler::nanoTime, () -> MIN_BACKOFF,
+				() -> MAX_BACKOFF);
+
+		/**
+		 * The client's nonce or the server's token. Each value is valid for one
+		 * connection.
+		 */
+		private long secret;
+
+		/** The open connection, or the pending attempt. */
+		private @Nullable Cancellable connection;
+
+		/** The port on which the server is listening, or 0. */
+		private int listeningPort;
+
+		private @Nullable Long openedNanos;
+
+		private int failures;
+
+		Peer(MemberUri member, LifelineListener listener) {
+			this.member = member;
+			this.listener = listener;
+		}
+
+		void refresh() {
+			List<?> current = Arrays.asList(self(), LifelineHandshake.this.boundAddress.get(),
+					LifelineHandshake.this.view.bootId(this.member),
+					LifelineHandshake.this.addressOf.apply(this.member));
+			if (!current.equals(this.endpoints)) {
+				boolean wasOpen = this.openedNanos != null;
+				close();
+				this.backoff.reset();
+				sendRequest();
+				this.endpoints = current;
+				if (wasOpen) {
+					this.listener.over(false);
+				}
+			}
+		}
+
+		private void sendRequest() {
+			scheduleRequest();
+			send(isClient() ? this.secret : 0, 0, 0);
+		}
+
+		/**
+		 * Schedules the client's next request. The backoff grows while the peer does not
+		 * respond or its connections keep breaking.
+		 */
+		private void scheduleRequest() {
+			if (isClient()) {
+				this.retryTimer = LifelineHandshake.this.scheduler.schedule(this.backoff.next(), this::sendRequest);
+			}
+		}
+
+		void receive(Message.Lifeline message) {
+			if (!message.isRequest()) {
+				connect(message);
+			}
+			else if (this.connection != null && this.openedNanos != null) {
+				check(this.connection, this.openedNanos);
+			}
+			else if (!isClient()) {
+				listenAndReply(message.number());
+			}
+			else if (this.connection == null) {
+				send(this.secret, 0, 0);
+			}
+		}
+
+		/**
+		 * Checks an open connection after the peer has requested a new one. The request
+		 * suggests that the peer has lost the connection, unless it was sent just before
+		 * the connection opened. A request can be forged, so only the connection itself
+		 * can confirm the loss.
+		 */
+		private void check(Cancellable connection, long sinceNanos) {
+			if (LifelineHandshake.this.scheduler.nanoTime() - sinceNanos >= MIN_BACKOFF.toNanos()) {
+				LifelineHandshake.this.port.check(connection);
+			}
+		}
+
+		private void listenAndReply(long nonce) {
+			if (this.connection == null) {
+				this.connection = open(
+						() -> LifelineHandshake.this.port.invite(LifelineHandshake.this.boundAddress.get(), this.secret,
+								(chosenPort) -> this.listeningPort = chosenPort, this));
+			}
+			if (this.listeningPort != 0) {
+				send(nonce, this.listeningPort, this.secret);
+			}
+		}
+
+		private void connect(Message.Lifeline reply) {
+			InetSocketAddress address = LifelineHandshake.this.addressOf.apply(this.member);
+			if (this.connection == null && reply.number() == this.secret && address != null) {
+				this.connection = open(
+						() -> LifelineHandshake.this.port.connect(LifelineHandshake.this.boundAddress.get(),
+								new InetSocketAddress(address.getAddress(), reply.port()), reply.token(), this));
+				this.retryTimer.cancel();
+			}
+		}
+
+		@Override
+		public void opened() {
+			this.listeningPort = 0;
+			this.failures = 0;
+			this.openedNanos = LifelineHandshake.this.scheduler.nanoTime();
+			logger.debug("Lifeline opened: self={} member={}", self(), this.member);
+			this.listener.opened();
+		}
+
+		@Override
+		public void over(boolean wasOpen) {
+			if (this.openedNanos == null) {
+				recordFailure();
+			}
+			else if (LifelineHandshake.this.scheduler.nanoTime() - this.openedNanos >= MAX_BACKOFF.toNanos()) {
+				this.backoff.reset();
+			}
+			close();
+			scheduleRequest();
+			this.listener.over(wasOpen);
+		}
+
+		private void recordFailure() {
+			if (++this.failures == FAILURES_BEFORE_LOG && !LifelineHandshake.this.failureLogged) {
+				LifelineHandshake.this.failureLogged = true;
+				logger.info("Cannot open a lifeline (TCP connection for crash detection) between {} and {}. Probes will"
+						+ " still detect a crash, but later. Allow TCP to the ephemeral ports of members and"
+						+ " check for free file descriptors, or set membership.lifelines.enabled=false"
+						+ " (logged once)", self(), this.member);
+			}
+		}
+
+		void close() {
+			this.retryTimer.cancel();
+			if (this.connection != null) {
+				this.connection.cancel();
+			}
+			this.connection = null;
+			this.listeningPort = 0;
+			this.openedNanos = null;
+			// Setting the highest bit fixes the encoded length, which keeps simulations
+			// reproducible
+			this.secret = LifelineHandshake.this.secrets.nextLong() | Long.MIN_VALUE;
+		}
+
+		private void send(long nonce, int port, long token) {
+			LifelineHandshake.this.sender.accept(this.member,
+					new Message.Lifeline(self(), nonce, port, token, List.of()));
+		}
+
+		private boolean isClient() {
+			return self().toString().compareTo(this.member.toString()) < 0;
+		}
+
+		private MemberUri self() {
+			return LifelineHandshake.this.view.self().uri();
+		}
+
+	}
+
+}

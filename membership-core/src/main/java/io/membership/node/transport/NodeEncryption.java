@@ -1,0 +1,137 @@
+package io.membership.node.transport;
+
+import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.membership.Encryption;
+import io.membership.InvalidPayloadException;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipCipher;
+import io.membership.message.WireFormat;
+import io.membership.node.state.MemberView;
+import io.membership.wire.PacketCipherContext;
+import io.membership.wire.PacketCodec;
+import io.membership.wire.SenderReplayCache;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the encryption settings of a running node and the codec that applies them. Both
+ * can be replaced at runtime, for example to rotate a key. Confined to the protocol
+ * thread unless noted otherwise.
+ */
+public final class NodeEncryption {
+
+	private final PacketCipherContext context;
+
+	private final MemberView view;
+
+	private final long clusterTag;
+
+	private final Set<Long> acceptedClusterTags;
+
+	/** The cipher that each member last used, if this node accepts several ciphers. */
+	private final Map<MemberUri, MembershipCipher> peerCiphers = new ConcurrentHashMap<>();
+
+	private volatile Encryption settings;
+
+	private PacketCodec codec;
+
+	public NodeEncryption(Encryption settings, PacketCipherContext context, MemberView view) {
+		this.context = context;
+		this.view = view;
+		this.clusterTag = context.clusterTag();
+		this.acceptedClusterTags = context.acceptedClusterTags();
+		this.settings = settings;
+		this.codec = createCodec(settings);
+	}
+
+	/** Returns the wire format for size checks while no node is running. */
+	public static WireFormat format(Encryption settings) {
+		MemberUri placeholder = MemberUri.of("localhost", 0);
+		return PacketCodec.of(settings,
+				new PacketCipherContext("", () -> placeholder, new SecureRandom(), new SenderReplayCache()));
+	}
+
+	private PacketCodec createCodec(Encryption encryption) {
+		return PacketCodec.of(encryption, this.context).internUrisWith(this.view::intern);
+	}
+
+	public PacketCodec codec() {
+		return this.codec;
+	}
+
+	/**
+	 * Replaces the settings and the codec.
+	 * @param onChanged runs after the replacement. If it throws
+	 * {@link InvalidPayloadException}, the previous settings are restored.
+	 */
+	public void update(Encryption changed, Runnable onChanged) {
+		Encryption previousSettings = this.settings;
+		PacketCodec previousCodec = this.codec;
+		this.settings = changed;
+		this.codec = createCodec(changed);
+		try {
+			onChanged.run();
+			this.peerCiphers.clear();
+		}
+		catch (InvalidPayloadException ex) {
+			this.settings = previousSettings;
+			this.codec = previousCodec;
+			throw ex;
+		}
+	}
+
+	/** Records the cipher of the packet that was just decoded for its sender. */
+	void recordCipher(MemberUri sender) {
+		if (this.settings.accepted().size() > 1 && this.view.contains(sender)) {
+			this.peerCiphers.put(sender, this.codec.lastCipher());
+		}
+	}
+
+	public void forget(MemberUri member) {
+		this.peerCiphers.remove(member);
+	}
+
+	/**
+	 * Returns the cipher of each alive or suspect member, where it is known. May be
+	 * called by any thread.
+	 */
+	public Map<MemberUri, MembershipCipher> ciphers() {
+		Encryption current = this.settings;
+		MemberUri self = this.view.self().uri();
+		Map<MemberUri, MembershipCipher> ciphers = new TreeMap<>();
+		this.view.snapshot().forEach((uri, member) -> {
+			boolean usesOwnCipher = current.accepted().size() == 1 || uri.equals(self);
+			MembershipCipher cipher = usesOwnCipher ? current.cipher() : this.peerCiphers.get(uri);
+			if (cipher != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)) {
+				ciphers.put(uri, cipher);
+			}
+		});
+		return Collections.unmodifiableMap(ciphers);
+	}
+
+	public List<Integer> keyFingerprints() {
+		return this.settings.fingerprints();
+	}
+
+	/** Returns the hash of the cluster name that identifies this cluster in packets. */
+	public long clusterTag() {
+		return this.clusterTag;
+	}
+
+	public Set<Long> acceptedClusterTags() {
+		return this.acceptedClusterTags;
+	}
+
+	/** Returns the cluster name with a tag, or {@code null} if it cannot be guessed. */
+	@Nullable public String guessClusterName(long tag) {
+		return this.context.guessClusterName(tag);
+	}
+
+}

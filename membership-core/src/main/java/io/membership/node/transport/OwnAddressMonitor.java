@@ -1,0 +1,98 @@
+package io.membership.node.transport;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.membership.MemberUri;
+import io.membership.net.AddressBook;
+import io.membership.net.HostAddressSnapshot;
+import io.membership.net.NodeAddressManager;
+import io.membership.node.state.MemberView;
+
+/**
+ * Detects that the IP address of this node has changed, and keeps the entry for this node
+ * in the address cache up to date. Confined to the protocol thread.
+ */
+public final class OwnAddressMonitor {
+
+	private final NodeAddressManager address;
+
+	private final AddressBook addresses;
+
+	private final HostAddressSnapshot.Refresher scanner;
+
+	private final MemberView view;
+
+	private final BooleanSupplier isTarantoolMode;
+
+	private final Listener listener;
+
+	public OwnAddressMonitor(NodeAddressManager address, AddressBook addresses, HostAddressSnapshot.Refresher scanner,
+			MemberView view, BooleanSupplier isTarantoolMode, Listener listener) {
+		this.address = address;
+		this.addresses = addresses;
+		this.scanner = scanner;
+		this.view = view;
+		this.isTarantoolMode = isTarantoolMode;
+		this.listener = listener;
+	}
+
+	/**
+	 * Caches the address that this node gossips for itself, as long as its name does not
+	 * resolve to its socket. The node needs that entry to probe itself.
+	 */
+	public void cacheOwnAddress(MemberUri self) {
+		int ipv4 = this.address.ipv4BehindHostName(self);
+		if (ipv4 != 0 && !this.address.resolvesToSelf() && !this.isTarantoolMode.getAsBoolean()) {
+			this.addresses.onGossipedAddress(self, ipv4);
+		}
+	}
+
+	/**
+	 * Rescans the network interfaces in the background. Called when members do not
+	 * respond, because the cause may be that this node's own address has changed.
+	 */
+	public void recheck() {
+		MemberUri self = this.view.self().uri();
+		cacheOwnAddress(self);
+		this.scanner.refreshIfDue(this.address.addressSnapshot(), self, (result) -> {
+			if (self.equals(this.view.self().uri())) {
+				apply(self, result);
+			}
+		});
+	}
+
+	private void apply(MemberUri previous, HostAddressSnapshot result) {
+		MemberUri current = this.address.currentUri(previous, result);
+		cacheOwnAddress(current);
+		if (!current.equals(previous)) {
+			this.view.renameSelf(current);
+			this.listener.uriChanged(previous, current);
+		}
+	}
+
+	/** Returns the IPv4 address that this node gossips with its name, or 0 for none. */
+	public int gossipedIpv4() {
+		return this.address.ipv4BehindHostName(this.view.self().uri());
+	}
+
+	/** Triggers a rescan, and returns the broadcast addresses that are known now. */
+	public List<MemberUri> broadcastAddresses(int port) {
+		recheck();
+		return this.address.addressSnapshot()
+			.broadcasts()
+			.stream()
+			.map((broadcast) -> MemberUri.of(new InetSocketAddress(broadcast, port)))
+			.toList();
+	}
+
+	/** A listener for changes of this node's advertised URI. */
+	@FunctionalInterface
+	public interface Listener {
+
+		void uriChanged(MemberUri previous, MemberUri current);
+
+	}
+
+}

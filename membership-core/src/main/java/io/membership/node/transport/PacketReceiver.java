@@ -1,0 +1,196 @@
+package io.membership.node.transport;
+
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.MembershipCipher;
+import io.membership.MembershipObserver;
+import io.membership.message.Message;
+import io.membership.net.AddressBook;
+import io.membership.net.DatagramPort;
+import io.membership.net.NodeAddressManager;
+import io.membership.net.PacketSourceFilter;
+import io.membership.net.ProtocolThread;
+import io.membership.node.state.ErrorReporter;
+import io.membership.node.state.MemberView;
+import io.membership.swim.SwimProtocol;
+import io.membership.wire.DecodeResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the packets that arrive by UDP or TCP. It filters them by source, decodes them,
+ * and passes the valid messages to the protocol. Confined to the protocol thread.
+ */
+public final class PacketReceiver {
+
+	/** Limits the reads from one socket, so that a flood cannot starve other sockets. */
+	private static final int MAX_PACKETS_PER_READ = 256;
+
+	private final Supplier<SwimProtocol> protocol;
+
+	private final BooleanSupplier isTarantoolMode;
+
+	private final PacketSourceFilter gate;
+
+	private final NodeEncryption encryption;
+
+	private final MultipathDuplicateDetector duplicates;
+
+	private final DroppedPacketLog drops;
+
+	private final RejectedSenderTracker rejectedSenders;
+
+	private final LargePacketLossDetector lossDetector;
+
+	private final TcpFallback tcpFallback;
+
+	private final LifelineHandshake lifelines;
+
+	private final NodeAddressManager ownAddress;
+
+	private final AddressBook addresses;
+
+	private final AddressLearner addressLearner;
+
+	private final MemberView view;
+
+	private final MembershipObserver observer;
+
+	private final ErrorReporter failures;
+
+	public PacketReceiver(Supplier<SwimProtocol> protocol, BooleanSupplier isTarantoolMode, PacketSourceFilter gate,
+			NodeEncryption encryption, MultipathDuplicateDetector duplicates, DroppedPacketLog drops,
+			RejectedSenderTracker rejectedSenders, LargePacketLossDetector lossDetector, TcpFallback tcpFallback,
+			LifelineHandshake lifelines, NodeAddressManager ownAddress, AddressBook addresses,
+			AddressLearner addressLearner, MemberView view, MembershipObserver observer, ErrorReporter failures) {
+		this.protocol = protocol;
+		this.isTarantoolMode = isTarantoolMode;
+		this.gate = gate;
+		this.encryption = encryption;
+		this.duplicates = duplicates;
+		this.drops = drops;
+		this.rejectedSenders = rejectedSenders;
+		this.lossDetector = lossDetector;
+		this.tcpFallback = tcpFallback;
+		this.lifelines = lifelines;
+		this.ownAddress = ownAddress;
+		this.addresses = addresses;
+		this.addressLearner = addressLearner;
+		this.view = view;
+		this.observer = observer;
+		this.failures = failures;
+	}
+
+	/** Registers a UDP socket, which the protocol thread reads from then on. */
+	public void listen(ProtocolThread loop, DatagramPort socket) {
+		DatagramPort.Receiver handler = (buffer, length, from) -> receiveSafely(buffer, length, from, null);
+		loop.register(socket, () -> {
+			int received = 0;
+			while (received < MAX_PACKETS_PER_READ && socket.receive(handler)) {
+				received++;
+			}
+		});
+	}
+
+	/**
+	 * Handles a packet from a TCP connection. A proxy on this host, such as a sidecar,
+	 * forwards the packets of all peers, so the sender's declared address counts as the
+	 * source of a local connection.
+	 * @param origin the address at which the sender declares that it listens
+	 * @return whether the packet was a valid message
+	 */
+	public boolean receiveByTcp(byte[] packet, InetSocketAddress from, InetSocketAddress origin) {
+		return receiveSafely(packet, packet.length, this.ownAddress.isOwn(from.getAddress()) ? origin : from, origin);
+	}
+
+	/**
+	 * Handles a packet and reports any error instead of throwing it, so that the next
+	 * packet is still read.
+	 * @param origin the sender's declared address for TCP, or {@code null} for UDP
+	 * @return whether the packet was a valid message
+	 */
+	private boolean receiveSafely(byte[] buffer, int length, InetSocketAddress from,
+			@Nullable InetSocketAddress origin) {
+		try {
+			return receive(buffer, length, from, origin);
+		}
+		catch (Throwable ex) {
+			this.gate.onInvalidPacket(from);
+			this.failures.report("handling a packet of " + length + " bytes from " + from, ex);
+			return false;
+		}
+	}
+
+	private boolean receive(byte[] buffer, int length, InetSocketAddress from, @Nullable InetSocketAddress origin) {
+		this.observer.receivedBytes(length);
+		DropReason rejection = this.gate.dropReason(from);
+		if (rejection != null) {
+			this.drops.dropped(rejection, from);
+			return false;
+		}
+		DecodeResult decoded = this.protocol.get().inbox().isOversized(length)
+				? new DecodeResult.Dropped(DropReason.OVERSIZED) : this.encryption.codec().decode(buffer, length);
+		if (decoded instanceof DecodeResult.Dropped dropped) {
+			if (dropped.reason() != DropReason.REPLAYED || !this.duplicates.isDuplicate(buffer, length, from)) {
+				drop(dropped, from);
+			}
+		}
+		else if (decoded instanceof DecodeResult.Success valid) {
+			if (this.encryption.codec().lastCipher() == MembershipCipher.AES_256_GCM) {
+				this.duplicates.accepted(buffer, length, from);
+			}
+			Message message = (origin != null || this.isTarantoolMode.getAsBoolean()) ? valid.message()
+					: LookupSenderRewriter.withObservedSender(valid.message(), from, this.view::contains);
+			this.gate.onValidPacket(from);
+			this.protocol.get().inbox().credit(message.sender(), length);
+			this.rejectedSenders.recordValid(from);
+			this.observer.received(message.type());
+			this.lossDetector.received(message);
+			for (int i = 0; i < valid.skipped(); i++) {
+				this.observer.dropped(DropReason.BAD_EVENT);
+			}
+			dispatch(message, (origin != null) ? origin : from, origin != null);
+		}
+		return decoded instanceof DecodeResult.Success;
+	}
+
+	private void dispatch(Message message, InetSocketAddress from, boolean byTcp) {
+		if (message.sender() != null) {
+			this.tcpFallback.onReceived(message, from, this.addresses.cachedAddress(message.sender()), byTcp);
+			this.encryption.recordCipher(message.sender());
+		}
+		this.addressLearner.learn(message, from);
+		this.protocol.get().inbox().receive(message);
+		if (message instanceof Message.Lifeline lifeline) {
+			this.lifelines.receive(lifeline);
+		}
+	}
+
+	private void drop(DecodeResult.Dropped dropped, InetSocketAddress from) {
+		this.gate.onInvalidPacket(from);
+		if (dropped.reason() == DropReason.OTHER_CLUSTER) {
+			recordOtherCluster(dropped.sender(), dropped.cluster());
+			return;
+		}
+		this.drops.dropped(dropped.reason(), from);
+		if (dropped.isUnreadable()) {
+			this.rejectedSenders.recordUnreadable(from, dropped.reason());
+			this.addresses.allUrisAt(from).forEach(this.protocol.get()::receiveUnreadable);
+		}
+	}
+
+	/**
+	 * Records that a message from another cluster was dropped.
+	 * @param sender the sender, or {@code null} if the message does not identify it
+	 */
+	public void recordOtherCluster(@Nullable MemberUri sender, long clusterTag) {
+		if (sender != null) {
+			this.rejectedSenders.recordOtherCluster(sender, this.encryption.guessClusterName(clusterTag));
+		}
+		this.drops.droppedFromOtherCluster(sender, clusterTag);
+	}
+
+}

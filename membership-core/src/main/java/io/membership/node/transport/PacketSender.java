@@ -1,0 +1,291 @@
+package io.membership.node.transport;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.MembershipObserver;
+import io.membership.message.Message;
+import io.membership.net.AddressBook;
+import io.membership.net.PacketSourceFilter;
+import io.membership.swim.state.SendResult;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Encodes messages and sends them to the recipient's addresses. A message waits if the
+ * recipient's name is still being resolved. Confined to the protocol thread after
+ * construction.
+ */
+public final class PacketSender {
+
+	/** The IPv6 header has 40 bytes, the IPv4 header 20 (RFC 8200 §3, RFC 791 §3.1). */
+	private static final int IPV6_HEADER_EXCESS = 20;
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Outbox");
+
+	private final AddressBook addresses;
+
+	private final TcpFallback tcpFallback;
+
+	private final MembershipObserver observer;
+
+	private final LargePacketLossDetector lossDetector;
+
+	private final PacketSourceFilter gate;
+
+	private final Predicate<MemberUri> isAlive;
+
+	private final BiConsumer<MemberUri, SendResult> undeliverable;
+
+	/** The LEAVE messages that may still be waiting for name resolution. */
+	private final List<CompletableFuture<SendResult>> pendingLeaves = new ArrayList<>();
+
+	private final BiFunction<MemberUri, Message, byte[]> encode;
+
+	private final IntSupplier maxPacketSize;
+
+	private final BooleanSupplier isTarantoolMode;
+
+	/**
+	 * Creates a sender.
+	 * @param lossDetector notified of sent packets and send failures
+	 * @param gate notified of each destination, so that the responses pass its rate limit
+	 * @param isAlive tests whether a member is alive, in which case its name is not
+	 * resolved again
+	 * @param undeliverable notified if a message was reported as sent but failed later
+	 */
+	public PacketSender(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize,
+			BooleanSupplier isTarantoolMode, AddressBook addresses, TcpFallback tcpFallback,
+			MembershipObserver observer, LargePacketLossDetector lossDetector, PacketSourceFilter gate,
+			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> undeliverable) {
+		this.encode = encode;
+		this.maxPacketSize = maxPacketSize;
+		this.isTarantoolMode = isTarantoolMode;
+		this.addresses = addresses;
+		this.tcpFallback = tcpFallback;
+		this.observer = observer;
+		this.lossDetector = lossDetector;
+		this.gate = gate;
+		this.isAlive = isAlive;
+		this.undeliverable = undeliverable;
+	}
+
+	/**
+	 * Returns the largest packet that reaches a recipient without fragmentation.
+	 * Tarantool does not allow for the longer IPv6 header, so neither does Tarantool
+	 * mode.
+	 * @param ipv4Size the largest packet over IPv4
+	 */
+	public int maxUnfragmentedSize(MemberUri to, int ipv4Size) {
+		return (this.addresses.isIpv6(to) && !this.isTarantoolMode.getAsBoolean()) ? ipv4Size - IPV6_HEADER_EXCESS
+				: ipv4Size;
+	}
+
+	public SendResult send(MemberUri to, Message message) {
+		byte[] packet = this.encode.apply(to, message);
+		if (packet.length > this.maxPacketSize.getAsInt()) {
+			this.observer.dropped(DropReason.TOO_LARGE);
+			return SendResult.TOO_LARGE;
+		}
+		Delivery delivery = new Delivery(to, message, packet);
+		if (message instanceof Message.Leave) {
+			this.pendingLeaves.removeIf(CompletableFuture::isDone);
+			delivery.done = new CompletableFuture<>();
+			this.pendingLeaves.add(delivery.done);
+		}
+		this.addresses.find(to, !this.isAlive.test(to), delivery);
+		return delivery.initialResult();
+	}
+
+	/**
+	 * Resends a message in a way that detects an ICMP "port unreachable" from the
+	 * recipient's host. Does nothing if the address is still unknown, because the first
+	 * send has already started to resolve it.
+	 */
+	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
+		byte[] packet = this.encode.apply(to, message);
+		if (packet.length <= this.maxPacketSize.getAsInt() && this.addresses.cachedAddress(to) != null) {
+			this.addresses.find(to, false, new RefusalProbe(to, message, packet, onRefused));
+		}
+	}
+
+	/**
+	 * Returns the means to retry a direct PING by TCP, or {@code null} for any other
+	 * message. A forwarded PING is not retried, because its originator has already tried
+	 * TCP.
+	 */
+	private TcpFallback.@Nullable RetryablePing retryablePing(MemberUri to, Message message, byte[] packet) {
+		boolean isDirectPing = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
+				&& to.equals(ping.data().target()) && Objects.equals(ping.sender(), ping.data().source()));
+		return !isDirectPing ? null : new TcpFallback.RetryablePing(packet.length, () -> {
+			byte[] retry = this.encode.apply(to, message);
+			this.observer.sent(message.type(), retry.length);
+			return retry;
+		});
+	}
+
+	/**
+	 * Returns a future that completes when all LEAVE messages have been sent or have
+	 * failed.
+	 */
+	public CompletableFuture<Void> pendingLeaves() {
+		return CompletableFuture.allOf(this.pendingLeaves.toArray(CompletableFuture[]::new))
+			.thenRun(this.tcpFallback::flush);
+	}
+
+	/**
+	 * One message for one or more addresses. Several addresses may lead to the same
+	 * process, which would reject identical bytes as a replay, so each address gets a
+	 * packet that is encrypted separately.
+	 */
+	private abstract class MultiAddressSend implements AddressBook.Route {
+
+		final MemberUri to;
+
+		final Message message;
+
+		final byte[] packet;
+
+		private boolean isFirst = true;
+
+		MultiAddressSend(MemberUri to, Message message, byte[] packet) {
+			this.to = to;
+			this.message = message;
+			this.packet = packet;
+		}
+
+		final byte[] nextPacket() {
+			byte[] next = this.isFirst ? this.packet : PacketSender.this.encode.apply(this.to, this.message);
+			this.isFirst = false;
+			return next;
+		}
+
+	}
+
+	/** Sends a message to the recipient's addresses as they are resolved. */
+	private final class Delivery extends MultiAddressSend {
+
+		/** Set only for a LEAVE, the only message that a caller waits for. */
+		private @Nullable CompletableFuture<SendResult> done;
+
+		private @Nullable SendResult result;
+
+		/** Whether the message was reported as sent before its result was known. */
+		private boolean wasReportedSent;
+
+		Delivery(MemberUri to, Message message, byte[] packet) {
+			super(to, message, packet);
+		}
+
+		@Override
+		public boolean isRetriedIfLost() {
+			return this.message instanceof Message.ShortPing;
+		}
+
+		@Override
+		public void sendTo(InetSocketAddress address) {
+			boolean sent = transmit(address);
+			if (sent && this.result != SendResult.SENT) {
+				PacketSender.this.lossDetector.sent(this.to, this.message, this.packet.length);
+				this.result = SendResult.SENT;
+				complete(this.result);
+			}
+			else if (this.result == null) {
+				this.result = SendResult.FAILED;
+			}
+		}
+
+		private boolean transmit(InetSocketAddress address) {
+			PacketSender.this.gate.onPacketSent(address);
+			try {
+				PacketSender.this.tcpFallback.send(nextPacket(), address,
+						retryablePing(this.to, this.message, this.packet));
+			}
+			catch (IOException ex) {
+				PacketSender.this.observer.dropped(DropReason.SEND_FAILED);
+				PacketSender.this.lossDetector.sendFailed(this.to, this.packet.length);
+				logger.debug("Sending to {} failed", address, ex);
+				return false;
+			}
+			PacketSender.this.observer.sent(this.message.type(), this.packet.length);
+			return true;
+		}
+
+		@Override
+		public void complete() {
+			if (this.result == null) {
+				PacketSender.this.observer.dropped(DropReason.UNRESOLVABLE);
+				this.result = SendResult.UNRESOLVABLE;
+			}
+			complete(this.result);
+			if (this.wasReportedSent && this.result != SendResult.SENT) {
+				PacketSender.this.undeliverable.accept(this.to, this.result);
+			}
+		}
+
+		private void complete(SendResult outcome) {
+			if (this.done != null) {
+				this.done.complete(outcome);
+			}
+		}
+
+		/** Returns the result so far. A later failure is reported to the protocol. */
+		SendResult initialResult() {
+			this.wasReportedSent = this.result == null;
+			return (this.result != null) ? this.result : SendResult.SENT;
+		}
+
+	}
+
+	/**
+	 * Sends a message to all addresses of the recipient, and reports a refusal only if
+	 * every address refuses it. Otherwise the recipient could still be running at another
+	 * address.
+	 */
+	private final class RefusalProbe extends MultiAddressSend {
+
+		private final Runnable onRefused;
+
+		/**
+		 * The number of addresses that have not refused, plus one until all addresses are
+		 * known.
+		 */
+		private int remaining = 1;
+
+		RefusalProbe(MemberUri to, Message message, byte[] packet, Runnable onRefused) {
+			super(to, message, packet);
+			this.onRefused = onRefused;
+		}
+
+		@Override
+		public void sendTo(InetSocketAddress address) {
+			this.remaining++;
+			if (PacketSender.this.tcpFallback.probeRefusal(nextPacket(), address,
+					retryablePing(this.to, this.message, this.packet), this::complete)) {
+				PacketSender.this.observer.sent(this.message.type(), this.packet.length);
+			}
+		}
+
+		@Override
+		public void complete() {
+			this.remaining--;
+			if (this.remaining == 0) {
+				this.onRefused.run();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,107 @@
+package io.membership.node.transport;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.Stranger;
+import io.membership.support.BoundedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the most recent senders whose packets were rejected, because they could not be
+ * decoded or came from another cluster. Thread-safe.
+ */
+public final class RejectedSenderTracker {
+
+	/**
+	 * More senders than this indicate a flood, for which a longer list would not help.
+	 */
+	static final int MAX_SENDERS = 50;
+
+	/**
+	 * How long a silent sender stays listed. A node with a wrong key keeps retrying, so
+	 * it stays in the list.
+	 */
+	static final Duration RETENTION = Duration.ofHours(1);
+
+	private final Supplier<Instant> clock;
+
+	private final Map<MemberUri, Stranger> senders = new BoundedMap<>(MAX_SENDERS);
+
+	public RejectedSenderTracker(Supplier<Instant> clock) {
+		this.clock = clock;
+	}
+
+	/** Records a packet that could not be decrypted or decoded. */
+	void recordUnreadable(InetSocketAddress from, DropReason reason) {
+		add(MemberUri.of(from), reason, null);
+	}
+
+	/**
+	 * Records a packet from a member of another cluster.
+	 * @param clusterName the name of that cluster, if known
+	 */
+	void recordOtherCluster(MemberUri uri, @Nullable String clusterName) {
+		add(uri, DropReason.OTHER_CLUSTER, clusterName);
+	}
+
+	/** Records a valid packet, which shows that its sender now has the right key. */
+	synchronized void recordValid(InetSocketAddress from) {
+		if (!this.senders.isEmpty()) {
+			forget(MemberUri.of(from), (sender) -> sender.reason() != DropReason.OTHER_CLUSTER);
+		}
+	}
+
+	/**
+	 * Removes an alive member from the list, by its URI and by its resolved address.
+	 */
+	public synchronized void recordAlive(MemberUri member, Function<MemberUri, @Nullable InetSocketAddress> addresses) {
+		if (!this.senders.isEmpty()) {
+			forget(member, (sender) -> true);
+			InetSocketAddress address = addresses.apply(member);
+			if (address != null) {
+				recordValid(address);
+			}
+		}
+	}
+
+	/**
+	 * Removes a sender, and all senders on its host that sent a single packet. A member
+	 * that gets no ACK retries from a new port each time, which creates such entries.
+	 */
+	private void forget(MemberUri uri, Predicate<Stranger> condition) {
+		Stranger existing = this.senders.get(uri);
+		if (existing != null && condition.test(existing)) {
+			this.senders.remove(uri);
+			this.senders.values()
+				.removeIf((other) -> other.datagrams() == 1 && other.reason() != DropReason.OTHER_CLUSTER
+						&& other.uri().host().equals(uri.host()));
+		}
+	}
+
+	private synchronized void add(MemberUri uri, DropReason reason, @Nullable String clusterName) {
+		Stranger previous = this.senders.remove(uri);
+		long packets = (previous != null) ? previous.datagrams() + 1 : 1;
+		this.senders.put(uri, new Stranger(uri, reason, clusterName, packets, this.clock.get()));
+	}
+
+	/** Returns the rejected senders of the last hour, most recent first. */
+	public synchronized List<Stranger> all() {
+		Instant cutoff = this.clock.get().minus(RETENTION);
+		this.senders.values().removeIf((sender) -> sender.lastHeard().isBefore(cutoff));
+		List<Stranger> all = new ArrayList<>(this.senders.values());
+		Collections.reverse(all);
+		return List.copyOf(all);
+	}
+
+}

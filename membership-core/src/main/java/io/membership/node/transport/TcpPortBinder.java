@@ -1,0 +1,288 @@
+package io.membership.node.transport;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.membership.MembershipBuilder;
+import io.membership.MembershipException;
+import io.membership.MembershipTransport;
+import io.membership.net.StreamPort;
+import io.membership.swim.Cancellable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Binds and releases the TCP port with the same number as the node's UDP port. Another
+ * server may need that port, so with {@link MembershipTransport#AUTO} the node binds it
+ * as late as possible (see {@link Mode}). Confined to the protocol thread.
+ */
+public final class TcpPortBinder {
+
+	/**
+	 * Delays binding a non-default port, because the application may want the same number
+	 * for its own server.
+	 */
+	private static final Duration CUSTOM_PORT_DELAY = Duration.ofSeconds(1);
+
+	private static final Duration STARTUP_CHECK_INTERVAL = Duration.ofMillis(100);
+
+	private static final Duration DEMAND_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	private static final Logger logger = LoggerFactory.getLogger(TcpPortBinder.class);
+
+	private final MembershipTransport transport;
+
+	private final ProtocolScheduler scheduler;
+
+	private final BooleanSupplier isTarantoolMode;
+
+	private final Supplier<InetSocketAddress> udpAddress;
+
+	private final BooleanSupplier isAutoIncremented;
+
+	private final TcpDemandTracker demand;
+
+	private final StreamPort streams;
+
+	private final StreamPort.Reader reader;
+
+	private BooleanSupplier serversStarted = () -> true;
+
+	private Runnable beforeClose = () -> {
+	};
+
+	private Mode mode = Mode.UNAVAILABLE;
+
+	/** The address to bind, or {@code null} if the node does not use TCP. */
+	private @Nullable InetSocketAddress address;
+
+	private @Nullable Cancellable startupTimer;
+
+	private @Nullable Cancellable demandTimer;
+
+	private volatile boolean isBound;
+
+	private boolean isLogged;
+
+	public TcpPortBinder(MembershipTransport transport, ProtocolScheduler scheduler, BooleanSupplier isTarantoolMode,
+			Supplier<InetSocketAddress> udpAddress, BooleanSupplier isAutoIncremented, TcpDemandTracker demand,
+			StreamPort streams, StreamPort.Reader reader) {
+		this.transport = transport;
+		this.scheduler = scheduler;
+		this.isTarantoolMode = isTarantoolMode;
+		this.udpAddress = udpAddress;
+		this.isAutoIncremented = isAutoIncremented;
+		this.demand = demand;
+		this.streams = streams;
+		this.reader = reader;
+	}
+
+	/**
+	 * Sets the condition that ends {@link Mode#STARTING}. Must be called before the node
+	 * starts.
+	 */
+	public void deferUntil(BooleanSupplier condition) {
+		this.serversStarted = condition;
+	}
+
+	/** Sets the action that runs before the port and all connections are closed. */
+	void beforeClose(Runnable action) {
+		this.beforeClose = action;
+	}
+
+	/** Returns whether the port is bound, or can be bound when it is needed. */
+	boolean isAvailable() {
+		return this.mode != Mode.UNAVAILABLE;
+	}
+
+	/** Returns whether the port is bound. May be called by any thread. */
+	public boolean isBound() {
+		return this.isBound;
+	}
+
+	/** Binds or releases the port if the UDP address or the options have changed. */
+	public void update() {
+		boolean isWanted = this.transport == MembershipTransport.TCP
+				|| (this.transport == MembershipTransport.AUTO && !this.isTarantoolMode.getAsBoolean());
+		InetSocketAddress wanted = isWanted ? this.udpAddress.get() : null;
+		if (Objects.equals(wanted, this.address)) {
+			return;
+		}
+		release();
+		this.address = wanted;
+		this.isLogged = false;
+		if (wanted == null) {
+			enterMode(Mode.UNAVAILABLE);
+		}
+		else if (this.transport == MembershipTransport.TCP) {
+			enterMode(Mode.PERMANENT);
+			bind();
+		}
+		else {
+			enterMode(Mode.STARTING);
+			awaitServers();
+		}
+	}
+
+	/** Records that a peer did not answer a PING by UDP in time. */
+	void udpTimedOut(InetSocketAddress peer) {
+		if (followsDemand()) {
+			this.demand.udpTimedOut(peer);
+			if (!this.isBound) {
+				checkDemand();
+			}
+		}
+	}
+
+	/** Records that a peer answered a PING by UDP. */
+	void udpAnswered(InetSocketAddress peer) {
+		if (followsDemand() && this.demand.udpAnswered(peer) && this.isBound) {
+			// Releasing closes connections, so it must not happen while a packet is read
+			checkDemandIn(Duration.ZERO);
+		}
+	}
+
+	/**
+	 * Binds the port before a packet is sent by TCP, because the peer answers on a
+	 * connection of its own.
+	 * @return whether the port is bound
+	 */
+	boolean requireFor(InetSocketAddress peer) {
+		if (followsDemand()) {
+			this.demand.sentByTcp(peer);
+			if (!this.isBound) {
+				checkDemand();
+			}
+		}
+		return this.isBound;
+	}
+
+	private void awaitServers() {
+		if (this.serversStarted.getAsBoolean()) {
+			this.startupTimer = this.scheduler.schedule(isDefaultPort() ? Duration.ZERO : CUSTOM_PORT_DELAY,
+					this::endStartup);
+		}
+		else {
+			this.startupTimer = this.scheduler.schedule(STARTUP_CHECK_INTERVAL, this::awaitServers);
+		}
+	}
+
+	private void endStartup() {
+		if (this.isAutoIncremented.getAsBoolean()) {
+			this.mode = Mode.ON_DEMAND;
+			checkDemand();
+		}
+		else {
+			enterMode(Mode.PERMANENT);
+			bind();
+		}
+	}
+
+	private boolean followsDemand() {
+		return this.mode == Mode.STARTING || this.mode == Mode.ON_DEMAND;
+	}
+
+	private void checkDemand() {
+		if ((this.mode == Mode.STARTING) ? this.demand.isCertain() : this.demand.isLikely()) {
+			checkDemandIn(DEMAND_CHECK_INTERVAL);
+			bind();
+		}
+		else if (this.isBound) {
+			release();
+		}
+	}
+
+	private void checkDemandIn(Duration delay) {
+		cancel(this.demandTimer);
+		this.demandTimer = this.scheduler.schedule(delay, this::checkDemand);
+	}
+
+	/** Enters a mode, and discards the timers and the demand of the previous one. */
+	private void enterMode(Mode next) {
+		this.mode = next;
+		cancel(this.startupTimer);
+		cancel(this.demandTimer);
+		this.demand.clear();
+	}
+
+	/**
+	 * Binds the port. A failure is not retried, so that the server that owns the port can
+	 * bind it again after a restart.
+	 */
+	private void bind() {
+		if (this.isBound) {
+			return;
+		}
+		InetSocketAddress own = this.udpAddress.get();
+		try {
+			this.streams.listen(own, this.reader);
+		}
+		catch (IOException ex) {
+			if (this.transport == MembershipTransport.TCP) {
+				throw new MembershipException("membership.transport is tcp, but TCP port " + own.getPort()
+						+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
+			}
+			enterMode(Mode.UNAVAILABLE);
+			logger.info("This node uses UDP only, because TCP port {} cannot be bound: {}", own.getPort(),
+					ex.getMessage());
+			return;
+		}
+		this.isBound = true;
+		if (!this.isLogged && this.transport == MembershipTransport.AUTO && !isDefaultPort()) {
+			this.isLogged = true;
+			logger.info(
+					"Bound TCP port {} as a fallback for members that UDP cannot reach. If another server needs this port,"
+							+ " set membership.transport=udp.",
+					own.getPort());
+		}
+	}
+
+	private void release() {
+		this.beforeClose.run();
+		this.streams.close();
+		this.isBound = false;
+	}
+
+	private boolean isDefaultPort() {
+		return this.udpAddress.get().getPort() == MembershipBuilder.DEFAULT_PORT;
+	}
+
+	private static void cancel(@Nullable Cancellable timer) {
+		if (timer != null) {
+			timer.cancel();
+		}
+	}
+
+	/** Determines when the port is bound. */
+	private enum Mode {
+
+		/**
+		 * The port is never bound: the node does not use TCP, or another server owns the
+		 * port.
+		 */
+		UNAVAILABLE,
+
+		/**
+		 * The port is bound only while the need is {@linkplain TcpDemandTracker#isCertain
+		 * certain}, because the application's servers may still want to bind it.
+		 */
+		STARTING,
+
+		/**
+		 * The port is bound only while the need is {@linkplain TcpDemandTracker#isLikely
+		 * likely}. Auto-increment chose the number, which another server may need: 3301
+		 * plus 5 is MySQL's port.
+		 */
+		ON_DEMAND,
+
+		/** The port is always bound. */
+		PERMANENT
+
+	}
+
+}

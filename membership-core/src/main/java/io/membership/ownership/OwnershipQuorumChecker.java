@@ -1,0 +1,283 @@
+package io.membership.ownership;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.membership.MemberUri;
+import io.membership.message.Hash64;
+import io.membership.swim.Cancellable;
+import io.membership.swim.ProtocolState;
+import io.membership.swim.SwimProtocol;
+import io.membership.swim.state.Environment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends extra pings when the member list may be stale for longer than the handover delay,
+ * which could give a key two owners. SWIM is deliberately slow in two cases: a node with
+ * poor local health delays its suspicions, and retries of a missing seed back off. A node
+ * that participates in a job therefore pings the following members twice per protocol
+ * period:
+ * <ul>
+ * <li>The participants that it needs for its quorum. It starts such a check after a
+ * failed probe, with poor local health, or if many members are suspect. Only members that
+ * respond count, because only an ack proves that they receive this node's packets.</li>
+ * <li>Its seeds, while all of them are down. A restarted seed knows no members, and must
+ * learn about them before it claims all keys.</li>
+ * </ul>
+ * An unanswered ping never causes a suspicion, and a healthy cluster sends no extra
+ * pings. Confined to the protocol thread.
+ */
+final class OwnershipQuorumChecker {
+
+	private static final int ROUNDS_PER_PERIOD = 2;
+
+	/**
+	 * The number of ping rounds in one check. A member that responds in none of them does
+	 * not count toward the quorum.
+	 */
+	private static final int ROUNDS_PER_CHECK = 4;
+
+	/** Up to one suspect per this many members does not indicate a network partition. */
+	private static final int MEMBERS_PER_SUSPECT = 16;
+
+	/**
+	 * The number of periods without an ack that triggers a check. It exceeds the gap that
+	 * occurs when a node without extensions probes itself twice in a row.
+	 */
+	private static final double UNANSWERED_PERIODS = 3.25;
+
+	/**
+	 * The maximum number of members to ping. In a larger cluster, they serve as a sample.
+	 */
+	private static final int MAX_PING_TARGETS = 128;
+
+	/**
+	 * The number of pings per round after the quorum is lost. Each ack from the previous
+	 * round allows this many additional pings.
+	 */
+	private static final int SLOW_START_PINGS = 4;
+
+	/**
+	 * The number of participants that ping the seeds. One is not enough, because it may
+	 * be slow or have different seeds.
+	 */
+	private static final int SEED_PINGERS = 3;
+
+	/**
+	 * The delay after a seed responds. A seed that responds but stays missing is a member
+	 * that advertises a different URI.
+	 */
+	private static final Duration DELAY_AFTER_SEED_ACK = Duration.ofSeconds(30);
+
+	private final OwnershipRegistry registry;
+
+	private final Environment environment;
+
+	private final SwimProtocol protocol;
+
+	private final Set<MemberUri> responders = new LinkedHashSet<>();
+
+	/** The number of rounds in the current check, or 0 between checks. */
+	private int rounds;
+
+	private long roundStartNanos;
+
+	/** The number of members that have responded since the last round. */
+	private int recentAcks;
+
+	private boolean hasProbeFailed;
+
+	private int seedPings;
+
+	private long seedsDueNanos;
+
+	private @Nullable Cancellable timer;
+
+	OwnershipQuorumChecker(OwnershipRegistry registry, Environment environment, SwimProtocol protocol) {
+		this.registry = registry;
+		this.environment = environment;
+		this.protocol = protocol;
+		this.seedsDueNanos = environment.nanoTime();
+	}
+
+	/** Starts the timer when this node first participates in a job. */
+	void start() {
+		if (this.timer == null) {
+			scheduleRound();
+		}
+	}
+
+	void onProbeFailed() {
+		this.hasProbeFailed = true;
+	}
+
+	private void scheduleRound() {
+		Cancellable previous = this.timer;
+		this.timer = this.environment.schedule(Duration.ofNanos(this.registry.handoverNanos() / ROUNDS_PER_PERIOD),
+				this::runRound);
+		if (previous != null) {
+			previous.cancel();
+		}
+	}
+
+	private void runRound() {
+		scheduleRound();
+		if (this.rounds > 0) {
+			evaluateQuorums();
+		}
+		if (this.rounds > 0 || mayBePartitioned()) {
+			pingMembers();
+		}
+		pingSeed();
+	}
+
+	private boolean mayBePartitioned() {
+		return this.hasProbeFailed || isProbingSlowly() || hasManySuspects()
+				|| this.registry.ownerships().stream().anyMatch(RendezvousOwnership::isQuorumLost);
+	}
+
+	/**
+	 * Returns whether local health has lengthened the protocol period, or no other member
+	 * has acknowledged a probe for several periods.
+	 */
+	private boolean isProbingSlowly() {
+		ProtocolState state = this.protocol.state();
+		long period = this.registry.handoverNanos();
+		return state.periodNanos() > period
+				|| this.environment.nanoTime() - state.answeredNanos() > UNANSWERED_PERIODS * period;
+	}
+
+	/**
+	 * Returns whether many candidates are suspect. This reveals a partition even if this
+	 * node happens to probe only members on its own side.
+	 */
+	private boolean hasManySuspects() {
+		OwnerCandidate[] candidates = this.registry.candidates();
+		int suspects = 0;
+		for (OwnerCandidate candidate : candidates) {
+			suspects += (candidate.liveness() == OwnerCandidate.Liveness.SUSPECTED) ? 1 : 0;
+		}
+		return suspects > candidates.length / MEMBERS_PER_SUSPECT;
+	}
+
+	private void evaluateQuorums() {
+		for (RendezvousOwnership ownership : this.registry.ownerships()) {
+			if (progressOf(ownership).missingAcks() <= 0) {
+				ownership.onQuorumConfirmed(this.roundStartNanos);
+			}
+			else if (this.rounds == ROUNDS_PER_CHECK) {
+				ownership.quorumLost();
+			}
+		}
+		this.rounds %= ROUNDS_PER_CHECK;
+	}
+
+	/**
+	 * Sends one round of pings. The first round pings only as many members as the quorum
+	 * needs, and later rounds ping all members that have not responded. A node that has
+	 * lost its quorum owns no keys and is not in a hurry, so it uses a slow start in case
+	 * the network is congested.
+	 */
+	private void pingMembers() {
+		if (this.rounds++ == 0) {
+			this.hasProbeFailed = false;
+			this.responders.clear();
+		}
+		this.roundStartNanos = this.environment.nanoTime();
+		Set<MemberUri> pinged = new HashSet<>();
+		for (RendezvousOwnership ownership : this.registry.ownerships()) {
+			Progress progress = progressOf(ownership);
+			if (progress.missingAcks() > 0 && progress.missingAcks() <= progress.pending().size()) {
+				long limit = (this.rounds == 1) ? progress.missingAcks() : MAX_PING_TARGETS;
+				if (ownership.isQuorumLost()) {
+					limit = Math.min(limit, SLOW_START_PINGS * (1L + this.recentAcks));
+					Collections.rotate(progress.pending(),
+							this.environment.random().nextInt(progress.pending().size()));
+				}
+				progress.pending().stream().limit(limit).filter(pinged::add).forEach(this::ping);
+			}
+		}
+		this.recentAcks = 0;
+	}
+
+	/**
+	 * Pings a member directly, and in later rounds also indirectly. A member that is
+	 * reachable only indirectly is still alive and counts toward the quorum.
+	 */
+	private void ping(MemberUri member) {
+		Runnable onAck = () -> this.recentAcks += this.responders.add(member) ? 1 : 0;
+		this.protocol.call(member, member, onAck);
+		if (this.rounds > ROUNDS_PER_CHECK / 2 && !this.responders.isEmpty()) {
+			int indirectProber = this.environment.random().nextInt(this.responders.size());
+			this.protocol.call(member, List.copyOf(this.responders).get(indirectProber), onAck);
+		}
+	}
+
+	/**
+	 * Computes the progress of the check for one job. Each node orders the members
+	 * differently, which spreads the pings across the cluster.
+	 */
+	private Progress progressOf(RendezvousOwnership ownership) {
+		long needed = ownership.othersNeeded();
+		if (needed <= 0) {
+			return new Progress(List.of(), 0);
+		}
+		long self = RendezvousHashing.memberHash(this.registry.self());
+		List<OwnerCandidate> others = ownership.others();
+		List<MemberUri> pending = new ArrayList<>(others.stream()
+			.sorted(Comparator.comparingLong((other) -> Hash64.fold(other.hash(), self)))
+			.limit(MAX_PING_TARGETS)
+			.map(OwnerCandidate::uri)
+			.toList());
+		if (others.size() > MAX_PING_TARGETS) {
+			needed = (needed * MAX_PING_TARGETS + others.size() - 1) / others.size();
+		}
+		int listed = pending.size();
+		pending.removeAll(this.responders);
+		return new Progress(pending, needed - (listed - pending.size()));
+	}
+
+	/**
+	 * Pings one missing seed per round, in round-robin order. That is fast enough,
+	 * because a restarted node with several seeds waits for the other seeds before it
+	 * claims keys.
+	 */
+	private void pingSeed() {
+		List<MemberUri> seeds = this.protocol.lostSeeds();
+		long now = this.environment.nanoTime();
+		if (seeds.isEmpty()) {
+			this.seedsDueNanos = now;
+		}
+		else if (now - this.seedsDueNanos >= 0 && isSeedPinger()) {
+			MemberUri seed = seeds.get(Math.floorMod(this.seedPings++, seeds.size()));
+			this.protocol.call(seed, seed, () -> this.seedsDueNanos = now + DELAY_AFTER_SEED_ACK.toNanos());
+		}
+	}
+
+	private boolean isSeedPinger() {
+		long self = RendezvousHashing.memberHash(this.registry.self());
+		boolean participates = false;
+		int rank = 0;
+		for (OwnerCandidate candidate : this.registry.candidates()) {
+			participates |= candidate.hash() == self;
+			rank += (candidate.liveness() == OwnerCandidate.Liveness.ALIVE && candidate.hash() < self) ? 1 : 0;
+		}
+		return participates && rank < SEED_PINGERS;
+	}
+
+	/**
+	 * The progress of the quorum check for one job.
+	 *
+	 * @param pending the participants that have not responded
+	 * @param missingAcks the number of acks that are still needed
+	 */
+	private record Progress(List<MemberUri> pending, long missingAcks) {
+	}
+
+}

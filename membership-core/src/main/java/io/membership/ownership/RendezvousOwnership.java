@@ -1,0 +1,311 @@
+package io.membership.ownership;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+import io.membership.MemberUri;
+import io.membership.Ownership;
+import io.membership.OwnershipListener;
+import io.membership.message.Hash64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Ownership} of one job. It selects owners with rendezvous hashing, and
+ * applies the quorum and the handover delay (one protocol period in which a moving key
+ * has no owner). Thread-safe.
+ */
+final class RendezvousOwnership implements Ownership {
+
+	private final OwnershipRegistry registry;
+
+	private final long hash;
+
+	private final int id;
+
+	private volatile int minimumMembers = 1;
+
+	/** This node's weight, or 0 if it does not participate. */
+	private volatile int weight;
+
+	/** The time at which this node announced its weight or regained its quorum. */
+	private volatile long sinceNanos;
+
+	/**
+	 * Whether too few members responded to the last check by
+	 * {@link OwnershipQuorumChecker}.
+	 */
+	private volatile boolean quorumLost;
+
+	private final List<OwnershipListener> listeners = new CopyOnWriteArrayList<>();
+
+	/**
+	 * The {@link #assignmentHash} that listeners were last notified of, or {@code null}
+	 * to force a notification.
+	 */
+	private final AtomicReference<@Nullable Long> notifiedHash = new AtomicReference<>();
+
+	private volatile @Nullable PartialHash partialHash;
+
+	RendezvousOwnership(OwnershipRegistry registry, String name) {
+		this.registry = registry;
+		this.hash = Hash64.of(name);
+		this.id = JobWeights.jobId(this.hash);
+	}
+
+	@Override
+	public boolean isMine(String key) {
+		OwnerCandidate winner = winner(key);
+		return winner != null && this.registry.isLocal(winner);
+	}
+
+	@Override
+	public boolean isSettled() {
+		long now = this.registry.nanoTime();
+		long handover = this.registry.handoverNanos();
+		int live = 0;
+		int quorumCount = 0;
+		for (OwnerCandidate candidate : this.registry.candidates()) {
+			if (isLiveParticipant(candidate)) {
+				if (!mayOwnKeys(candidate, now, handover)) {
+					return false;
+				}
+				live++;
+				quorumCount += countsTowardQuorum(candidate, now, handover) ? 1 : 0;
+			}
+		}
+		return this.registry.isMemberListCurrent(now, handover)
+				&& (quorumCount >= this.minimumMembers || live < this.minimumMembers);
+	}
+
+	/** Returns whether the candidate is alive and participates in this job. */
+	private boolean isLiveParticipant(OwnerCandidate candidate) {
+		return candidate.liveness() == OwnerCandidate.Liveness.ALIVE && candidate.weights().weight(this.id) > 0;
+	}
+
+	@Override
+	public Optional<MemberUri> owner(String key) {
+		OwnerCandidate winner = winner(key);
+		return (winner != null) ? winner.optionalUri() : Optional.empty();
+	}
+
+	/** Returns the owner of a key, or {@code null} if it currently has none. */
+	private @Nullable OwnerCandidate winner(String key) {
+		long now = this.registry.nanoTime();
+		long handover = this.registry.handoverNanos();
+		long hashedKey = RendezvousHashing.keyHash(this.hash, key);
+		OwnerCandidate winner = null;
+		long highest = 0;
+		int settled = 0;
+		for (OwnerCandidate candidate : this.registry.candidates()) {
+			int weight = candidate.weights().weight(this.id);
+			if (weight > 0 && candidate.mayOwn(now, handover)) {
+				long score = RendezvousHashing.score(candidate.hash(), weight, hashedKey);
+				if (winner == null || Long.compareUnsigned(score, highest) > 0) {
+					winner = candidate;
+					highest = score;
+				}
+				settled += countsTowardQuorum(candidate, now, handover) ? 1 : 0;
+			}
+		}
+		return (winner != null && hasQuorum(settled) && mayOwnKeys(winner, now, handover)) ? winner : null;
+	}
+
+	private boolean hasQuorum(int quorumCount) {
+		return quorumCount >= this.minimumMembers && !(this.quorumLost && othersNeeded() > 0);
+	}
+
+	/**
+	 * Returns whether the candidate may own the keys for which it has the highest score.
+	 * Otherwise those keys temporarily have no owner.
+	 */
+	private boolean mayOwnKeys(OwnerCandidate winner, long now, long handover) {
+		return winner.liveness() != OwnerCandidate.Liveness.GONE
+				&& (!this.registry.isLocal(winner) || isReady(winner, now, handover));
+	}
+
+	/** Returns whether the candidate counts toward the quorum. */
+	private boolean countsTowardQuorum(OwnerCandidate candidate, long now, long handover) {
+		return candidate.isSettled(now, handover) || this.registry.isLocal(candidate);
+	}
+
+	/**
+	 * Returns whether other members have had time to learn that this node is alive and
+	 * participates.
+	 */
+	private boolean isReady(OwnerCandidate local, long now, long handover) {
+		return this.weight > 0 && now - this.sinceNanos >= handover && local.isSettled(now, handover)
+				&& this.registry.isMemberListCurrent(now, handover);
+	}
+
+	@Override
+	public List<MemberUri> owners(String key, int count) {
+		long hashedKey = RendezvousHashing.keyHash(this.hash, key);
+		record ScoredMember(MemberUri member, long score) {
+		}
+		List<ScoredMember> scores = new ArrayList<>();
+		for (OwnerCandidate candidate : this.registry.candidates()) {
+			int weight = candidate.weights().weight(this.id);
+			if (weight > 0 && candidate.liveness() != OwnerCandidate.Liveness.GONE) {
+				scores.add(new ScoredMember(candidate.uri(),
+						RendezvousHashing.score(candidate.hash(), weight, hashedKey)));
+			}
+		}
+		Comparator<ScoredMember> lowestFirst = (one, other) -> Long.compareUnsigned(one.score, other.score);
+		return scores.stream().sorted(lowestFirst.reversed()).limit(count).map(ScoredMember::member).toList();
+	}
+
+	@Override
+	public void takePart(int weight) {
+		if (weight < 1 || weight > MAX_WEIGHT) {
+			throw new IllegalArgumentException("Weight " + weight + " is not in the range 1 to " + MAX_WEIGHT);
+		}
+		synchronized (this) {
+			if (weight != this.weight || !this.registry.isAnnounced(this.id, weight)) {
+				this.sinceNanos = this.registry.nanoTime();
+				this.registry.announce(this.id, weight);
+				this.weight = weight;
+			}
+		}
+	}
+
+	@Override
+	public synchronized void withdraw() {
+		if (this.weight > 0) {
+			this.weight = 0;
+			this.registry.announce(this.id, 0);
+		}
+	}
+
+	@Override
+	public void setMinimumMembers(int minimum) {
+		this.minimumMembers = minimum;
+	}
+
+	/** Returns the number of other participants that must respond for the quorum. */
+	int othersNeeded() {
+		return (this.weight > 0) ? Math.max(1, this.minimumMembers) - 1 : 0;
+	}
+
+	/** Returns the other participants that are alive. */
+	List<OwnerCandidate> others() {
+		return Arrays.stream(this.registry.candidates())
+			.filter((candidate) -> isLiveParticipant(candidate) && !this.registry.isLocal(candidate))
+			.toList();
+	}
+
+	/** Records that too few participants responded. */
+	void quorumLost() {
+		this.quorumLost = true;
+	}
+
+	/**
+	 * Records that enough participants responded. If the quorum was lost before, the
+	 * handover delay restarts, because other members may own this node's keys.
+	 */
+	void onQuorumConfirmed(long pingNanos) {
+		if (this.quorumLost && othersNeeded() > 0 && pingNanos - this.sinceNanos > 0) {
+			this.sinceNanos = pingNanos;
+		}
+		this.quorumLost = false;
+	}
+
+	boolean isQuorumLost() {
+		return this.quorumLost;
+	}
+
+	@Override
+	public void addListener(OwnershipListener listener) {
+		if (!hasListener(listener)) {
+			this.listeners.add(listener);
+			this.notifiedHash.set(null);
+		}
+	}
+
+	@Override
+	public void removeListener(OwnershipListener listener) {
+		this.listeners.remove(listener);
+	}
+
+	boolean hasListener(OwnershipListener listener) {
+		return this.listeners.contains(listener);
+	}
+
+	/**
+	 * Notifies the listeners if the owners may have changed, and returns whether it did.
+	 */
+	boolean checkOwners(Consumer<Runnable> executor) {
+		if (this.listeners.isEmpty()) {
+			return false;
+		}
+		Long assignmentHash = assignmentHash();
+		boolean changed = !assignmentHash.equals(this.notifiedHash.getAndSet(assignmentHash));
+		if (changed) {
+			this.listeners.forEach((listener) -> executor.accept(new OwnershipNotification(this, listener)));
+		}
+		return changed;
+	}
+
+	/**
+	 * Returns a hash of the current key assignment. While this hash is unchanged, every
+	 * key keeps its owner. Without a quorum the hash is inverted, so it still changes
+	 * with the set of participants.
+	 */
+	private long assignmentHash() {
+		long now = this.registry.nanoTime();
+		long handover = this.registry.handoverNanos();
+		OwnerCandidate[] candidates = this.registry.candidates();
+		PartialHash others = this.partialHash;
+		if (others == null || others.candidates != candidates || others.handover != handover
+				|| now - others.untilNanos >= 0) {
+			others = partialHash(candidates, now, handover);
+			this.partialHash = others;
+		}
+		OwnerCandidate local = others.local;
+		long sum = others.sum + ((local != null) ? hashTerm(local, now, handover) : 0);
+		return hasQuorum(others.quorumCount) ? sum : ~sum;
+	}
+
+	private PartialHash partialHash(OwnerCandidate[] candidates, long now, long handover) {
+		MemberUri self = this.registry.self();
+		OwnerCandidate local = null;
+		long sum = 0;
+		int quorumCount = 0;
+		long validNanos = Long.MAX_VALUE / 2;
+		for (OwnerCandidate candidate : candidates) {
+			if (candidate.weights().weight(this.id) > 0 && candidate.mayOwn(now, handover)) {
+				if (candidate.uri().equals(self)) {
+					local = candidate;
+				}
+				else {
+					sum += hashTerm(candidate, now, handover);
+				}
+				quorumCount += countsTowardQuorum(candidate, now, handover) ? 1 : 0;
+				long unsettled = candidate.sinceNanos() + handover - now;
+				validNanos = (unsettled > 0) ? Math.min(validNanos, unsettled) : validNanos;
+			}
+		}
+		return new PartialHash(candidates, handover, now + validNanos, sum, quorumCount, local);
+	}
+
+	private long hashTerm(OwnerCandidate candidate, long now, long handover) {
+		int weight = candidate.weights().weight(this.id);
+		return Hash64.fold(candidate.hash(), mayOwnKeys(candidate, now, handover) ? weight : -weight);
+	}
+
+	/**
+	 * The other members' contribution to {@link #assignmentHash}, which is cached because
+	 * the hash is checked after every packet. It is valid until a candidate changes or a
+	 * handover delay ends.
+	 */
+	@SuppressWarnings("ArrayRecordComponent") // The array is compared only by identity
+	private record PartialHash(OwnerCandidate[] candidates, long handover, long untilNanos, long sum, int quorumCount,
+			@Nullable OwnerCandidate local) {
+	}
+
+}

@@ -1,0 +1,411 @@
+package io.membership.publication;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.EventRejectedException;
+import io.membership.InvalidPayloadException;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.PublishedEvent;
+import io.membership.message.Message;
+import io.membership.message.PacketSizeValidator;
+import io.membership.message.Payload;
+import io.membership.message.Publication;
+import io.membership.message.RumorSupplement;
+import io.membership.message.WireFormat;
+import io.membership.swim.PublicationBridge;
+import io.membership.swim.SwimProtocol;
+import io.membership.swim.probe.ReplayProtection.Verdict;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.PauseAwareClock;
+
+/**
+ * Broadcasts application events to all members by gossip, and delivers received events to
+ * this node's listeners. The origin sends an event to many members, or to all members in
+ * a small cluster. Each member that receives a new event immediately forwards it to a few
+ * more. Members that miss an event recover it through the offers of
+ * {@link RecentEventAdvertiser}.
+ * <p>
+ * Events never share a packet with membership rumors, and pending rumors are sent first,
+ * so events cannot delay failure detection.
+ */
+public final class EventBroadcaster implements PublicationBridge.Overlay {
+
+	private static final int ORIGIN_FANOUT = 32;
+
+	private static final int FORWARD_FANOUT = 4;
+
+	/**
+	 * The fanout while this node is leaving. It is large because members cannot request a
+	 * retransmission afterwards.
+	 */
+	private static final int LEAVE_FANOUT = 256;
+
+	/**
+	 * The minimum interval between sends. Events within the interval are batched, so a
+	 * burst does not overflow the recipients' receive buffers.
+	 */
+	private static final Duration SEND_INTERVAL = Duration.ofMillis(10);
+
+	private static final Duration DELAY_FOR_RUMORS = Duration.ofMillis(1);
+
+	/**
+	 * The name of cache eviction events. They have low priority, because their publisher
+	 * retries after a rejection.
+	 */
+	private static final String CACHE_EVICTION_EVENT = "membership.cache";
+
+	private final PublicationBridge cluster;
+
+	private final Environment environment;
+
+	private final EventRateLimiter rateLimiter = new EventRateLimiter(this::uptime);
+
+	private final EventDeduplicator deduplicator = new EventDeduplicator(this::uptime);
+
+	private final EventSequenceGenerator sequence;
+
+	private final EventRetransmissionBuffer buffer;
+
+	private final EventBatcher batcher;
+
+	private final RecentEventAdvertiser advertiser;
+
+	private final MissedEventRequester requester;
+
+	private final EventRetransmitter retransmitter;
+
+	/** The ids of the local events that have not been sent yet. */
+	private final Set<Long> unsentLocal = new LinkedHashSet<>(0);
+
+	/** The ids of the received events that have not been forwarded yet. */
+	private final Queue<Long> unforwarded = new ArrayDeque<>(0);
+
+	private final PauseAwareClock.Timer sendTimer;
+
+	private long startNanos;
+
+	/** The uptime at which the next packets may be sent. */
+	private long nextSendUptime;
+
+	public EventBroadcaster(PublicationBridge cluster) {
+		this.cluster = cluster;
+		this.environment = cluster.environment();
+		this.sequence = new EventSequenceGenerator(this.environment, cluster.bootId());
+		this.buffer = new EventRetransmissionBuffer(cluster.clock()::nanoTime, this.unsentLocal::contains);
+		this.batcher = new EventBatcher(cluster);
+		MtuBlackHoleDetector blackHoleDetector = new MtuBlackHoleDetector(cluster);
+		this.requester = new MissedEventRequester(cluster, this.deduplicator, this.batcher, blackHoleDetector);
+		this.retransmitter = new EventRetransmitter(cluster, this.buffer, this.batcher, blackHoleDetector);
+		this.advertiser = new RecentEventAdvertiser(cluster, this.buffer, this.deduplicator, this.batcher,
+				this.retransmitter);
+		this.sendTimer = cluster.clock().timer();
+	}
+
+	/**
+	 * Returns the broadcaster of a protocol that was created with this class as its
+	 * overlay.
+	 */
+	public static EventBroadcaster of(SwimProtocol protocol) {
+		return (EventBroadcaster) protocol.overlay();
+	}
+
+	@Override
+	public void start() {
+		this.startNanos = this.environment.nanoTime();
+	}
+
+	private long uptime() {
+		return this.environment.nanoTime() - this.startNanos;
+	}
+
+	// Publishing
+
+	/**
+	 * Publishes an event to all other members.
+	 * @param content the encoded name and value of the event
+	 * @throws InvalidPayloadException if the event does not fit in one packet
+	 * @throws EventRejectedException if this node is not running, gossip is disabled, or
+	 * the rate limit is exceeded
+	 */
+	public void publish(Payload content) {
+		if (!this.cluster.enter()) {
+			throw new EventRejectedException("This node is not running");
+		}
+		try {
+			checkFits(content, this.cluster.self().uri(), this.environment.format(), this.cluster.settings());
+			admit(content);
+		}
+		catch (InvalidPayloadException | EventRejectedException ex) {
+			this.environment.observer().eventRefused();
+			throw ex;
+		}
+		store(this.sequence.next(this.cluster.self(), content), 0, this.unsentLocal);
+		this.environment.observer().eventPublished();
+		flush();
+	}
+
+	/**
+	 * Checks that an event fits in one packet, regardless of its age and of which member
+	 * forwards it.
+	 * @throws InvalidPayloadException if the event is too large
+	 */
+	public static void checkFits(Payload content, MemberUri self, WireFormat format, MembershipOptions options) {
+		Publication worstCase = new Publication(self, RumorSupplement.MAX_BOOT_ID, Integer.MAX_VALUE,
+				EventRetransmissionBuffer.MAX_AGE.toMillis(), content);
+		PacketSizeValidator.check("event " + content.toMap().keySet(),
+				new Message.Published(PacketSizeValidator.longestPeerUri(self), List.of(worstCase), List.of()), format,
+				options);
+	}
+
+	private void admit(Payload content) {
+		if (!this.cluster.settings().uses(MembershipExtension.GOSSIP)) {
+			throw new EventRejectedException(
+					"Events require the gossip extension, which is disabled on this node. Enable membership.extensions.gossip");
+		}
+		if (!this.rateLimiter.tryAcquireLocal(this.cluster.aliveCount(),
+				content.toMap().containsKey(CACHE_EVICTION_EVENT))) {
+			throw new EventRejectedException(
+					"Too many events: the whole cluster may publish " + EventRateLimiter.PER_SECOND
+							+ " events per second, in bursts of up to " + EventRateLimiter.MAX_BURST);
+		}
+	}
+
+	private void store(Publication publication, long age, Collection<Long> sendQueue) {
+		sendQueue.add(publication.id());
+		this.deduplicator.markSeen(publication);
+		this.buffer.add(publication, age, this.environment.format(), this.cluster.settings().maxPacketSize());
+		this.advertiser.restartEagerRounds();
+	}
+
+	// Sending
+
+	private void flush() {
+		if (this.sendTimer.isScheduled() || (this.unsentLocal.isEmpty() && this.unforwarded.isEmpty())) {
+			return;
+		}
+		long wait = this.nextSendUptime - uptime();
+		if (wait > 0 || this.cluster.areRumorsDue()) {
+			this.sendTimer.schedule((wait > 0) ? Duration.ofNanos(wait) : DELAY_FOR_RUMORS, this::flush);
+			return;
+		}
+		this.nextSendUptime = uptime() + SEND_INTERVAL.toNanos();
+		try {
+			sendBatch(ORIGIN_FANOUT, this.unsentLocal, false);
+			sendBatch(FORWARD_FANOUT, this.unforwarded, false);
+		}
+		finally {
+			if (!this.unsentLocal.isEmpty() || !this.unforwarded.isEmpty()) {
+				this.sendTimer.schedule(SEND_INTERVAL, this::flush);
+			}
+		}
+	}
+
+	/**
+	 * Sends unsent and very recent local events to many members before this node leaves.
+	 * A recipient may be holding back such an event until this node answers a replay
+	 * challenge, which will no longer happen.
+	 */
+	@Override
+	public void leave() {
+		Set<Long> last = new LinkedHashSet<>(this.buffer.idsFrom(this.cluster.self().uri(),
+				this.cluster.replayProtection().retryInterval().multipliedBy(4)));
+		last.addAll(this.unsentLocal);
+		while (!last.isEmpty()) {
+			sendBatch(LEAVE_FANOUT, last, true);
+		}
+	}
+
+	/**
+	 * Sends one packet to random members. A local event that has become too old or too
+	 * large before it was sent is counted as refused.
+	 * @param ids the events to send. This method removes the events that it sends or
+	 * discards.
+	 * @param isLast whether no retransmission can follow, in which case the packet must
+	 * stay small
+	 */
+	private void sendBatch(int fanout, Collection<Long> ids, boolean isLast) {
+		if (ids.isEmpty()) {
+			return;
+		}
+		EventBatcher.Batch batch = this.batcher.newBatch(this.cluster.selectRecipients(fanout, new ArrayList<>()),
+				isLast);
+		for (Iterator<Long> waiting = ids.iterator(); waiting.hasNext();) {
+			long id = waiting.next();
+			Publication publication = this.buffer.get(id);
+			boolean added = publication != null && batch.add(publication);
+			if (publication != null && !added && !batch.isEmpty()) {
+				break;
+			}
+			if (!added && this.unsentLocal.contains(id)) {
+				this.environment.observer().eventRefused();
+			}
+			waiting.remove();
+		}
+		batch.send();
+	}
+
+	// Receiving
+
+	/**
+	 * Handles an event message. Events and requests from non-members are ignored, because
+	 * the sender may belong to another cluster.
+	 */
+	@Override
+	public boolean receive(MemberUri sender, Message message) {
+		if (message instanceof Message.Published events) {
+			if (this.cluster.isMember(sender)) {
+				receiveEvents(sender, events.published());
+			}
+		}
+		else if (message instanceof Message.EventOffer offer) {
+			receiveOffer(sender, offer.recent());
+		}
+		else if (message instanceof Message.EventRequest request) {
+			if (this.cluster.isMember(sender)) {
+				receiveRequest(sender, request.missed());
+			}
+		}
+		else {
+			return false;
+		}
+		return true;
+	}
+
+	private void receiveEvents(MemberUri sender, List<Publication> publications) {
+		int accepted = 0;
+		for (Publication publication : publications) {
+			long age = age(publication.ageMillis());
+			if (!isNew(publication, age, sender)) {
+				continue;
+			}
+			MemberUri origin = this.cluster.isMember(publication.origin()) ? publication.origin() : null;
+			if (accepted < EventRateLimiter.MAX_BURST && this.rateLimiter.tryAcquireRemote(origin, age)) {
+				accepted++;
+				deliver(publication, Duration.ofNanos(age));
+			}
+			else {
+				this.environment.observer().eventRefused();
+			}
+		}
+		flush();
+	}
+
+	/** Stores a new event for forwarding, and passes it to the listeners. */
+	private void deliver(Publication publication, Duration age) {
+		if (this.unforwarded.size() >= EventRetransmissionBuffer.MAX_EVENTS) {
+			this.unforwarded.remove();
+		}
+		store(publication, age.toNanos(), this.unforwarded);
+		this.environment.observer().eventHeard(age);
+		publication.content()
+			.toMap()
+			.forEach((name, value) -> this.environment
+				.deliver(new PublishedEvent(name, value, publication.origin(), age)));
+	}
+
+	/**
+	 * Returns the current age of a received event, including the time that its packet
+	 * waited to be read. The reported age is capped just above the maximum age.
+	 */
+	private long age(long reportedMillis) {
+		return TimeUnit.MILLISECONDS.toNanos(Math.min(reportedMillis, EventRetransmissionBuffer.MAX_AGE.toMillis() + 1))
+				+ this.cluster.clock().maxQueueDelayNanos();
+	}
+
+	/**
+	 * Returns whether an event is new and should be delivered. If that is uncertain, this
+	 * method queues a request to a member that can confirm it.
+	 */
+	private boolean isNew(Publication publication, long age, MemberUri sender) {
+		long id = publication.id();
+		MemberUri origin = publication.origin();
+		boolean isOriginResponse = this.requester.onReceived(sender, id) && sender.equals(origin);
+		if (!this.deduplicator.recordOffer(id, age)) {
+			if (isOriginResponse && publication.ageMillis() > TimeUnit.NANOSECONDS.toMillis(uptime())) {
+				this.deduplicator.markSeen(publication);
+			}
+			return false;
+		}
+		boolean isLocal = origin.equals(this.cluster.self().uri());
+		if (isLocal) {
+			this.sequence.onOwnEventReceived(publication);
+		}
+		if (isLocal || !this.cluster.isAllowed(origin) || this.deduplicator.isExpired(publication)) {
+			this.deduplicator.markSeen(publication);
+			return false;
+		}
+		Verdict verdict = this.cluster.replayProtection().check(sender, age, uptime() - age);
+		if (verdict == Verdict.UNPROVEN) {
+			this.requester.addMissing(sender, id);
+		}
+		return verdict == Verdict.FRESH && isPublishedAfterStartup(publication, age, sender, isOriginResponse);
+	}
+
+	/**
+	 * Returns whether an event was published after this node started. Only the origin
+	 * knows the exact age, and no age includes the network delay. This method therefore
+	 * adds that delay, unless the origin sent the event unrequested, which proves that it
+	 * already knew this node.
+	 * @param isOriginResponse whether the origin sent the event in response to a request
+	 */
+	private boolean isPublishedAfterStartup(Publication publication, long age, MemberUri sender,
+			boolean isOriginResponse) {
+		MemberUri origin = publication.origin();
+		boolean younger = age + this.cluster.replayProtection().transitTimeNanos() <= uptime();
+		if (isOriginResponse && !younger) {
+			this.deduplicator.markSeen(publication);
+			return false;
+		}
+		boolean isCertain = sender.equals(origin)
+				|| (younger && this.deduplicator.isPublishedAfterStartup(publication.id(), age,
+						this.cluster.clock().maxUndetectedPauseNanos(), this.cluster.isMember(origin)));
+		if (!isCertain && this.cluster.supportsEvents(origin)) {
+			this.requester.addMissing(origin, publication.id());
+		}
+		return isCertain;
+	}
+
+	/**
+	 * Requests the offered events that this node is missing. An age that predates this
+	 * node's startup is recorded even if the sender is unknown, because a new node knows
+	 * few members.
+	 */
+	private void receiveOffer(MemberUri sender, List<Long> idsAndAges) {
+		for (int i = 0; i + 1 < idsAndAges.size(); i += 2) {
+			long id = idsAndAges.get(i);
+			long age = age(idsAndAges.get(i + 1));
+			if (idsAndAges.get(i + 1) >= 0 && this.deduplicator.recordOffer(id, age) && this.cluster.isMember(sender)
+					&& this.cluster.replayProtection().check(sender, age, uptime() - age) != Verdict.STALE) {
+				this.requester.addMissing(sender, id);
+			}
+		}
+		this.requester.requestMissing(sender);
+	}
+
+	/**
+	 * Retransmits the requested events. The sender can be forged, but only a recipient of
+	 * an event or an offer knows a valid id.
+	 */
+	private void receiveRequest(MemberUri sender, List<Long> missed) {
+		if (this.retransmitter.retransmit(sender, missed)) {
+			this.advertiser.restartEagerRounds();
+		}
+	}
+
+	@Override
+	public void requestMissed(MemberUri member) {
+		this.requester.requestMissing(member);
+	}
+
+}

@@ -1,0 +1,111 @@
+package io.membership.publication;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.MemberUri;
+import io.membership.message.Publication;
+import io.membership.support.BoundedMap;
+import io.membership.swim.PublicationBridge;
+
+/**
+ * Retransmits events that other members request. Small events are sent first and in small
+ * packets, so an event that exceeds the path MTU does not delay other events. Responses
+ * back off for each member and event, because older releases repeat their requests
+ * without a backoff.
+ */
+final class EventRetransmitter {
+
+	private static final int MAX_TRANSFERS = 4096;
+
+	private final PublicationBridge cluster;
+
+	private final EventRetransmissionBuffer buffer;
+
+	private final EventBatcher batcher;
+
+	private final MtuBlackHoleDetector blackHoleDetector;
+
+	private final Map<Transfer, EventTransferBackoff> transfers = new BoundedMap<>(MAX_TRANSFERS);
+
+	EventRetransmitter(PublicationBridge cluster, EventRetransmissionBuffer buffer, EventBatcher batcher,
+			MtuBlackHoleDetector blackHoleDetector) {
+		this.cluster = cluster;
+		this.buffer = buffer;
+		this.batcher = batcher;
+		this.blackHoleDetector = blackHoleDetector;
+	}
+
+	/**
+	 * Sends the requested events, up to about {@code maxPacketSize} bytes in total.
+	 * @return whether any event was retransmitted to this member for the first time
+	 */
+	boolean retransmit(MemberUri member, List<Long> ids) {
+		long now = this.cluster.environment().nanoTime();
+		List<Publication> sent = send(member, due(member, ids, now));
+		boolean isFirst = false;
+		for (Publication event : sent) {
+			EventTransferBackoff attempts = this.transfers.computeIfAbsent(new Transfer(member, event.id()),
+					(key) -> new EventTransferBackoff());
+			isFirst |= attempts.count() == 0;
+			attempts.recordAttempt(now, this.cluster.replayProtection().retryInterval());
+			if (this.batcher.isLarge(event)) {
+				this.blackHoleDetector.onResent(member, attempts);
+			}
+		}
+		if (!sent.isEmpty()) {
+			this.cluster.environment().observer().eventsRepaired(sent.size());
+		}
+		return isFirst;
+	}
+
+	/** Returns the requested events that may be sent now, smallest first. */
+	private List<Candidate> due(MemberUri member, List<Long> ids, long now) {
+		List<Candidate> due = new ArrayList<>();
+		for (long id : ids.stream().distinct().toList()) {
+			Publication event = this.buffer.get(id);
+			EventTransferBackoff attempts = this.transfers.get(new Transfer(member, id));
+			if (event != null && (attempts == null || attempts.isAnswerDue(now))) {
+				due.add(new Candidate(event, this.batcher.sizeOf(event)));
+			}
+		}
+		due.sort(Comparator.comparingInt(Candidate::bytes));
+		return due;
+	}
+
+	private List<Publication> send(MemberUri member, List<Candidate> candidates) {
+		List<Publication> sent = new ArrayList<>();
+		EventBatcher.Batch batch = this.batcher.newBatch(List.of(member), true);
+		int remainingBytes = this.cluster.settings().maxPacketSize();
+		for (Candidate candidate : candidates) {
+			remainingBytes -= candidate.bytes();
+			if (remainingBytes < 0) {
+				break;
+			}
+			if (!batch.add(candidate.event())) {
+				batch.send();
+				batch = this.batcher.newBatch(List.of(member), true);
+				if (!batch.add(candidate.event())) {
+					break;
+				}
+			}
+			sent.add(candidate.event());
+		}
+		batch.send();
+		return sent;
+	}
+
+	/** Removes the backoff state of events that are no longer stored. */
+	void expire() {
+		this.transfers.keySet().removeIf((transfer) -> !this.buffer.contains(transfer.id()));
+	}
+
+	private record Transfer(MemberUri member, long id) {
+	}
+
+	private record Candidate(Publication event, int bytes) {
+	}
+
+}

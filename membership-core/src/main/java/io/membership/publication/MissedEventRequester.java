@@ -1,0 +1,251 @@
+package io.membership.publication;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.support.BoundedMap;
+import io.membership.support.RandomOrderIterator;
+import io.membership.support.RateLimit;
+import io.membership.swim.PublicationBridge;
+import io.membership.swim.state.PauseAwareClock;
+
+/**
+ * Requests missed events from the members that offered them. The first request lists many
+ * events. Each retry lists a single event, because an older release responds with one
+ * packet, which may exceed the path MTU.
+ * <p>
+ * Retries back off for each member and event (see {@link EventTransferBackoff}). They
+ * also share a retry budget that successful retries refill, so many undeliverable events
+ * cause little more traffic than a few.
+ */
+final class MissedEventRequester {
+
+	/** The maximum encoded size of an event id. */
+	static final int ID_BYTES = 9;
+
+	private static final int MAX_MEMBERS = 16;
+
+	private static final int RETRIES_PER_ROUND = 16;
+
+	/**
+	 * The number of attempts that are not charged to the budget: the first request and
+	 * the first retry.
+	 */
+	private static final int FREE_ATTEMPTS = 2;
+
+	/** The retry budget: two retries per second, in bursts of up to 64. */
+	private static final RateLimit BUDGET = new RateLimit(Duration.ofMillis(500).toNanos(),
+			Duration.ofSeconds(32).toNanos());
+
+	/** The number of retries that one successful retry adds to the budget. */
+	private static final int REFUND = 8;
+
+	/** How long this node keeps requesting an event after the member last offered it. */
+	private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(15);
+
+	private final PublicationBridge cluster;
+
+	private final EventDeduplicator deduplicator;
+
+	private final EventBatcher batcher;
+
+	private final MtuBlackHoleDetector blackHoleDetector;
+
+	private final PauseAwareClock.Timer nextRound;
+
+	private final Map<MemberUri, Map<Long, MissingEvent>> missingByMember = new BoundedMap<>(MAX_MEMBERS);
+
+	private long budgetState;
+
+	MissedEventRequester(PublicationBridge cluster, EventDeduplicator deduplicator, EventBatcher batcher,
+			MtuBlackHoleDetector blackHoleDetector) {
+		this.cluster = cluster;
+		this.deduplicator = deduplicator;
+		this.batcher = batcher;
+		this.blackHoleDetector = blackHoleDetector;
+		this.nextRound = cluster.clock().timer();
+		this.budgetState = now();
+	}
+
+	/**
+	 * Records that a member has a missing event. A repeated offer does not reset the
+	 * backoff.
+	 */
+	void addMissing(MemberUri member, long id) {
+		Map<Long, MissingEvent> events = this.missingByMember.computeIfAbsent(member, (key) -> new LinkedHashMap<>());
+		if (events.size() < EventRetransmissionBuffer.MAX_EVENTS || events.containsKey(id)) {
+			MissingEvent event = events.computeIfAbsent(id, (key) -> new MissingEvent(member, id));
+			event.offeredNanos = now();
+			this.blackHoleDetector.onOffered(member, event.attempts);
+		}
+		scheduleRound();
+	}
+
+	/**
+	 * Records that a member sent an event, and returns whether a request to that member
+	 * was pending.
+	 */
+	boolean onReceived(MemberUri member, long id) {
+		Map<Long, MissingEvent> events = this.missingByMember.get(member);
+		MissingEvent event = (events != null) ? events.remove(id) : null;
+		if (event != null && event.attempts.count() > 1) {
+			this.budgetState -= REFUND * BUDGET.intervalNanos();
+		}
+		return event != null;
+	}
+
+	/** Sends the first request for the missing events that a member has offered. */
+	void requestMissing(MemberUri member) {
+		List<MissingEvent> events = this.missingByMember.getOrDefault(member, Map.of())
+			.values()
+			.stream()
+			.filter((event) -> !event.isRequested && !this.deduplicator.isSeen(event.id))
+			.toList();
+		if (events.isEmpty() || awaitsChallenge(member)) {
+			return;
+		}
+		request(member,
+				shuffled(events, this.batcher.idsPerSmallPacket(List.of(member), this::requestMessage, ID_BYTES)));
+	}
+
+	private void scheduleRound() {
+		if (!this.missingByMember.isEmpty() && !this.nextRound.isScheduled()) {
+			this.nextRound.schedule(this.cluster.replayProtection().retryInterval(), this::runRound);
+		}
+	}
+
+	/**
+	 * Retries the events with the fewest attempts first. The event with the most attempts
+	 * is exempt from the budget, so that {@link MtuBlackHoleDetector} reaches a result at
+	 * both ends.
+	 */
+	private void runRound() {
+		long now = now();
+		List<MissingEvent> pending = pendingEvents(now);
+		MissingEvent mostRetried = pending.stream().max(MissingEvent.BY_ATTEMPTS).orElse(null);
+		if (mostRetried != null) {
+			// Refresh the entry, because offers from other members would soon evict it in
+			// a large cluster
+			this.missingByMember.put(mostRetried.member,
+					this.missingByMember.getOrDefault(mostRetried.member, new LinkedHashMap<>()));
+		}
+		List<MissingEvent> due = shuffled(pending.stream().filter((event) -> event.attempts.isRequestDue(now)).toList(),
+				pending.size());
+		due.sort(MissingEvent.BY_ATTEMPTS);
+		int retries = 0;
+		for (MissingEvent event : due) {
+			if (event.equals(mostRetried) || (retries < RETRIES_PER_ROUND && tryChargeBudget(event, now))) {
+				retries++;
+				retry(event);
+			}
+		}
+		scheduleRound();
+	}
+
+	/**
+	 * Removes the events that have arrived or are no longer offered, and returns the
+	 * remaining events.
+	 */
+	private List<MissingEvent> pendingEvents(long now) {
+		List<MissingEvent> pending = new ArrayList<>();
+		for (Map<Long, MissingEvent> events : this.missingByMember.values()) {
+			events.values()
+				.removeIf((event) -> this.deduplicator.isSeen(event.id)
+						|| now - event.offeredNanos > OFFER_TIMEOUT.toNanos());
+			pending.addAll(events.values());
+		}
+		this.missingByMember.values().removeIf(Map::isEmpty);
+		return pending;
+	}
+
+	/** Charges a retry to the budget, and returns whether it is allowed. */
+	private boolean tryChargeBudget(MissingEvent event, long now) {
+		if (event.attempts.count() < FREE_ATTEMPTS) {
+			return true;
+		}
+		if (BUDGET.isExhausted(this.budgetState, now)) {
+			return false;
+		}
+		this.budgetState = BUDGET.consume(this.budgetState, now);
+		return true;
+	}
+
+	private void retry(MissingEvent event) {
+		if (!event.isRequested && awaitsChallenge(event.member)) {
+			event.attempts.recordAttempt(now(), this.cluster.replayProtection().retryInterval());
+			return;
+		}
+		request(event.member, List.of(event));
+		this.blackHoleDetector.onRequested(event.member, event.attempts);
+	}
+
+	/**
+	 * Returns whether a request must wait for a replay challenge, and if so repeats the
+	 * challenge. Without a response to it, this node might reject the event. Challenges
+	 * from {@link MtuBlackHoleDetector} never delay a request.
+	 */
+	private boolean awaitsChallenge(MemberUri member) {
+		boolean isAwaited = this.cluster.replayProtection().isChallengePending(member)
+				&& !this.blackHoleDetector.isChecking(member);
+		if (isAwaited) {
+			this.cluster.replayProtection().challenge(member);
+		}
+		return isAwaited;
+	}
+
+	private void request(MemberUri member, List<MissingEvent> events) {
+		for (MissingEvent event : events) {
+			event.isRequested = true;
+			event.attempts.recordAttempt(now(), this.cluster.replayProtection().retryInterval());
+		}
+		this.cluster.send(List.of(member), requestMessage(events.stream().map((event) -> event.id).toList()));
+	}
+
+	/**
+	 * Returns events in random order, so that different members are asked for different
+	 * events.
+	 */
+	private List<MissingEvent> shuffled(List<MissingEvent> events, int limit) {
+		RandomOrderIterator<MissingEvent> iterator = new RandomOrderIterator<>(this.cluster.environment().random(),
+				events.size(), events::get);
+		return new ArrayList<>(iterator.take(limit, (event) -> true));
+	}
+
+	private Message requestMessage(List<Long> ids) {
+		return new Message.EventRequest(this.cluster.self().uri(), ids, List.of());
+	}
+
+	private long now() {
+		return this.cluster.environment().nanoTime();
+	}
+
+	/** A missing event that this node requests from one member. */
+	private static final class MissingEvent {
+
+		private static final Comparator<MissingEvent> BY_ATTEMPTS = Comparator
+			.comparingInt((event) -> event.attempts.count());
+
+		private final MemberUri member;
+
+		private final long id;
+
+		private final EventTransferBackoff attempts = new EventTransferBackoff();
+
+		private long offeredNanos;
+
+		private boolean isRequested;
+
+		MissingEvent(MemberUri member, long id) {
+			this.member = member;
+			this.id = id;
+		}
+
+	}
+
+}

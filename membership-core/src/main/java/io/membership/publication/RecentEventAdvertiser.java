@@ -1,0 +1,107 @@
+package io.membership.publication;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.swim.PublicationBridge;
+import io.membership.swim.state.PauseAwareClock;
+
+/**
+ * Offers recent events to random members, so that they can request the events that they
+ * missed (see {@link MissedEventRequester}). A new event or a first request triggers a
+ * few eager rounds. After that, one member receives an offer in each protocol period. A
+ * node that stores no events sends nothing.
+ * <p>
+ * An offer lists the newest events. If not all events fit, half of the offers list older
+ * events instead. Offers are split into small packets that fit any path MTU.
+ */
+final class RecentEventAdvertiser {
+
+	/** The number of eager rounds, which run once per gossip period. */
+	private static final int EAGER_ROUNDS = 8;
+
+	private static final int EAGER_RECIPIENTS = 4;
+
+	/** The maximum encoded size of an id and its age. */
+	private static final int ENTRY_BYTES = MissedEventRequester.ID_BYTES + 3;
+
+	/** The maximum number of events in one offer. */
+	private static final int MAX_EVENTS_PER_OFFER = 128;
+
+	private final PublicationBridge cluster;
+
+	private final EventRetransmissionBuffer buffer;
+
+	private final EventDeduplicator deduplicator;
+
+	private final EventBatcher batcher;
+
+	private final EventRetransmitter retransmitter;
+
+	private final PauseAwareClock.Timer nextRound;
+
+	private int rounds;
+
+	RecentEventAdvertiser(PublicationBridge cluster, EventRetransmissionBuffer buffer, EventDeduplicator deduplicator,
+			EventBatcher batcher, EventRetransmitter retransmitter) {
+		this.cluster = cluster;
+		this.buffer = buffer;
+		this.deduplicator = deduplicator;
+		this.batcher = batcher;
+		this.retransmitter = retransmitter;
+		this.nextRound = cluster.clock().timer();
+	}
+
+	/**
+	 * Restarts the eager rounds, because there is a new event or a member has missed an
+	 * event.
+	 */
+	void restartEagerRounds() {
+		if (this.rounds >= EAGER_ROUNDS || !this.nextRound.isScheduled()) {
+			this.nextRound.schedule(this.cluster.settings().gossipPeriod(), this::runRound);
+		}
+		this.rounds = 0;
+	}
+
+	private void runRound() {
+		this.buffer.expire();
+		this.deduplicator.expire();
+		this.retransmitter.expire();
+		if (this.buffer.size() > 0) {
+			offer((this.rounds < EAGER_ROUNDS) ? EAGER_RECIPIENTS : 1);
+		}
+		this.rounds++;
+		if (!this.deduplicator.isEmpty()) {
+			Duration eagerDelay = this.cluster.settings().gossipPeriod();
+			Duration normalDelay = Collections.max(List.of(eagerDelay, this.cluster.settings().protocolPeriod()));
+			this.nextRound.schedule((this.rounds < EAGER_ROUNDS) ? eagerDelay : normalDelay, this::runRound);
+		}
+	}
+
+	private void offer(int count) {
+		List<MemberUri> unknown = new ArrayList<>();
+		List<MemberUri> recipients = this.cluster.selectRecipients(count, unknown);
+		// Tarantool nodes do not forward capabilities, so request them for the next round
+		unknown.stream().limit(count).forEach(this.cluster.replayProtection()::challenge);
+		int limit = Math.min(MAX_EVENTS_PER_OFFER,
+				this.cluster.newPacketBuilder(recipients, this::offerMessage).roomFor(ENTRY_BYTES));
+		RandomGenerator random = this.cluster.environment().random();
+		int skipped = (this.buffer.size() > limit && random.nextBoolean()) ? random.nextInt(this.buffer.size()) : 0;
+		List<Long> idsAndAges = this.buffer.recent(skipped, limit);
+		int valuesPerPacket = 2 * this.batcher.idsPerSmallPacket(recipients, this::offerMessage, ENTRY_BYTES);
+		for (int from = 0; from < idsAndAges.size(); from += valuesPerPacket) {
+			this.cluster.send(recipients,
+					offerMessage(idsAndAges.subList(from, Math.min(from + valuesPerPacket, idsAndAges.size()))));
+		}
+	}
+
+	private Message offerMessage(List<Long> idsAndAges) {
+		return new Message.EventOffer(this.cluster.self().uri(), idsAndAges, List.of());
+	}
+
+}

@@ -1,0 +1,41 @@
+package io.membership.support;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map with a maximum size that evicts the least recently written entry. Use it for keys
+ * that come from the network. Iteration starts with the oldest entry.
+ *
+ * @param <K> the key type
+ * @param <V> the value type
+ */
+@SuppressWarnings("serial") // Never serialized
+public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
+
+	private final int maxSize;
+
+	/**
+	 * Creates an empty map.
+	 * @param maxSize the maximum number of entries
+	 */
+	public BoundedMap(int maxSize) {
+		super(0);
+		this.maxSize = maxSize;
+	}
+
+	@Override
+	public @Nullable V put(K key, V value) {
+		V previous = remove(key);
+		super.put(key, value);
+		return previous;
+	}
+
+	@Override
+	protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
+		return size() > this.maxSize;
+	}
+
+}

@@ -1,0 +1,104 @@
+package io.membership.support;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Iterates over the elements of an array in random order, using a lazy Fisher-Yates
+ * shuffle. The array is not modified, and the cost depends only on the number of elements
+ * drawn. The iterator becomes invalid if the array changes.
+ *
+ * @param <T> the element type
+ */
+public final class RandomOrderIterator<T> implements Iterator<T> {
+
+	private final RandomGenerator random;
+
+	private final int size;
+
+	private final IntFunction<T> elementAt;
+
+	/**
+	 * The swaps that an in-place shuffle would have made, as an open-addressing hash
+	 * table. The table uses primitives because filling one packet takes dozens of draws.
+	 * Each entry holds the shuffled position plus one in its high 32 bits, and the
+	 * original index in its low 32 bits.
+	 */
+	private long[] swaps = new long[32];
+
+	private int drawn;
+
+	/**
+	 * Creates an iterator.
+	 * @param size the number of elements
+	 * @param elementAt returns the element at an index from 0 to {@code size - 1}
+	 */
+	public RandomOrderIterator(RandomGenerator random, int size, IntFunction<T> elementAt) {
+		this.random = random;
+		this.size = size;
+		this.elementAt = elementAt;
+	}
+
+	@Override
+	public boolean hasNext() {
+		return this.drawn < this.size;
+	}
+
+	@Override
+	public T next() {
+		if (!hasNext()) {
+			throw new NoSuchElementException();
+		}
+		int chosen = this.random.nextInt(this.drawn, this.size);
+		int index = indexAt(chosen);
+		recordSwap(chosen, indexAt(this.drawn));
+		this.drawn++;
+		return this.elementAt.apply(index);
+	}
+
+	/** Draws up to {@code limit} elements that match a condition. */
+	public List<T> take(int limit, Predicate<T> condition) {
+		List<T> matches = new ArrayList<>();
+		while (hasNext() && matches.size() < limit) {
+			T next = next();
+			if (condition.test(next)) {
+				matches.add(next);
+			}
+		}
+		return matches;
+	}
+
+	private int indexAt(int position) {
+		long swap = this.swaps[slotOf(position + 1L)];
+		return (swap != 0) ? (int) swap : position;
+	}
+
+	private void recordSwap(int position, int index) {
+		if (2 * this.drawn >= this.swaps.length && this.swaps.length < this.size) {
+			long[] oldSwaps = this.swaps;
+			this.swaps = new long[2 * oldSwaps.length];
+			for (long swap : oldSwaps) {
+				if (swap != 0) {
+					this.swaps[slotOf(swap >>> Integer.SIZE)] = swap;
+				}
+			}
+		}
+		this.swaps[slotOf(position + 1L)] = ((position + 1L) << Integer.SIZE) | index;
+	}
+
+	/** Returns the slot that contains the key, or the empty slot for inserting it. */
+	private int slotOf(long key) {
+		int mask = this.swaps.length - 1;
+		int slot = (int) key & mask;
+		while (this.swaps[slot] != 0 && (this.swaps[slot] >>> Integer.SIZE) != key) {
+			slot = (slot + 1) & mask;
+		}
+		return slot;
+	}
+
+}

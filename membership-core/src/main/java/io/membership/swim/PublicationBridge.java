@@ -1,0 +1,186 @@
+package io.membership.swim;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.message.WireFormat;
+import io.membership.support.RandomOrderIterator;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.PacketBuilder;
+import io.membership.swim.probe.ReplayProtection;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.RunState;
+
+/**
+ * The interface between the membership protocol and the protocol for published events,
+ * which runs on top of it. It gives the event protocol access to the member list, the
+ * transport and the clock. Calls in the other direction go through {@link Overlay}.
+ */
+public final class PublicationBridge {
+
+	private final Environment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final RunState runState;
+
+	private final Dissemination dissemination;
+
+	private final ReplayProtection replayProtection;
+
+	PublicationBridge(Environment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, Capabilities capabilities, AddressValidation addresses, RunState runState,
+			Dissemination dissemination, ReplayProtection replayProtection) {
+		this.environment = environment;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.runState = runState;
+		this.dissemination = dissemination;
+		this.replayProtection = replayProtection;
+	}
+
+	/**
+	 * Checks for a pause before an application request is handled, and returns whether
+	 * the protocol is running.
+	 */
+	public boolean enter() {
+		return this.runState.enter();
+	}
+
+	public Environment environment() {
+		return this.environment;
+	}
+
+	public MembershipOptions settings() {
+		return this.options.get();
+	}
+
+	public PauseAwareClock clock() {
+		return this.clock;
+	}
+
+	public ReplayProtection replayProtection() {
+		return this.replayProtection;
+	}
+
+	/** Returns this node's own member state. */
+	public Rumor self() {
+		return this.table.self();
+	}
+
+	public long bootId() {
+		return this.capabilities.bootId();
+	}
+
+	public int aliveCount() {
+		return this.table.aliveCount();
+	}
+
+	public boolean isMember(MemberUri uri) {
+		return this.table.get(uri) != null;
+	}
+
+	public boolean isAllowed(MemberUri uri) {
+		return this.table.isAllowed(uri);
+	}
+
+	/** Returns whether both this node and the member support published events. */
+	public boolean supportsEvents(MemberUri member) {
+		return this.capabilities.isSupportedBy(member, Capability.PUBLICATIONS);
+	}
+
+	/**
+	 * Selects random other members that support published events and are alive or
+	 * suspect.
+	 * @param unknown collects the alive members that were skipped because their
+	 * capabilities are unknown
+	 */
+	public List<MemberUri> selectRecipients(int limit, Collection<MemberUri> unknown) {
+		List<MemberUri> selected = new ArrayList<>();
+		RandomOrderIterator<Rumor> members = this.table.sample();
+		while (members.hasNext() && selected.size() < limit) {
+			Rumor member = members.next();
+			boolean isOther = !this.table.isSelf(member.uri());
+			if (isOther && !member.isGone() && supportsEvents(member.uri())) {
+				selected.add(member.uri());
+			}
+			else if (isOther && member.isAlive() && this.table.capabilities(member.uri()) == RumorSupplement.UNKNOWN) {
+				unknown.add(member.uri());
+			}
+		}
+		return selected;
+	}
+
+	/** Returns whether membership gossip is overdue. It takes priority over events. */
+	public boolean areRumorsDue() {
+		return this.dissemination.isRoundDue();
+	}
+
+	/**
+	 * Returns a packet builder whose size limit is the smallest among the recipients.
+	 */
+	public <T> PacketBuilder<T> newPacketBuilder(List<MemberUri> recipients, Function<List<T>, Message> envelope) {
+		MemberUri narrowest = recipients.stream()
+			.min(Comparator
+				.comparingInt((to) -> this.environment.maxUnfragmentedSize(to, this.options.get().maxPacketSize())))
+			.orElse(this.table.selfUri());
+		WireFormat format = this.environment.format();
+		Message empty = envelope.apply(List.of());
+		int size = format.sizeOf(empty);
+		return new PacketBuilder<>(this.environment, this.options.get().maxPacketSize(), narrowest, empty,
+				(item) -> format.sizeOf(envelope.apply(List.of(item))) - size);
+	}
+
+	public void send(List<MemberUri> recipients, Message message) {
+		recipients.forEach((to) -> this.addresses.send(to, message));
+	}
+
+	/**
+	 * The protocol for published events, as the membership protocol sees it. Its timers
+	 * are canceled when the membership protocol stops.
+	 */
+	public interface Overlay {
+
+		/** Called when this node starts. */
+		void start();
+
+		/** Handles a message, and returns whether its type belongs to this protocol. */
+		boolean receive(MemberUri sender, Message message);
+
+		/**
+		 * Requests missed events from a member that has just answered a
+		 * {@linkplain ReplayProtection#challenge challenge}.
+		 */
+		void requestMissed(MemberUri member);
+
+		/** Called just before this node leaves the cluster gracefully. */
+		void leave();
+
+	}
+
+}

@@ -1,0 +1,453 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.DeathVerifier;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.DuplicateUriDetector;
+import io.membership.swim.gossip.ForeignClusterFilter;
+import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.gossip.LocalMember;
+import io.membership.swim.gossip.MemberAdmission;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.gossip.SuspicionVerifier;
+import io.membership.swim.join.ClusterJoiner;
+import io.membership.swim.join.DeadMemberReaper;
+import io.membership.swim.join.IsolationDetector;
+import io.membership.swim.join.LeaveAnnouncer;
+import io.membership.swim.probe.AckHandler;
+import io.membership.swim.probe.FailureDetector;
+import io.membership.swim.probe.FailureReporter;
+import io.membership.swim.probe.FinalPingSender;
+import io.membership.swim.probe.HostFailureDetector;
+import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.probe.InflightProbes;
+import io.membership.swim.probe.LifelineMonitor;
+import io.membership.swim.probe.OneShotPinger;
+import io.membership.swim.probe.PingHandler;
+import io.membership.swim.probe.Probe;
+import io.membership.swim.probe.ProbeRouting;
+import io.membership.swim.probe.ProbeSchedule;
+import io.membership.swim.probe.ReplayProtection;
+import io.membership.swim.probe.SelfReachabilityCheck;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberStore;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.RunState;
+import io.membership.swim.state.Suspicion;
+import io.membership.swim.sync.AntiEntropyScheduler;
+import io.membership.swim.sync.DivergenceTracker;
+import io.membership.swim.sync.PauseRecovery;
+import io.membership.swim.sync.PushPullExchange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Constructs and connects the protocol components of one node. It contains no protocol
+ * rules. If a component must call one that is constructed later, it receives a listener
+ * or callback that this class forwards.
+ */
+final class Wiring {
+
+	private final Environment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final PauseAwareClock clock;
+
+	private final RunState runState;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final Dissemination dissemination;
+
+	private final PiggybackSender piggyback;
+
+	private final DuplicateUriDetector duplicates;
+
+	private final LocalMember localMember;
+
+	private final LifelineMonitor lifelines;
+
+	private final IcmpRefusalFilter refusals;
+
+	private final DeathVerifier verifier;
+
+	private final ClusterJoiner joiner;
+
+	private final MemberAdmission admission;
+
+	private final GossipHandler gossip;
+
+	private final IsolationDetector isolation;
+
+	private final DeadMemberReaper reaper;
+
+	private final LeaveAnnouncer leaveAnnouncer;
+
+	private final PushPullExchange pushPull;
+
+	private final DivergenceTracker divergence;
+
+	private final AntiEntropyScheduler antiEntropy;
+
+	private final PauseRecovery pauseRecovery;
+
+	private final ProbeRouting routing;
+
+	private final InflightProbes probes;
+
+	private final OneShotPinger pinger;
+
+	private final FailureReporter reporter;
+
+	private final HostFailureDetector hostFailures;
+
+	private final FailureDetector detector;
+
+	private final FinalPingSender finalPings;
+
+	private final PingHandler pingHandler;
+
+	private final PublicationBridge.Overlay publications;
+
+	private final MessageReceiver receiver;
+
+	/**
+	 * Constructs all components.
+	 * @param options supplies the current options, which may change while the node runs
+	 * @param selfUri this node's advertised URI
+	 * @param overlay creates the protocol for published events
+	 * @param onCapabilitiesChanged runs when this node starts or stops comparing digests
+	 */
+	Wiring(Environment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
+			Function<PublicationBridge, PublicationBridge.Overlay> overlay, Runnable onCapabilitiesChanged) {
+		this.environment = environment;
+		this.options = options;
+		this.health = new LocalHealth(environment, environment, options);
+		this.clock = new PauseAwareClock(environment, environment, options, this.health, new ClockListener());
+		this.runState = new RunState(this.clock);
+		MemberStore members = new MemberStore();
+		this.table = new MemberTable(environment, environment, environment, options, this.clock, members, selfUri,
+				new TableListener(), new SuspicionListener());
+		this.capabilities = new Capabilities(environment, environment, environment, options, this.table);
+
+		SuspicionVerifier suspicionVerifier = new SuspicionVerifier(options, this.clock, this::pingDirectly);
+		this.addresses = new AddressValidation(environment, environment, options, this.clock, this.health, this.table,
+				this.capabilities, members, suspicionVerifier, this::validate);
+		this.dissemination = new Dissemination(environment, environment, environment, options, this.clock, this.health,
+				this.table, this.capabilities, this.addresses);
+		this.piggyback = new PiggybackSender(this.health, this.table, this.capabilities, this.addresses,
+				this.dissemination);
+		this.duplicates = new DuplicateUriDetector(environment, environment, options, this.table, this.capabilities);
+		this.localMember = new LocalMember(environment, environment, environment, options, this.health, this.table,
+				this.capabilities, this.dissemination, this.duplicates);
+		this.lifelines = new LifelineMonitor(environment, options, this.clock, this.table, this.capabilities,
+				this.addresses, this::lifelineBroke);
+		this.refusals = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
+				this.capabilities, this.lifelines);
+		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusals, this.dissemination,
+				new VerifierRequests());
+		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
+				this.clock, this.table, this.capabilities, this.dissemination, this::contact);
+		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
+				this::broadcast);
+		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
+				this.capabilities, this.addresses, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
+		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.dissemination, this.localMember,
+				this.verifier, clusterFilter, this.admission);
+
+		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner);
+		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip,
+				this.joiner);
+		this.leaveAnnouncer = new LeaveAnnouncer(environment, options, this.table, this.capabilities, this.gossip,
+				this.joiner);
+
+		this.pushPull = new PushPullExchange(environment, environment, environment, options, this.clock, this.health,
+				this.table, this.capabilities, this.addresses);
+		this.divergence = new DivergenceTracker(environment, options, this.clock, this.table, this.capabilities,
+				this.pushPull);
+		this.antiEntropy = new AntiEntropyScheduler(environment, environment, environment, options, this.clock,
+				this.health, this.table, this.capabilities, this.dissemination, this.pushPull, this.divergence,
+				this.gossip::receive);
+		this.pauseRecovery = new PauseRecovery(environment, options, this.clock, this.health, this.table,
+				this.dissemination, this.antiEntropy, this::contact);
+
+		this.routing = new ProbeRouting(environment, environment, options, this.health, this.table, this.capabilities,
+				this.piggyback, this.refusals);
+		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.addresses, this::newProbe);
+		this.pinger = new OneShotPinger(environment, this.table, this.addresses, this.runState, this.probes,
+				this.piggyback);
+		SelfReachabilityCheck selfCheck = new SelfReachabilityCheck(this.table);
+		this.reporter = new FailureReporter(environment, options, this.health, this.table, this.capabilities,
+				this.gossip, this.piggyback, this.refusals, selfCheck);
+		this.hostFailures = new HostFailureDetector(environment, options, this.clock, this.table, this.capabilities,
+				this.probes, this::probeOnSameHost);
+		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.addresses);
+		this.detector = new FailureDetector(environment, options, this.clock, this.health, this.table, this.probes,
+				this.verifier, this.refusals, this.joiner, this.isolation, schedule, selfCheck, this.hostFailures,
+				this.reporter);
+		this.finalPings = new FinalPingSender(this.health, this.table, this.probes, this.routing,
+				this.verifier::onFinalPingUnanswered);
+		this.pingHandler = new PingHandler(environment, environment, options, this.clock, this.table, this.capabilities,
+				this.piggyback, this.routing, this.antiEntropy, this.probes);
+		AckHandler acks = new AckHandler(environment, environment, environment, this.clock, this.health, this.table,
+				this.capabilities, this.addresses, this.probes, this.routing, this.isolation, this.antiEntropy);
+		ReplayProtection replayProtection = new ReplayProtection(environment, environment, options, this.clock,
+				this.table, this.capabilities, this.addresses, acks::roundTripNanos);
+
+		this.publications = overlay.apply(new PublicationBridge(environment, options, this.clock, this.table,
+				this.capabilities, this.addresses, this.runState, this.dissemination, replayProtection));
+		MessageDispatcher dispatcher = new MessageDispatcher(environment, this.table, this.capabilities,
+				this.pingHandler, acks, this.antiEntropy, replayProtection, this.publications);
+		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, this.addresses,
+				this.runState, this.pauseRecovery, clusterFilter, this.duplicates, this.gossip, dispatcher);
+	}
+
+	private Probe newProbe(Probe.Reason reason, ProbeData data, Probe.Listener listener) {
+		return new Probe(this.environment, this.environment, this.environment, this.options, this.clock, this.health,
+				this.table, this.capabilities, this.addresses, this.piggyback, this.routing, this.antiEntropy,
+				this.probes, reason, data, listener);
+	}
+
+	// Callbacks to components that are constructed later
+
+	private void contact(MemberUri uri) {
+		this.pinger.contact(uri);
+	}
+
+	private void contactTrusted(MemberUri uri) {
+		this.pinger.contactTrusted(uri);
+	}
+
+	private void ping(MemberUri uri, Consumer<ProbeResult> callback) {
+		this.pinger.ping(uri, callback);
+	}
+
+	private void pingDirectly(MemberUri member, Runnable onAnswered) {
+		this.pinger.pingVia(member, member, onAnswered);
+	}
+
+	private void validate(MemberUri address) {
+		this.pinger.validate(address);
+	}
+
+	private void broadcast(int port) {
+		this.pinger.broadcast(port);
+	}
+
+	private void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
+		this.detector.lifelineBroke(member, otherWatcher);
+	}
+
+	private void probeOnSameHost(MemberUri member) {
+		this.detector.probe(Probe.Reason.SAME_HOST, member);
+	}
+
+	// Accessors
+
+	LocalHealth health() {
+		return this.health;
+	}
+
+	PauseAwareClock clock() {
+		return this.clock;
+	}
+
+	RunState runState() {
+		return this.runState;
+	}
+
+	MemberTable table() {
+		return this.table;
+	}
+
+	Capabilities capabilities() {
+		return this.capabilities;
+	}
+
+	AddressValidation addresses() {
+		return this.addresses;
+	}
+
+	Dissemination dissemination() {
+		return this.dissemination;
+	}
+
+	DuplicateUriDetector duplicates() {
+		return this.duplicates;
+	}
+
+	LocalMember localMember() {
+		return this.localMember;
+	}
+
+	LifelineMonitor lifelines() {
+		return this.lifelines;
+	}
+
+	DeathVerifier verifier() {
+		return this.verifier;
+	}
+
+	ClusterJoiner joiner() {
+		return this.joiner;
+	}
+
+	MemberAdmission admission() {
+		return this.admission;
+	}
+
+	GossipHandler gossip() {
+		return this.gossip;
+	}
+
+	IsolationDetector isolation() {
+		return this.isolation;
+	}
+
+	DeadMemberReaper reaper() {
+		return this.reaper;
+	}
+
+	LeaveAnnouncer leaveAnnouncer() {
+		return this.leaveAnnouncer;
+	}
+
+	DivergenceTracker divergence() {
+		return this.divergence;
+	}
+
+	AntiEntropyScheduler antiEntropy() {
+		return this.antiEntropy;
+	}
+
+	InflightProbes probes() {
+		return this.probes;
+	}
+
+	OneShotPinger pinger() {
+		return this.pinger;
+	}
+
+	FailureReporter reporter() {
+		return this.reporter;
+	}
+
+	FailureDetector detector() {
+		return this.detector;
+	}
+
+	FinalPingSender finalPings() {
+		return this.finalPings;
+	}
+
+	PingHandler pingHandler() {
+		return this.pingHandler;
+	}
+
+	PublicationBridge.Overlay publications() {
+		return this.publications;
+	}
+
+	MessageReceiver receiver() {
+		return this.receiver;
+	}
+
+	private final class ClockListener implements PauseAwareClock.Listener {
+
+		@Override
+		public void onPause(Duration pause) {
+			Wiring.this.pauseRecovery.onPause(pause);
+		}
+
+		@Override
+		public void onMissedPeriod() {
+			Wiring.this.pauseRecovery.onMissedPeriod();
+		}
+
+		@Override
+		public void onLongPause() {
+			Wiring.this.pauseRecovery.onLongPause();
+		}
+
+	}
+
+	private final class TableListener implements MemberTable.Listener {
+
+		@Override
+		public void onRumorApplied(Rumor known) {
+			Wiring.this.addresses.onMemberUpdated(known);
+			Wiring.this.pushPull.recordUpdate(known.uri());
+		}
+
+		@Override
+		public void onMemberChanged() {
+			Wiring.this.lifelines.scheduleSelection();
+			Wiring.this.admission.scheduleCapacityCheck();
+		}
+
+		@Override
+		public void onAck(MemberUri target) {
+			Wiring.this.refusals.onAck(target);
+			Wiring.this.verifier.onAck(target);
+		}
+
+	}
+
+	private final class SuspicionListener implements Suspicion.Listener {
+
+		@Override
+		public void onConfirmed(Suspicion suspicion) {
+			Wiring.this.hostFailures.onSuspicionConfirmed(suspicion);
+		}
+
+		@Override
+		public boolean mayShortenSuspicion(MemberUri suspect) {
+			return Wiring.this.refusals.mayShortenSuspicion(suspect);
+		}
+
+		@Override
+		public void onExpiring(MemberUri suspect) {
+			Wiring.this.finalPings.sendToSuspect(suspect);
+		}
+
+		@Override
+		public void onExpired(MemberUri suspect) {
+			Wiring.this.reporter.declareDead(suspect);
+		}
+
+	}
+
+	private final class VerifierRequests implements DeathVerifier.Requests {
+
+		@Override
+		public void probe(Rumor rumor) {
+			Wiring.this.detector.verifyDeath(rumor);
+		}
+
+		@Override
+		public void finalPing(Rumor rumor, boolean isShort) {
+			Wiring.this.finalPings.send(rumor, isShort);
+		}
+
+	}
+
+}

@@ -1,0 +1,210 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.support.Durations;
+import io.membership.support.RandomOrderIterator;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+
+/**
+ * Floods the cluster with crash reports (DEAD rumors with witnesses) before they are
+ * gossiped. Speed matters, because applications are waiting for the failover, one host
+ * failure can end many members, and a crashed member needs no time to refute.
+ * <p>
+ * Each node forwards a report once to its successor on the {@code MemberRing}, which
+ * guarantees coverage, and to two random members, which keeps the paths short. Random
+ * forwarding alone would need several times as many packets. When no more reports arrive,
+ * normal gossip repairs any losses.
+ */
+public final class DeathBroadcast {
+
+	/**
+	 * The maximum number of deaths in one broadcast. Further deaths are only gossiped.
+	 */
+	private static final int MAX_DEATHS = 512;
+
+	/**
+	 * The number of deaths that each node gossips after the broadcast. Across the
+	 * cluster, each death is then gossiped by a few nodes.
+	 */
+	private static final int GOSSIP_SAMPLE_SIZE = 4;
+
+	private static final int ROUNDS_PER_GOSSIP_PERIOD = 8;
+
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final Dissemination dissemination;
+
+	private final ArrayList<Rumor> deaths = new ArrayList<>(0);
+
+	/** The incarnations of the reported deaths that this node has not verified yet. */
+	private final Map<MemberUri, Long> unverified = new HashMap<>(0);
+
+	/**
+	 * The number of deaths sent to each recipient. A recipient that replaces a dead
+	 * recipient is sent all deaths.
+	 */
+	private final Map<MemberUri, Integer> recipients = new LinkedHashMap<>(0);
+
+	private final PauseAwareClock.Timer nextRound;
+
+	private final PauseAwareClock.Timer finishTimer;
+
+	DeathBroadcast(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health,
+			MemberTable table, Capabilities capabilities, Dissemination dissemination) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.dissemination = dissemination;
+		this.nextRound = clock.timer();
+		this.finishTimer = clock.deadline();
+	}
+
+	/**
+	 * Returns whether a rumor reports a death with witnesses that received a refusal
+	 * (ICMP port unreachable).
+	 */
+	public static boolean isCrashReport(Rumor rumor) {
+		return rumor.status() == MemberStatus.DEAD && !rumor.supplement().refused().isEmpty();
+	}
+
+	/**
+	 * Adds a rumor to the broadcast if it is a crash report, and returns whether the
+	 * broadcast handles it. The rumor is handed to gossip afterwards.
+	 */
+	boolean offer(Rumor rumor) {
+		return this.unverified.remove(rumor.uri(), rumor.incarnation()) || add(rumor);
+	}
+
+	/**
+	 * Broadcasts a death before this node has verified it. The death is not broadcast
+	 * again after verification, and is gossiped only if it has been verified by the end
+	 * of the broadcast.
+	 */
+	void offerUnverified(Rumor rumor) {
+		if (!Objects.equals(this.unverified.get(rumor.uri()), rumor.incarnation()) && add(rumor)) {
+			this.unverified.put(rumor.uri(), rumor.incarnation());
+		}
+	}
+
+	private boolean add(Rumor rumor) {
+		if (!isCrashReport(rumor) || this.deaths.size() == MAX_DEATHS) {
+			return false;
+		}
+		if (!this.nextRound.isScheduled()) {
+			this.finishTimer.cancel();
+			this.nextRound.schedule(Duration.ofNanos(isInProgress() ? periodNanos() / ROUNDS_PER_GOSSIP_PERIOD : 0),
+					this::runRound);
+		}
+		this.deaths.add(rumor.withoutPayload());
+		return true;
+	}
+
+	private long periodNanos() {
+		return Durations.shorter(this.options.get().gossipPeriod(), this.options.get().protocolPeriod()).toNanos();
+	}
+
+	/** Returns whether a broadcast is in progress, so that more deaths may follow. */
+	boolean isInProgress() {
+		return !this.deaths.isEmpty();
+	}
+
+	/**
+	 * Sends the new deaths to the recipients, and schedules the handover to gossip.
+	 * Gossip sends many more packets than the broadcast. It therefore starts later in a
+	 * large cluster, so that it does not delay the last hops of the broadcast and their
+	 * verification.
+	 */
+	private void runRound() {
+		long periods = Math.max(this.deaths.size(), Math.round(Math.log10(this.table.aliveCount() + 1.0)));
+		Duration quiet = Duration.ofNanos(periodNanos() * periods);
+		this.finishTimer.schedule(this.health.scale(Durations.shorter(quiet, this.options.get().protocolPeriod())),
+				this::finish);
+		this.recipients.keySet().removeIf((recipient) -> !isEligibleRecipient(recipient));
+		this.table.ring()
+			.walkFrom(this.table.selfUri(), 1)
+			.filter(this::isEligibleRecipient)
+			.findFirst()
+			.ifPresent((next) -> this.recipients.putIfAbsent(next, 0));
+		this.dissemination
+			.selectRecipients(Dissemination.FANOUT - this.recipients.size(), true,
+					(known) -> isEligibleRecipient(known.uri()) && !this.recipients.containsKey(known.uri()))
+			.forEach((known) -> this.recipients.put(known.uri(), 0));
+		this.recipients.replaceAll(this::sendDeaths);
+	}
+
+	private boolean isEligibleRecipient(MemberUri member) {
+		return this.dissemination.isGossipEnabled() && this.table.isAliveOrSuspect(member) && !this.table.isSelf(member)
+				&& !this.unverified.containsKey(member);
+	}
+
+	private int sendDeaths(MemberUri recipient, int alreadySent) {
+		Dissemination.OutgoingPacket packet = this.dissemination.newPacket(recipient);
+		for (Rumor death : this.deaths.subList(alreadySent, this.deaths.size())) {
+			Rumor copy = Dissemination.gossipCopyOf(death);
+			if (isCurrent(death) && !packet.builder().add(copy) && !packet.builder().isEmpty()) {
+				this.dissemination.send(packet);
+				packet = this.dissemination.newPacket(recipient);
+				packet.builder().add(copy);
+			}
+		}
+		if (!packet.builder().isEmpty()) {
+			this.dissemination.send(packet);
+		}
+		return this.deaths.size();
+	}
+
+	/**
+	 * Ends the broadcast and hands a sample of the deaths to gossip. All deaths are
+	 * handed over if a recipient lacks {@link Capability#LIFELINES}, because such a
+	 * member does not forward the broadcast.
+	 */
+	private void finish() {
+		this.unverified.clear();
+		boolean isFlooded = !this.recipients.isEmpty() && this.recipients.keySet()
+			.stream()
+			.allMatch((uri) -> this.capabilities.isSupportedBy(uri, Capability.LIFELINES));
+		new RandomOrderIterator<>(this.scheduler.random(), this.deaths.size(), this.deaths::get)
+			.take(isFlooded ? GOSSIP_SAMPLE_SIZE : MAX_DEATHS, this::isCurrent)
+			.forEach((death) -> this.dissemination.enqueue(this.capabilities.stripUnsupportedFields(death)));
+		this.deaths.clear();
+		this.deaths.trimToSize();
+		this.recipients.clear();
+	}
+
+	/**
+	 * Returns whether a death should still be sent. The member may have refuted it or
+	 * been removed, or the state may be stale after a long pause of this node.
+	 */
+	private boolean isCurrent(Rumor death) {
+		Rumor known = this.table.stateToReportTo(death.uri());
+		return known != null && (known.isGone() || this.unverified.containsKey(death.uri())) && !known.supersedes(death)
+				&& this.table.mayGossipAbout(death.uri());
+	}
+
+}

@@ -1,0 +1,242 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.Collection;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Payload;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Suspicion;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Processes received and locally created rumors (SWIM §4.2). A rumor that supersedes the
+ * known state is applied to the member table and gossiped. A rumor about this node is
+ * passed to {@link LocalMember}, which refutes it if necessary.
+ */
+public final class GossipHandler {
+
+	/**
+	 * A generous upper bound on how long a member can be unreachable before this node
+	 * declares it dead.
+	 */
+	private static final Duration MAX_DETECTION_DELAY = Duration.ofMinutes(1);
+
+	private static final Duration LEAVE_REPEAT_INTERVAL = Duration.ofSeconds(1);
+
+	/**
+	 * Limits the queued rumors about members outside the allow list, which the size limit
+	 * of the table does not cover.
+	 */
+	private static final int MAX_UNLISTED = 32;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final Dissemination dissemination;
+
+	private final LocalMember localMember;
+
+	private final DeathVerifier verifier;
+
+	private final ForeignClusterFilter clusterFilter;
+
+	private final MemberAdmission admission;
+
+	private final PauseAwareClock.Timer leaveRepeatTimer;
+
+	/**
+	 * The earliest time from which recently returned members may have missed LEFT rumors.
+	 */
+	private @Nullable Long leavesMissedSinceNanos;
+
+	public GossipHandler(PauseAwareClock clock, MemberTable table, Capabilities capabilities,
+			Dissemination dissemination, LocalMember localMember, DeathVerifier verifier,
+			ForeignClusterFilter clusterFilter, MemberAdmission admission) {
+		this.table = table;
+		this.capabilities = capabilities;
+		this.dissemination = dissemination;
+		this.localMember = localMember;
+		this.verifier = verifier;
+		this.clusterFilter = clusterFilter;
+		this.admission = admission;
+		this.leaveRepeatTimer = clock.timer();
+	}
+
+	/** Handles a rumor received from another node. */
+	public void receive(Rumor rumor, Evidence evidence) {
+		if (this.localMember.rejectsAsImplausible(rumor)) {
+			return;
+		}
+		if (this.table.isSelf(rumor.uri())) {
+			this.localMember.refuteIfWrong(rumor, evidence);
+		}
+		else if (!this.clusterFilter.isUnverified(rumor, evidence.reporter())) {
+			this.table.clearStale(rumor.uri());
+			applyIfVerified(rumor, evidence);
+		}
+	}
+
+	/** Applies a rumor. A rumor that reports a death must pass verification first. */
+	public void applyIfVerified(Rumor rumor, Evidence evidence) {
+		if (this.verifier.isNeeded(rumor)) {
+			this.verifier.verify(rumor, () -> accept(rumor, evidence));
+		}
+		else {
+			accept(rumor, evidence);
+		}
+	}
+
+	private void accept(Rumor rumor, Evidence evidence) {
+		applyAndGossip(this.admission.limitPayload(this.capabilities.stripUnsupportedFields(rumor)), evidence);
+	}
+
+	/** Creates, applies and gossips a rumor that originates on this node. */
+	public void originate(MemberUri subject, MemberStatus status, long incarnation, @Nullable Payload payload,
+			Evidence evidence) {
+		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
+		RumorSupplement supplement = this.table.isSelf(subject) ? this.capabilities.ownSupplement()
+				: RumorSupplement.NONE;
+		applyAndGossip(new Rumor(subject, status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload, timeToLive,
+				supplement), evidence);
+	}
+
+	/** Applies a rumor if it supersedes the known state, and queues it for gossip. */
+	public void applyAndGossip(Rumor received, Evidence evidence) {
+		Rumor rumor = withWitnesses(received);
+		Long deadSince = (rumor.isAlive() && !this.table.isTarantoolMode()) ? this.table.deadSince(rumor.uri()) : null;
+		if (this.admission.admits(rumor, evidence) && this.table.apply(rumor, evidence)) {
+			boolean isBack = deadSince != null && rumor.uri().equals(evidence.reporter());
+			this.dissemination.add(isBack ? this.dissemination.withFreshTimeToLive(rumor) : rumor);
+			if (deadSince != null) {
+				scheduleLeaveRepeat(deadSince - MAX_DETECTION_DELAY.toNanos());
+			}
+		}
+		else if (rumor.status() == MemberStatus.SUSPECT && this.capabilities.reportsSuspectingMembers()) {
+			confirmSuspicion(rumor);
+		}
+		else if (isForwardOnly(rumor) || addsWitnesses(rumor)) {
+			this.dissemination.add(rumor);
+		}
+	}
+
+	/**
+	 * Adds the witnesses of this node's suspicion to a DEAD rumor that has none. This
+	 * applies only if the refusals are conclusive and this node's lifeline (idle TCP
+	 * connection for crash detection) to the member broke.
+	 */
+	private Rumor withWitnesses(Rumor rumor) {
+		boolean isWitness = rumor.status() == MemberStatus.DEAD && !DeathBroadcast.isCrashReport(rumor)
+				&& this.table.flags(rumor.uri()).isLifelineBroken();
+		Suspicion suspicion = isWitness ? this.table.suspicionOf(rumor.uri()) : null;
+		return (suspicion != null && suspicion.isRefused())
+				? rumor.with(RumorSupplement.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())) : rumor;
+	}
+
+	/**
+	 * Returns whether a rumor adds witnesses to a queued DEAD rumor. Such a rumor is
+	 * gossiped, because without witnesses other members would run a full probe of the
+	 * dead member.
+	 */
+	private boolean addsWitnesses(Rumor rumor) {
+		Dissemination.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
+				? this.dissemination.pendingAbout(rumor.uri()) : null;
+		return queued != null && !DeathBroadcast.isCrashReport(queued.rumor()) && !queued.rumor().supersedes(rumor)
+				&& queued.rumor().isGone();
+	}
+
+	/**
+	 * Returns whether to gossip a rumor without storing it. Tarantool does this for
+	 * members outside its allow list.
+	 */
+	private boolean isForwardOnly(Rumor rumor) {
+		return this.table.isTarantoolMode() && this.table.get(rumor.uri()) == null && !this.table.permits(rumor)
+				&& this.dissemination.size() < MAX_UNLISTED;
+	}
+
+	/**
+	 * Schedules the repetition of LEFT rumors for a member that has returned. The scan is
+	 * rate-limited, so that one scan serves many returning members.
+	 */
+	private void scheduleLeaveRepeat(long sinceNanos) {
+		if (this.leavesMissedSinceNanos == null || sinceNanos - this.leavesMissedSinceNanos < 0) {
+			this.leavesMissedSinceNanos = sinceNanos;
+		}
+		if (!this.leaveRepeatTimer.isScheduled()) {
+			repeatLeaves();
+		}
+	}
+
+	private void repeatLeaves() {
+		if (this.leavesMissedSinceNanos != null) {
+			this.table.leftSince(this.leavesMissedSinceNanos).forEach(this::repeatLeave);
+			this.leavesMissedSinceNanos = null;
+			this.leaveRepeatTimer.schedule(LEAVE_REPEAT_INTERVAL, this::repeatLeaves);
+		}
+	}
+
+	/**
+	 * Gossips a LEFT rumor again. Members that return from a partition have missed the
+	 * rumor, and consider its subject dead. Anti-entropy does not correct this, because
+	 * digests cover only alive and suspect members.
+	 */
+	private void repeatLeave(Rumor left) {
+		if (this.dissemination.pendingAbout(left.uri()) == null) {
+			this.dissemination.add(left.withoutPayload());
+		}
+	}
+
+	/**
+	 * Adds the confirmations in a SUSPECT rumor to a known suspicion. The rumor is
+	 * gossiped again if it names a new suspecting member that affects the timeout
+	 * (Lifeguard §IV.B).
+	 */
+	private void confirmSuspicion(Rumor rumor) {
+		Rumor known = this.table.get(rumor.uri());
+		Suspicion suspicion = this.table.suspicionOf(rumor.uri());
+		if (known != null && known.incarnation() == rumor.incarnation() && suspicion != null
+				&& suspicion.confirm(rumor.supplement())) {
+			this.dissemination
+				.add(rumor.with(RumorSupplement.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())));
+		}
+	}
+
+	/**
+	 * Removes a member and any queued rumor about it. Otherwise this node would receive
+	 * that rumor in its next ping to itself, and add the member again.
+	 */
+	public void removeMember(MemberUri uri, Evidence evidence) {
+		this.table.remove(uri, evidence);
+		if (!this.table.isSelf(uri)) {
+			this.dissemination.remove(this.dissemination.pendingAbout(uri));
+		}
+	}
+
+	/** Adds a member as alive without probing it, or revives a member that has left. */
+	public void addMember(MemberUri uri) {
+		Rumor known = this.table.get(uri);
+		Rumor last = (known != null) ? known : this.table.departed().tombstoneOf(uri);
+		if (known == null || known.status() == MemberStatus.LEFT) {
+			originate(uri, MemberStatus.ALIVE, (last != null) ? last.incarnation() + 1 : 1, null,
+					Evidence.own(Cause.REQUESTED));
+		}
+	}
+
+	/**
+	 * Sets the allow list, and drops the queued rumors about removed members. Tarantool
+	 * mode drops all queued rumors.
+	 */
+	public void setAllowedMembers(Collection<MemberUri> uris) {
+		this.table.setAllowedMembers(uris);
+		this.dissemination.removeAll((rumor) -> this.table.isTarantoolMode() || this.table.isUnknown(rumor.uri()));
+	}
+
+}

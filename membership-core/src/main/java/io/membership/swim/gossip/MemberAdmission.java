@@ -1,0 +1,312 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
+import io.membership.support.Backoff;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.DepartedMembers;
+import io.membership.swim.state.EventSink;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a non-member is added to the member list. A rumor is rejected if a
+ * tombstone supersedes it, or if the list has reached {@code maxMembers}. That limit
+ * bounds memory, because any accepted sender can invent members. Live seeds and members
+ * that the application adds are exempt from the limit.
+ * <p>
+ * A rejected member that may be alive is pinged:
+ * <ul>
+ * <li>If the member has a tombstone, the ping reports it as dead, so that it can refute.
+ * This quickly merges the sides of a partition that have reaped each other. If the member
+ * does not respond, the tombstone is sent to the sender of the rumor.</li>
+ * <li>If the list was full, the member is pinged as soon as there is room. Until then
+ * this node sends no digest, because its member list cannot match those of other
+ * members.</li>
+ * </ul>
+ */
+public final class MemberAdmission {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Admission");
+
+	/**
+	 * A full table counts as having room again when one in this many slots is free. The
+	 * hysteresis prevents flapping when the table stays nearly full.
+	 */
+	private static final int FREE_FRACTION_DIVISOR = 8;
+
+	/**
+	 * The maximum number of rejected members that are remembered for each of the two
+	 * rejection reasons.
+	 */
+	static final int MAX_REJECTED = 64;
+
+	/** The number of rejected members that are pinged during one trial period. */
+	private static final int PINGS_PER_TRIAL = 4;
+
+	private static final Duration MAX_TRIAL_PERIOD = Duration.ofHours(1);
+
+	private final Scheduler scheduler;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final Predicate<MemberUri> isSeed;
+
+	private final Runnable onCapabilitiesChanged;
+
+	/**
+	 * The members with a tombstone that were reported alive or suspect, and the evidence
+	 * of each report.
+	 */
+	private final Map<MemberUri, Evidence> tombstonedReports = new HashMap<>(0);
+
+	private final PingQueue tombstonedPings;
+
+	/** The live members that were rejected because the table was full, oldest first. */
+	private final Set<MemberUri> rejected = new LinkedHashSet<>(0);
+
+	private final PingQueue rejectedPings;
+
+	private long lastRejectedNanos;
+
+	/**
+	 * The length of the trial period. A nearly full table counts as having room if no
+	 * live member is rejected for this long.
+	 */
+	private final Backoff trialBackoff;
+
+	/** Is scheduled for as long as this node rejects live members. */
+	private final PauseAwareClock.Timer trialTimer;
+
+	private final PauseAwareClock.Timer capacityCheck;
+
+	private boolean isFull;
+
+	private boolean payloadLogged;
+
+	/**
+	 * Creates the admission control of one node.
+	 * @param ping pings a URI and reports the result
+	 * @param onCapabilitiesChanged called when this node starts or stops sending digests
+	 */
+	public MemberAdmission(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, Capabilities capabilities, AddressValidation addresses,
+			Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
+			Runnable onCapabilitiesChanged) {
+		this.scheduler = scheduler;
+		this.events = events;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.isSeed = isSeed;
+		this.onCapabilitiesChanged = onCapabilitiesChanged;
+		Consumer<MemberUri> pingRejected = (uri) -> {
+			Evidence report = this.tombstonedReports.remove(uri);
+			ping.accept(uri, (result) -> onPingResult(uri, (report != null) ? report.reporter() : null, result));
+		};
+		this.tombstonedPings = new PingQueue(scheduler, options, clock, PingQueue.Pace.ONE_PER_PERIOD,
+				this::isStillTombstoned, pingRejected);
+		this.rejectedPings = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED, table::isUnknown,
+				pingRejected);
+		this.trialBackoff = new Backoff(scheduler::nanoTime, () -> options.get().antiEntropyPeriod(),
+				() -> MAX_TRIAL_PERIOD);
+		this.trialTimer = clock.timer();
+		this.capacityCheck = clock.timer();
+	}
+
+	/**
+	 * Returns whether a rumor may be applied to the table. Evicts a departed member if
+	 * the rumor's subject needs the room.
+	 */
+	public boolean admits(Rumor rumor, Evidence evidence) {
+		MemberUri uri = rumor.uri();
+		if (!this.table.isUnknown(uri)) {
+			return true;
+		}
+		if (this.table.departed().rejects(rumor)) {
+			if (!rumor.isGone()
+					&& (this.tombstonedReports.size() < MAX_REJECTED || this.tombstonedReports.containsKey(uri))) {
+				this.tombstonedReports.putIfAbsent(uri, evidence);
+				this.tombstonedPings.enqueue(uri);
+			}
+			return false;
+		}
+		boolean isWanted = evidence.cause() == Cause.REQUESTED || (!rumor.isGone() && this.isSeed.test(uri));
+		return isWanted || !this.table.permits(rumor) || makeRoomFor(rumor);
+	}
+
+	/**
+	 * Removes a rumor's payload if it exceeds the memory budget. The payload can still be
+	 * accepted when it arrives again. A payload that fits into one of this node's packets
+	 * is always accepted.
+	 */
+	Rumor limitPayload(Rumor rumor) {
+		int maxPacketSize = this.options.get().maxPacketSize();
+		if (rumor.payload() == null || rumor.payload().bytes() <= maxPacketSize
+				|| this.table.hasRoomForPayload(rumor)) {
+			return rumor;
+		}
+		this.events.observer().dropped(DropReason.OVERSIZED);
+		if (!this.payloadLogged) {
+			this.payloadLogged = true;
+			logger.warn("Dropped a payload because the memory for oversized payloads is exhausted: member={} bytes={}"
+					+ " maxPacketSize={}. Set membership.max-packet-size to the same value on all members."
+					+ " This warning is logged once", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
+		}
+		return rumor.withoutPayload();
+	}
+
+	// Tombstones
+
+	private boolean isStillTombstoned(MemberUri uri) {
+		this.tombstonedReports.keySet().removeIf((claimed) -> this.table.departed().tombstoneOf(claimed) == null);
+		return this.tombstonedReports.containsKey(uri);
+	}
+
+	private void onPingResult(MemberUri target, @Nullable MemberUri reporter, ProbeResult result) {
+		Rumor last = this.table.departed().tombstoneOf(target);
+		if (last != null && reporter != null && result instanceof ProbeResult.NoResponse) {
+			this.addresses.send(reporter, new Message.Leave(this.table.selfUri(), List.of(last.withTimeToLive(1))));
+		}
+	}
+
+	// Capacity
+
+	/**
+	 * Evicts departed members, seeds last, to make room for a live member. An evicted
+	 * member gets a tombstone, so that old rumors cannot revive it.
+	 */
+	private boolean makeRoomFor(Rumor candidate) {
+		while (this.table.size() >= this.options.get().maxMembers()) {
+			Optional<Rumor> displaced = candidate.isGone() ? Optional.empty()
+					: oldestDeparted(this.isSeed.negate()).or(() -> oldestDeparted(this.isSeed));
+			if (displaced.isEmpty()) {
+				reject(candidate);
+				return false;
+			}
+			this.table.remove(displaced.get().uri(), Evidence.own(Cause.DISPLACED));
+			this.table.departed().addTombstone(displaced.get());
+		}
+		return true;
+	}
+
+	private Optional<Rumor> oldestDeparted(Predicate<MemberUri> condition) {
+		Stream<Rumor> departed = this.table.departed().members().map(DepartedMembers.DepartureRecord::last);
+		return departed.filter((last) -> !this.table.isSelf(last.uri()) && condition.test(last.uri())).findFirst();
+	}
+
+	private void reject(Rumor candidate) {
+		this.events.observer().dropped(DropReason.TOO_MANY_MEMBERS);
+		if (!this.isFull) {
+			this.isFull = true;
+			logger.atWarn()
+				.addKeyValue("membership.uri", candidate.uri()::toString)
+				.addKeyValue("membership.status", candidate.status()::displayName)
+				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
+				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. Remove"
+						+ " members or increase membership.max-members. This warning is not repeated until"
+						+ " an eighth of the list is free", candidate.uri(), candidate.status(),
+						this.options.get().maxMembers());
+		}
+		if (candidate.isGone()) {
+			this.table.departed().addTombstone(candidate);
+			return;
+		}
+		this.lastRejectedNanos = this.scheduler.nanoTime();
+		if (this.rejected.remove(candidate.uri()) || this.rejected.size() < MAX_REJECTED) {
+			this.rejected.add(candidate.uri());
+		}
+		if (!this.trialTimer.isScheduled()) {
+			this.trialTimer.schedule(this.trialBackoff.next().dividedBy(PINGS_PER_TRIAL), this::continueTrial);
+			updateCapabilities();
+		}
+	}
+
+	/**
+	 * Ends the trial if no member was rejected during the whole trial period, because
+	 * even a full table then holds all live members. Otherwise pings one rejected member.
+	 */
+	private void continueTrial() {
+		if (this.scheduler.nanoTime() - this.lastRejectedNanos < this.trialBackoff.currentDelay().toNanos()) {
+			this.trialTimer.schedule(this.trialBackoff.currentDelay().dividedBy(PINGS_PER_TRIAL), this::continueTrial);
+			pingRejectedMembers(1);
+		}
+		else {
+			updateCapabilities();
+		}
+	}
+
+	/**
+	 * Schedules a capacity check after members or options have changed. The check runs
+	 * after the current packet has been processed.
+	 */
+	public void scheduleCapacityCheck() {
+		if (this.isFull && !this.capacityCheck.isScheduled()) {
+			this.capacityCheck.schedule(Duration.ZERO, this::checkCapacity);
+		}
+	}
+
+	private void checkCapacity() {
+		int maxMembers = this.options.get().maxMembers();
+		int nearlyFull = maxMembers - Math.max(maxMembers / FREE_FRACTION_DIVISOR, 1);
+		int living = this.table.size() - this.table.departed().size();
+		pingRejectedMembers(Math.max(maxMembers - living, 0));
+		if (living <= nearlyFull && this.trialTimer.isScheduled()) {
+			this.trialBackoff.reset();
+			this.trialTimer.cancel();
+			updateCapabilities();
+		}
+		this.isFull &= this.table.size() > nearlyFull;
+	}
+
+	/**
+	 * Pings rejected members. Each member that responds is admitted or rejected again.
+	 */
+	private void pingRejectedMembers(int count) {
+		for (MemberUri uri : this.rejected.stream().limit(count).toList()) {
+			this.rejected.remove(uri);
+			this.rejectedPings.enqueue(uri);
+		}
+	}
+
+	private void updateCapabilities() {
+		this.capabilities.rejectsLiveMembers(this.trialTimer.isScheduled());
+		this.clock.runAfter(Duration.ZERO, this.onCapabilitiesChanged);
+	}
+
+}

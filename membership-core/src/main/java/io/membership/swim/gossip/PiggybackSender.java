@@ -1,0 +1,199 @@
+package io.membership.swim.gossip;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.support.RandomOrderIterator;
+import io.membership.swim.gossip.Dissemination.OutgoingPacket;
+import io.membership.swim.gossip.Dissemination.QueuedRumor;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.SendResult;
+
+/**
+ * Sends PINGs and ACKs with piggybacked rumors. As in Tarantool's {@code send_message}, a
+ * packet is filled in this order:
+ * <ol>
+ * <li>the state of the recipient, so that the recipient can refute it;</li>
+ * <li>the state of this node;</li>
+ * <li>queued rumors;</li>
+ * <li>the states of random members, as filler.</li>
+ * </ol>
+ */
+public final class PiggybackSender {
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final Dissemination dissemination;
+
+	public PiggybackSender(LocalHealth health, MemberTable table, Capabilities capabilities,
+			AddressValidation addresses, Dissemination dissemination) {
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.dissemination = dissemination;
+	}
+
+	public SendResult ping(MemberUri to, ProbeData data) {
+		return send(startPacket(to, pingOf(data), true), needsFiller(to));
+	}
+
+	public SendResult ack(MemberUri to, ProbeData data) {
+		return send(startPacket(to, ackOf(data), true), needsFiller(to));
+	}
+
+	public SendResult forwardPing(MemberUri to, ProbeData data) {
+		return send(to, pingOf(data), true);
+	}
+
+	public SendResult forwardAck(MemberUri to, ProbeData data) {
+		return send(to, ackOf(data), true);
+	}
+
+	/**
+	 * Sends a PING to the subject of a rumor. The PING starts with that rumor, so that
+	 * the subject can refute it.
+	 */
+	public SendResult pingWithRumor(Rumor rumor, ProbeData data) {
+		OutgoingPacket packet = this.dissemination.newPacket(rumor.uri(), pingOf(data));
+		packet.builder().forceAdd(this.dissemination.piggybackCopyOf(rumor).withoutPayload());
+		addLocalState(packet, true);
+		return this.dissemination.send(packet);
+	}
+
+	/**
+	 * Sends a PING without queued rumors, so that their transmissions are not wasted on a
+	 * member that is probably unreachable.
+	 */
+	public void pingWithoutGossip(MemberUri to, ProbeData data) {
+		this.addresses.send(to, startPacket(to, pingOf(data), true).message());
+	}
+
+	/**
+	 * Resends a PING without queued rumors, to detect a refusal (ICMP port unreachable).
+	 */
+	public void resendPing(MemberUri to, ProbeData data, Runnable onRefused) {
+		this.addresses.probeRefusal(to, startPacket(to, pingOf(data), true).message(), onRefused);
+	}
+
+	/** Resends an ACK without queued rumors, by the same route as a refusal probe. */
+	public void resendAck(MemberUri to, ProbeData data) {
+		this.addresses.probeRefusal(to, startPacket(to, ackOf(data), true).message(), () -> {
+		});
+	}
+
+	private Function<List<Rumor>, Message> pingOf(ProbeData data) {
+		return (rumors) -> new Message.Ping(this.table.selfUri(), data, rumors);
+	}
+
+	private Function<List<Rumor>, Message> ackOf(ProbeData data) {
+		return (rumors) -> new Message.Ack(this.table.selfUri(), data, rumors);
+	}
+
+	/**
+	 * Sends a message with queued rumors and without filler.
+	 * @param includeStates whether to include the states of the recipient and of this
+	 * node even if they have not changed
+	 */
+	public SendResult send(MemberUri to, Function<List<Rumor>, Message> envelope, boolean includeStates) {
+		// In a stable cluster there is nothing to piggyback, so skip the size calculation
+		boolean isBare = !includeStates && this.dissemination.size() == 0
+				&& this.table.aliveCount() == this.table.size() && !this.table.isUnknown(to);
+		return isBare ? this.addresses.send(to, envelope.apply(List.of()))
+				: send(startPacket(to, envelope, includeStates), false);
+	}
+
+	private SendResult send(OutgoingPacket packet, boolean withFiller) {
+		this.dissemination.addPending(packet);
+		if (withFiller) {
+			addFiller(packet);
+		}
+		return this.dissemination.send(packet);
+	}
+
+	/**
+	 * Starts a packet with the states that the recipient needs to refute and to respond.
+	 */
+	private OutgoingPacket startPacket(MemberUri to, Function<List<Rumor>, Message> envelope, boolean includeStates) {
+		OutgoingPacket packet = this.dissemination.newPacket(to, envelope);
+		addRecipientState(packet, includeStates);
+		if (!this.table.isSelf(to) || packet.builder().isEmpty()) {
+			addLocalState(packet, includeStates);
+		}
+		return packet;
+	}
+
+	/**
+	 * Adds the state of the recipient. The state in the table can be newer than the
+	 * queued rumor, and then takes precedence.
+	 */
+	private void addRecipientState(OutgoingPacket packet, boolean always) {
+		Rumor known = this.table.stateToReportTo(packet.to());
+		if (known == null || !(this.health.mayGossip(known) || this.table.isSelf(packet.to()))) {
+			return;
+		}
+		QueuedRumor pending = this.dissemination.pendingAbout(packet.to());
+		boolean isAdded = pending != null && !known.supersedes(pending.rumor()) && addRecipientState(packet, pending);
+		if (!isAdded && (always || !known.isAlive())) {
+			packet.builder().forceAdd(known.withoutPayload());
+		}
+	}
+
+	/**
+	 * Adds a queued rumor about the recipient. The recipient knows its own payload, so
+	 * the payload is included only in Tarantool mode.
+	 */
+	private boolean addRecipientState(OutgoingPacket packet, QueuedRumor pending) {
+		boolean withPayload = this.table.isTarantoolMode()
+				&& (this.table.isSelf(packet.to()) || packet.builder().hasRoomFor(pending.rumor(), this.table.self()));
+		return (withPayload && packet.force(pending, true)) || packet.force(pending, false);
+	}
+
+	private void addLocalState(OutgoingPacket packet, boolean always) {
+		Rumor self = this.table.self();
+		QueuedRumor pending = this.dissemination.pendingAbout(self.uri());
+		boolean isAdded = pending != null && packet.force(pending, true);
+		if (!isAdded && (always || !self.isAlive()) && !packet.builder().forceAdd(self)) {
+			packet.builder().forceAdd(self.withoutPayload());
+		}
+	}
+
+	/**
+	 * Returns whether to fill the packet with random members. A recipient that compares
+	 * digests gets missing states by anti-entropy. A recipient with a tombstone only
+	 * needs to learn that it was declared dead, and gets the rest after it rejoins.
+	 */
+	private boolean needsFiller(MemberUri recipient) {
+		return !this.capabilities.isSupportedBy(recipient, Capability.VIEW_DIGEST)
+				&& !(this.capabilities.has(Capability.VIEW_DIGEST)
+						&& this.table.departed().tombstoneOf(recipient) != null);
+	}
+
+	private void addFiller(OutgoingPacket packet) {
+		Set<MemberUri> included = packet.subjects();
+		RandomOrderIterator<Rumor> members = this.table.sample();
+		int skipped = 0;
+		while (members.hasNext() && skipped < this.dissemination.maxSkipped()) {
+			Rumor known = members.next();
+			if (!included.contains(known.uri()) && this.table.mayGossipAbout(known.uri())
+					&& this.health.mayGossip(known) && !packet.builder().add(this.table.forGossip(known))) {
+				skipped++;
+			}
+		}
+	}
+
+}

@@ -1,0 +1,263 @@
+package io.membership.swim.join;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.support.Backoff;
+import io.membership.support.RandomOrderIterator;
+import io.membership.swim.gossip.PingQueue;
+import io.membership.swim.state.AddressResolver;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins a cluster by contacting seeds and previously known members, and reconnects the
+ * cluster after a network partition. Attempts run in rounds with exponential backoff.
+ * Jitter keeps nodes that started together from retrying together. The attempts continue
+ * after the first member has answered, because stopping there could leave separate groups
+ * of members.
+ * <p>
+ * <em>Seeds</em> are retried indefinitely while they are not alive. They are few, and
+ * cost one PING per round. While all seeds are alive, they are checked at the start of
+ * each protocol period, which needs no extra timer. Discovered seeds, such as those from
+ * DNS, are looked up again in each round, or every 30 seconds while none is missing. They
+ * can be numerous, so they are checked only at those times, and only a sample of the
+ * missing ones is contacted.
+ * <p>
+ * <em>Contacts</em> are the members that this node knew before it restarted. They let a
+ * cluster form again after a full outage, even without seeds. They are retried for a few
+ * rounds, and after that only while this node is alone, because many of them never
+ * return. A cluster in which most addresses change during an outage needs seeds from a
+ * name service.
+ */
+public final class ClusterJoiner {
+
+	/**
+	 * The maximum number of discovered seeds to contact in one round. This is enough to
+	 * form one cluster even if each node picks different seeds, because a random graph is
+	 * connected at about ln(N) links per node.
+	 */
+	static final int MAX_SEEDS_PER_ROUND = 16;
+
+	/**
+	 * The maximum number of contacts. It is higher than the limit for seeds, because half
+	 * of the contacts may be down and every round uses the same sample.
+	 */
+	public static final int MAX_CONTACTS = 64;
+
+	/**
+	 * The minimum number of rounds for contacts. They span about 30 seconds, which allows
+	 * for members that start later and for lost packets.
+	 */
+	private static final int MIN_CONTACT_ROUNDS = 5;
+
+	private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+	/**
+	 * The random fraction of each delay. It is large so that, during a long network
+	 * partition, some member is always about to retry.
+	 */
+	private static final double SEED_JITTER = 0.5;
+
+	private static final double CONTACT_JITTER = 0.2;
+
+	/**
+	 * The backoff factor while a lone node waits for a seed's name to resolve. It is
+	 * small because in a first deployment the name can appear at any moment.
+	 */
+	private static final double SLOW_BACKOFF_FACTOR = 33.0 / 32;
+
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final MemberTable table;
+
+	private final Consumer<MemberUri> ping;
+
+	private final IntConsumer broadcast;
+
+	private final PingQueue seedQueue;
+
+	private final PingQueue contactQueue;
+
+	private final Backoff seedBackoff;
+
+	private Collection<MemberUri> seeds = List.of();
+
+	private Set<MemberUri> discovered = Set.of();
+
+	private List<MemberUri> contacts = List.of();
+
+	private int broadcastPort;
+
+	private boolean isSearching = true;
+
+	/** The time of the last seed lookup, or {@code null} before this node joins. */
+	private @Nullable Long lastLookupNanos;
+
+	/**
+	 * Creates the joiner of one node.
+	 * @param ping pings one URI
+	 * @param broadcast broadcasts a ping to a UDP port on the local networks
+	 */
+	public ClusterJoiner(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, Consumer<MemberUri> ping, IntConsumer broadcast) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.table = table;
+		this.ping = ping;
+		this.broadcast = broadcast;
+		this.seedQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED, (seed) -> !isAlive(seed),
+				ping);
+		this.contactQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.ONE_BY_ONE, table::isUnknown, ping);
+		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), () -> MAX_BACKOFF);
+	}
+
+	// Seeds
+
+	/**
+	 * Starts contacting the given seeds, in addition to discovered seeds.
+	 * @param newBroadcastPort a UDP port to broadcast to as well, or 0 for none
+	 */
+	public void join(Collection<MemberUri> newSeeds, int newBroadcastPort) {
+		this.seeds = newSeeds;
+		this.broadcastPort = newBroadcastPort;
+		this.lastLookupNanos = this.scheduler.nanoTime();
+		contactSeeds();
+	}
+
+	/** Checks for missing seeds, unless a round is in progress. */
+	public void onPeriodStart() {
+		if (!this.seedQueue.isBusy()) {
+			contactSeeds();
+		}
+	}
+
+	private void contactSeeds() {
+		if (this.lastLookupNanos == null) {
+			return;
+		}
+		long now = this.scheduler.nanoTime();
+		boolean isAlone = !this.table.hasAlivePeer();
+		List<MemberUri> missing = new ArrayList<>();
+		for (MemberUri seed : this.seeds) {
+			if (!isAlive(seed)) {
+				missing.add(seed);
+			}
+		}
+		if (isAlone || this.isSearching || !missing.isEmpty() || now - this.lastLookupNanos >= MAX_BACKOFF.toNanos()) {
+			this.lastLookupNanos = now;
+			startSeedRound(missing, isAlone);
+		}
+	}
+
+	private void startSeedRound(List<MemberUri> missing, boolean isAlone) {
+		List<MemberUri> targets = this.discovered.isEmpty() ? missing
+				: Stream.concat(missing.stream(), sampleMissing(this.discovered.stream()).stream()).toList();
+		this.isSearching = isAlone || !targets.isEmpty();
+		this.resolver.findSeeds(this::onSeedsDiscovered);
+		if (!this.isSearching) {
+			this.seedBackoff.reset().next();
+			return;
+		}
+		boolean awaitsName = isAlone && this.resolver.hasUnresolvedSeed(missing);
+		Duration delay = awaitsName ? this.seedBackoff.next(SLOW_BACKOFF_FACTOR) : this.seedBackoff.next();
+		this.seedQueue.startRound(targets, jittered(delay, SEED_JITTER), this::contactSeeds);
+		if (isAlone && this.broadcastPort != 0) {
+			this.broadcast.accept(this.broadcastPort);
+		}
+	}
+
+	/**
+	 * Handles the result of a seed lookup. New seeds are contacted immediately, and the
+	 * others in the next round.
+	 */
+	private void onSeedsDiscovered(Collection<MemberUri> uris) {
+		Set<MemberUri> before = this.discovered;
+		this.discovered = new LinkedHashSet<>(uris);
+		sampleMissing(uris.stream().filter((uri) -> !before.contains(uri))).forEach(this.ping);
+	}
+
+	private List<MemberUri> sampleMissing(Stream<MemberUri> uris) {
+		return sample(uris.filter(this::isMissing).toList(), MAX_SEEDS_PER_ROUND);
+	}
+
+	/** Returns the configured seeds and a limited number of the discovered seeds. */
+	Collection<MemberUri> seeds() {
+		return Stream.concat(this.seeds.stream(), this.discovered.stream().limit(MAX_SEEDS_PER_ROUND))
+			.distinct()
+			.toList();
+	}
+
+	/** Returns the seeds if none of them is alive, and otherwise an empty list. */
+	public List<MemberUri> lostSeeds() {
+		boolean areLost = Stream.concat(this.seeds.stream(), this.discovered.stream()).allMatch(this::isMissing);
+		return areLost ? List.copyOf(seeds()) : List.of();
+	}
+
+	public boolean isSeed(MemberUri uri) {
+		return this.seeds.contains(uri) || this.discovered.contains(uri);
+	}
+
+	/**
+	 * Returns whether no alive member has this address. A seed that was discovered by IP
+	 * address may be a member under a host name.
+	 */
+	private boolean isMissing(MemberUri uri) {
+		return !isAlive(uri) && this.resolver.membersAt(uri).stream().noneMatch(this::isAlive);
+	}
+
+	private boolean isAlive(MemberUri uri) {
+		return this.table.hasStatus(uri, MemberStatus.ALIVE);
+	}
+
+	// Contacts
+
+	/** Starts contacting previously known members, or a sample if there are many. */
+	public void rejoin(Collection<MemberUri> known) {
+		this.contacts = sample(List.copyOf(known), MAX_CONTACTS);
+		startContactRound(MIN_CONTACT_ROUNDS,
+				new Backoff(this.scheduler::nanoTime, () -> Duration.ofSeconds(1), () -> MAX_BACKOFF));
+	}
+
+	private void startContactRound(int rounds, Backoff backoff) {
+		if (rounds <= 0 && this.table.hasAlivePeer()) {
+			this.contacts = List.of();
+		}
+		else if (!this.contacts.isEmpty()) {
+			this.contactQueue.startRound(this.contacts, jittered(backoff.next(), CONTACT_JITTER),
+					() -> startContactRound(rounds - 1, backoff));
+		}
+	}
+
+	/**
+	 * Returns the previously known members that this node is still trying to contact.
+	 */
+	Collection<MemberUri> contacts() {
+		return this.contacts;
+	}
+
+	/** Returns a random sample of up to {@code limit} URIs. */
+	private List<MemberUri> sample(List<MemberUri> uris, int limit) {
+		return new RandomOrderIterator<>(this.scheduler.random(), uris.size(), uris::get).take(limit, (any) -> true);
+	}
+
+	private Duration jittered(Duration delay, double jitter) {
+		return Duration.ofNanos((long) (delay.toNanos() * (1 - jitter * this.scheduler.random().nextDouble())));
+	}
+
+}

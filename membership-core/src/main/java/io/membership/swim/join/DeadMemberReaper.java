@@ -1,0 +1,92 @@
+package io.membership.swim.join;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.support.Durations;
+import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+
+/**
+ * Removes members that have been dead, non-decryptable or left for a long time, and
+ * replaces them with tombstones. Seeds are never removed, so that the two sides of a long
+ * network partition can find each other again.
+ * <p>
+ * Non-decryptable members are removed although they may be running. They never become
+ * dead, so they would otherwise stay indefinitely. Each packet from such a member
+ * postpones its removal.
+ */
+public final class DeadMemberReaper {
+
+	private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
+
+	/**
+	 * The reaper runs this many times per retention period, which bounds how late a
+	 * member is removed.
+	 */
+	private static final int RUNS_PER_RETENTION = 16;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final GossipHandler gossip;
+
+	private final ClusterJoiner joiner;
+
+	private final PauseAwareClock.Timer timer;
+
+	public DeadMemberReaper(Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table,
+			Capabilities capabilities, GossipHandler gossip, ClusterJoiner joiner) {
+		this.options = options;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.gossip = gossip;
+		this.joiner = joiner;
+		this.timer = clock.timer();
+	}
+
+	/** Starts, reschedules or stops the reaper according to the current options. */
+	public void start() {
+		if (this.options.get().uses(MembershipExtension.FORGETTING)) {
+			this.timer.schedule(interval(), this::start);
+			reap(this.options.get().forgetAfter());
+		}
+		else {
+			this.timer.cancel();
+			this.table.departed().expireTombstones(Duration.ZERO);
+		}
+	}
+
+	private Duration interval() {
+		Duration wanted = Duration.ofNanos(this.options.get().forgetAfter().toNanos() / RUNS_PER_RETENTION);
+		return Durations.longer(Durations.shorter(wanted, MAX_INTERVAL), this.options.get().protocolPeriod());
+	}
+
+	private void reap(Duration retention) {
+		if (this.table.departed().size() + this.table.departed().tombstones() == 0) {
+			return;
+		}
+		for (Rumor last : this.table.departed().olderThan(retention)) {
+			if (this.joiner.isSeed(last.uri()) || this.table.isSelf(last.uri())) {
+				this.table.departed().restartRetention(last.uri());
+			}
+			else {
+				boolean hadExtensions = this.capabilities.hasExtensions(last.uri());
+				this.gossip.removeMember(last.uri(), Evidence.own(Cause.FORGOTTEN));
+				this.table.departed().addTombstone(last, hadExtensions);
+			}
+		}
+		this.table.departed().expireTombstones(retention);
+	}
+
+}

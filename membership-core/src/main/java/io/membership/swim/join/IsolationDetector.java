@@ -1,0 +1,160 @@
+package io.membership.swim.join;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
+import io.membership.swim.state.AddressResolver;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that this node gets no responses from its seeds or from members that have not
+ * left, and logs a warning. Either this node is cut off or all of them are down, and it
+ * cannot tell which. The decision is based on the time since the last response, because
+ * declaring every member dead takes long in a large cluster.
+ */
+public final class IsolationDetector {
+
+	/** The time without a response after which this node counts as isolated. */
+	static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	/**
+	 * The number of consecutive failed probes that packet loss is unlikely to explain.
+	 */
+	private static final int FAILURE_THRESHOLD = 3;
+
+	private static final int MAX_LOGGED_ADDRESSES = 10;
+
+	private static final String NO_SEED_WARNING = "No seed responded in {} s: {}. Check that a seed is running and"
+			+ " reachable in both directions, and that membership.encryption.key and membership.cluster-name match."
+			+ " This is expected on the first node of a cluster. Still retrying.";
+
+	private static final String NO_MEMBER_WARNING = "No member has responded for {} s: {}. Either they are all down or"
+			+ " this node is cut off. Check that they are running and reachable in both directions, and that"
+			+ " membership.encryption.key and membership.cluster-name match. Still retrying.";
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Isolation");
+
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final MemberTable table;
+
+	private final ClusterJoiner joiner;
+
+	/** The last time at which this node received a response or expected none. */
+	private long lastResponseNanos;
+
+	private int consecutiveFailures;
+
+	private boolean isolated;
+
+	public IsolationDetector(Scheduler scheduler, AddressResolver resolver, MemberTable table, ClusterJoiner joiner) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.table = table;
+		this.joiner = joiner;
+		this.lastResponseNanos = scheduler.nanoTime();
+	}
+
+	/**
+	 * Records that another member answered a probe of this node, or forwarded the ACK.
+	 */
+	public void recordResponse() {
+		long now = this.scheduler.nanoTime();
+		if (this.isolated) {
+			logger.info("This node is receiving responses again after {} s without any", secondsSinceResponse(now));
+		}
+		this.isolated = false;
+		this.consecutiveFailures = 0;
+		this.lastResponseNanos = now;
+	}
+
+	/** Records a failed probe of an alive or suspect member. */
+	public void recordFailure(MemberUri target) {
+		if (!this.table.isSelf(target)) {
+			this.consecutiveFailures++;
+		}
+	}
+
+	public void onPeriodStart() {
+		long now = this.scheduler.nanoTime();
+		boolean isAlone = !this.table.hasAlivePeer();
+		if (isAlone && !expectsResponse()) {
+			this.lastResponseNanos = now;
+		}
+		boolean wasIsolated = this.isolated;
+		this.isolated = now - this.lastResponseNanos >= TIMEOUT.toNanos()
+				&& (this.consecutiveFailures >= FAILURE_THRESHOLD || isAlone) && expectsResponse();
+		if (this.isolated && !wasIsolated) {
+			warn(now);
+		}
+	}
+
+	/**
+	 * Returns whether this node expects a response. A node whose seed lookup is failing
+	 * does, although it knows no seed address yet.
+	 */
+	private boolean expectsResponse() {
+		return !expectedResponders().isEmpty()
+				|| (!this.table.hasAlivePeer() && this.resolver.isSeedDiscoveryFailing());
+	}
+
+	/** Returns some of the seeds and members that should respond, for the warning. */
+	private List<MemberUri> expectedResponders() {
+		Stream<MemberUri> contacted = Stream.concat(this.joiner.seeds().stream(), this.joiner.contacts().stream());
+		return Stream.concat(contacted, this.table.all().map(Rumor::uri))
+			.filter(this::shouldRespond)
+			.distinct()
+			.limit(MAX_LOGGED_ADDRESSES)
+			.toList();
+	}
+
+	/**
+	 * Returns whether an address should respond, which excludes this node and members
+	 * that have left. Addresses are resolved, because a seed may be a member under
+	 * another name.
+	 */
+	private boolean shouldRespond(MemberUri uri) {
+		boolean isMember = this.table.get(uri) != null;
+		return !this.table.hasStatus(uri, MemberStatus.LEFT) && !this.table.isSelf(uri)
+				&& this.resolver.membersAt(uri)
+					.stream()
+					.noneMatch((other) -> this.table.isSelf(other)
+							|| (!isMember && this.table.hasStatus(other, MemberStatus.LEFT)));
+	}
+
+	private void warn(long now) {
+		if (expectedResponders().isEmpty()) {
+			logger.warn("This node has not joined a cluster because the seed lookup keeps failing."
+					+ " Check the names in membership.seeds and any SeedProvider. Still retrying.");
+			return;
+		}
+		boolean neverJoined = this.table.size() == 1;
+		logger.atWarn()
+			.addKeyValue("membership.unanswered", secondsSinceResponse(now))
+			.log(neverJoined ? NO_SEED_WARNING : NO_MEMBER_WARNING, secondsSinceResponse(now), expectedResponders());
+	}
+
+	private long secondsSinceResponse(long now) {
+		return Duration.ofNanos(now - this.lastResponseNanos).toSeconds();
+	}
+
+	/** Returns whether this node is isolated. */
+	public boolean isIsolated() {
+		return this.isolated;
+	}
+
+	/** Returns the last time at which this node received a response or expected none. */
+	public long lastResponseNanos() {
+		return this.lastResponseNanos;
+	}
+
+}

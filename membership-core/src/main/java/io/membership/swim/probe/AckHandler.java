@@ -1,0 +1,204 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.join.IsolationDetector;
+import io.membership.swim.state.AddressResolver;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Transport;
+import io.membership.swim.sync.AntiEntropyScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the ACKs and NACKs that answer this node's probes. An ACK shows that the target
+ * is running. It also provides the target's address, round-trip time, clock offset and
+ * member list digest.
+ */
+public final class AckHandler {
+
+	/**
+	 * The maximum error of a short ACK's timestamp. The sequence number of a short probe
+	 * can be guessed, so the ACK proves freshness only if its timestamp is plausible too.
+	 */
+	private static final long MAX_TIMESTAMP_ERROR_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final AddressResolver resolver;
+
+	private final PauseAwareClock clock;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final InflightProbes probes;
+
+	private final ProbeRouting routing;
+
+	private final IsolationDetector isolation;
+
+	private final AntiEntropyScheduler antiEntropy;
+
+	private long roundTripNanos;
+
+	public AckHandler(Scheduler scheduler, Transport transport, AddressResolver resolver, PauseAwareClock clock,
+			LocalHealth health, MemberTable table, Capabilities capabilities, AddressValidation addresses,
+			InflightProbes probes, ProbeRouting routing, IsolationDetector isolation,
+			AntiEntropyScheduler antiEntropy) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.resolver = resolver;
+		this.clock = clock;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.probes = probes;
+		this.routing = routing;
+		this.isolation = isolation;
+		this.antiEntropy = antiEntropy;
+	}
+
+	/** Returns the round-trip time of the most recent direct ACK. */
+	public long roundTripNanos() {
+		return this.roundTripNanos;
+	}
+
+	/**
+	 * Handles a full ACK. A probe that the application requested stays open until the
+	 * target has sent its own state, so that the caller finds the target in the member
+	 * list.
+	 */
+	public void receive(Message.Ack ack) {
+		Probe probe = this.probes.findByData(ack.data());
+		if (probe != null) {
+			markSenderFresh(probe);
+			updateRoute(probe, ack.sender());
+			recordSuccess(probe, ack.data(), this.capabilities.recordTarget(ack.data()));
+			if (probe.reason() != Probe.Reason.REQUESTED || !omitsSenderState(ack)) {
+				probe.close();
+			}
+		}
+		if (!omitsSenderState(ack)) {
+			this.probes.closeAnswered(ack.sender());
+		}
+	}
+
+	/**
+	 * Returns whether the ACK omits its sender's own state. The sender withholds that
+	 * state until it has validated this node's address, see {@link AddressValidation}.
+	 */
+	private static boolean omitsSenderState(Message.Ack ack) {
+		return ack.data().extra().containsKey(ProbeData.TARGET_ANNOUNCEMENT)
+				&& ack.rumors().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
+	}
+
+	/**
+	 * Handles a short ACK. Short ACKs are never forwarded, so the sender is the process
+	 * that listens at the target's address.
+	 */
+	public void receive(Message.ShortAck ack) {
+		Probe probe = this.probes.findBySequence(ack.sequence());
+		if (probe == null) {
+			return;
+		}
+		updateRoute(probe, ack.sender());
+		if (probe.target().equals(ack.sender())) {
+			if (isTimestampPlausible(probe.target(), ack.answeredAt())) {
+				markSenderFresh(probe);
+			}
+			recordSuccess(probe, (ack.answeredAt() > 0) ? probe.data().withAnsweredAt(ack.answeredAt()) : probe.data(),
+					ack.digest());
+			probe.close();
+		}
+	}
+
+	public void receive(Message.Nack nack) {
+		Probe probe = this.probes.findByData(nack.data());
+		if (probe != null && nack.sender() != null) {
+			probe.onNack(nack.sender(), nack.refused());
+		}
+	}
+
+	/**
+	 * Updates the target's address and route from the sender of an ACK. Until indirect
+	 * probers are asked, only the target's address has received the PING. An ACK from a
+	 * different member then means that the target has moved.
+	 */
+	private void updateRoute(Probe probe, @Nullable MemberUri sender) {
+		if (!this.table.isSelf(sender)) {
+			this.isolation.recordResponse();
+		}
+		this.routing.recordRelay(probe.target(), probe.target().equals(sender) ? null : sender);
+		if (probe.target().equals(sender)) {
+			this.resolver.confirmAddress(probe.target());
+			if (probe.isKnownOnlyToTarget()) {
+				this.addresses.trust(probe.target());
+			}
+		}
+		else if (probe.isDirect()) {
+			this.resolver.recheckAddress(probe.target());
+		}
+	}
+
+	/**
+	 * Records a successful probe: updates the target's measurements, improves the local
+	 * health and compares digests. The target's status does not change here. A suspect's
+	 * timeout restarts, but only its refutation makes it alive again.
+	 */
+	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest) {
+		MemberUri target = probe.target();
+		Duration elapsed = probe.elapsed();
+		if (probe.isDirect() && !probe.isSinglePing()) {
+			this.table.recordPeerData(target, (measurements) -> measurements.withAmbiguousSample(elapsed));
+		}
+		if (probe.isSinglePing() && !this.table.isSelf(target)) {
+			this.routing.recordRoundTrip(elapsed);
+		}
+		this.table.recordAck(target, answer.clockDelta(this.scheduler.nowMicros(), elapsed),
+				probe.isSinglePing() ? elapsed : null);
+		if (probe.reason().suspectsOnFailure() && !this.table.isSelf(target)) {
+			this.health.improve();
+		}
+		if (digest != null) {
+			this.antiEntropy.syncIfDifferent(target, digest);
+		}
+		probe.markAnswered();
+	}
+
+	/**
+	 * Records for the replay protection that the sender's later packets are not replays.
+	 */
+	private void markSenderFresh(Probe probe) {
+		if (probe.isDirect()) {
+			this.roundTripNanos = probe.elapsed().toNanos();
+		}
+		this.transport.format().markSenderFresh(this.clock.nanoTime());
+	}
+
+	private boolean isTimestampPlausible(MemberUri member, long micros) {
+		double aheadNanos = 1000.0 * (micros - this.scheduler.nowMicros());
+		if (Math.abs(aheadNanos) <= MAX_TIMESTAMP_ERROR_NANOS) {
+			return true;
+		}
+		Duration clockDelta = this.table.measurements(member).clockDelta();
+		return clockDelta != null && Math.abs(aheadNanos - (double) clockDelta.toNanos()) <= MAX_TIMESTAMP_ERROR_NANOS;
+	}
+
+}

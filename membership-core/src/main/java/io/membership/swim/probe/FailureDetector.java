@@ -1,0 +1,299 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.DeathVerifier;
+import io.membership.swim.join.ClusterJoiner;
+import io.membership.swim.join.IsolationDetector;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Suspicion;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes one member in each protocol period (SWIM §4.1). It probes further members when
+ * there is a sign of failure, such as a failed call of the application. Failed probes are
+ * passed to the {@link FailureReporter}.
+ */
+public final class FailureDetector implements Probe.Listener {
+
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final InflightProbes probes;
+
+	private final DeathVerifier verifier;
+
+	private final IcmpRefusalFilter refusals;
+
+	private final ClusterJoiner joiner;
+
+	private final IsolationDetector isolation;
+
+	private final ProbeSchedule schedule;
+
+	private final SelfReachabilityCheck selfCheck;
+
+	private final HostFailureDetector hostFailures;
+
+	private final FailureReporter reporter;
+
+	private final PauseAwareClock.Timer nextPeriod;
+
+	/**
+	 * The members for which a failed call was reported within the last ack timeout, with
+	 * the time of the report.
+	 */
+	private final Map<MemberUri, Long> failedCalls = new HashMap<>();
+
+	private @Nullable Probe periodicProbe;
+
+	/** Whether no member has answered since a direct probe last went unanswered. */
+	private boolean lastProbeUnanswered;
+
+	/**
+	 * The time until which no expedited probes of alive members start, because a late ACK
+	 * suggested that members are slow rather than down.
+	 */
+	private long slowUntilNanos;
+
+	private long periodStartNanos;
+
+	private long periodNanos;
+
+	public FailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			LocalHealth health, MemberTable table, InflightProbes probes, DeathVerifier verifier,
+			IcmpRefusalFilter refusals, ClusterJoiner joiner, IsolationDetector isolation, ProbeSchedule schedule,
+			SelfReachabilityCheck selfCheck, HostFailureDetector hostFailures, FailureReporter reporter) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.probes = probes;
+		this.verifier = verifier;
+		this.refusals = refusals;
+		this.joiner = joiner;
+		this.isolation = isolation;
+		this.schedule = schedule;
+		this.selfCheck = selfCheck;
+		this.hostFailures = hostFailures;
+		this.reporter = reporter;
+		this.nextPeriod = clock.deadline();
+		this.slowUntilNanos = scheduler.nanoTime();
+	}
+
+	// Starting probes
+
+	/**
+	 * Starts the protocol periods, the first one immediately. Probes in flight are
+	 * canceled without a suspicion, because after a change of this node's URI their ACKs
+	 * go to the old URI.
+	 */
+	public void start() {
+		this.probes.cancelAll();
+		startPeriod();
+	}
+
+	/**
+	 * Starts a protocol period. The next period is scheduled relative to now rather than
+	 * at a fixed rate, so a late timer never leaves too little time for an ACK. A
+	 * suspicion that starts with a period also expires at the start of a later period.
+	 */
+	private void startPeriod() {
+		Duration period = this.health.scale(this.options.get().protocolPeriod());
+		this.periodStartNanos = this.scheduler.nanoTime();
+		this.periodNanos = period.toNanos();
+		this.nextPeriod.schedule(period, this::startPeriod);
+		if (this.periodicProbe != null && !this.periodicProbe.isCompleted()) {
+			this.periodicProbe.onPeriodEnd();
+		}
+		this.reporter.applyHealthPenalties();
+		List<Suspicion> suspicions = this.table.suspicions();
+		if (!suspicions.isEmpty()) {
+			suspicions.stream().filter(Suspicion::isExpired).toList().forEach(Suspicion::expire);
+		}
+		MemberUri target = this.schedule.next();
+		if (target != null) {
+			this.periodicProbe = this.probes.create(Probe.Reason.PERIODIC, target, this);
+			this.periodicProbe.start();
+		}
+		this.joiner.onPeriodStart();
+		this.isolation.onPeriodStart();
+	}
+
+	public void probe(Probe.Reason reason, MemberUri target) {
+		this.probes.create(reason, target, this).start();
+	}
+
+	/**
+	 * Probes the subject of a DEAD rumor. The PING carries the rumor, so that the member
+	 * can refute it.
+	 */
+	public void verifyDeath(Rumor rumor) {
+		this.probes.create(Probe.Reason.VERIFY_DEATH, rumor.uri(), this).withRumor(rumor).start();
+	}
+
+	/**
+	 * Probes a member immediately because a call to it failed. Does nothing if such a
+	 * probe is in flight, or was started within the last ack timeout.
+	 */
+	public void probeAfterFailedCall(MemberUri target) {
+		long now = this.scheduler.nanoTime();
+		this.failedCalls.values().removeIf((nanos) -> now - nanos >= this.options.get().ackTimeout().toNanos());
+		if (this.table.isAliveOrSuspect(target) && !this.table.isSelf(target)
+				&& !this.probes.has(Probe.Reason.CALL_FAILED, target)
+				&& this.failedCalls.size() < InflightProbes.MAX_CONCURRENT
+				&& this.failedCalls.putIfAbsent(target, now) == null) {
+			probe(Probe.Reason.CALL_FAILED, target);
+		}
+	}
+
+	/**
+	 * Handles a broken lifeline (idle TCP connection for crash detection) to a member
+	 * that is alive or suspect.
+	 * @param otherWatcher another member that had a lifeline to that member, or
+	 * {@code null}
+	 */
+	public void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
+		if (this.table.isAliveOrSuspect(member)) {
+			this.refusals.lifelineBroke(member);
+			probeAfterLifelineBreak(member, otherWatcher);
+			this.verifier.onLifelineBroken(member);
+		}
+	}
+
+	/**
+	 * Probes a member whose lifeline broke. Either its process has ended, or a proxy on
+	 * the path has closed the connection.
+	 * @param otherWatcher another member that had a lifeline to the target, or
+	 * {@code null}
+	 */
+	public void probeAfterLifelineBreak(MemberUri target, @Nullable MemberUri otherWatcher) {
+		if (this.table.isAliveOrSuspect(target)) {
+			this.table.updateFlags(target, (flags) -> flags.setLifelineBroken(true));
+			Suspicion suspicion = this.table.suspicionOf(target);
+			if (suspicion != null) {
+				suspicion.setTimer();
+			}
+			this.probes.create(Probe.Reason.LIFELINE_BROKEN, target, this).via(otherWatcher).start();
+		}
+	}
+
+	/**
+	 * Probes one more member with the given status without waiting for the next period.
+	 * Members often fail or recover in groups, so this detects the rest of a group
+	 * sooner.
+	 */
+	private void expediteProbe(MemberStatus status) {
+		if (this.table.isTarantoolMode()
+				|| this.probes.count(Probe.Reason.EXPEDITED) >= InflightProbes.MAX_CONCURRENT) {
+			return;
+		}
+		Predicate<Rumor> isCandidate = (known) -> known.status() == status && !this.table.isSelf(known.uri())
+				&& this.probes.pendingFor(known.uri()).isEmpty();
+		this.table.sample().take(1, isCandidate).forEach((known) -> probe(Probe.Reason.EXPEDITED, known.uri()));
+	}
+
+	// Probe results
+
+	@Override
+	public void onRefused(Probe probe) {
+		if (probe.reason() != Probe.Reason.LIFELINE_BROKEN) {
+			this.hostFailures.probeHostOf(probe.target(), true);
+		}
+	}
+
+	/**
+	 * Expedites another probe after two consecutive unanswered probes, because many
+	 * members may have failed. This is skipped while members are slow or this node is
+	 * unhealthy.
+	 */
+	@Override
+	public void onDirectProbeFailed(Probe probe) {
+		boolean isConsecutive = this.lastProbeUnanswered;
+		this.lastProbeUnanswered = true;
+		if (isConsecutive && this.health.multiplier() == 1 && this.scheduler.nanoTime() - this.slowUntilNanos >= 0) {
+			expediteProbe(MemberStatus.ALIVE);
+		}
+	}
+
+	/**
+	 * Suspects the target before the probe ends if every indirect prober sent a NACK, or
+	 * if independent members received a refusal (ICMP port unreachable). The target can
+	 * then refute sooner. If the target is already suspect, every refusal is reported.
+	 */
+	@Override
+	public void onFailureConfirmed(Probe probe) {
+		IndirectProbe indirect = probe.indirect();
+		if (indirect.allSentNack() || indirect.areRefusalsConclusive(probe.target(), this.table.witnessQuorum())
+				|| this.reporter.isCrashProven(probe)) {
+			if (!indirect.hasRefusal()) {
+				this.hostFailures.probeHostOf(probe.target(), false);
+			}
+			this.reporter.reportFailure(probe);
+		}
+		if (indirect.hasRefusal() && this.table.suspicionOf(probe.target()) != null) {
+			this.reporter.suspect(probe);
+		}
+	}
+
+	@Override
+	public void onTimeout(Probe probe) {
+		this.isolation.recordFailure(probe.target());
+		this.reporter.reportFailure(probe);
+	}
+
+	@Override
+	public void onCompleted(Probe probe, ProbeResult result) {
+		this.selfCheck.record(probe.target(), result);
+		boolean isAnswered = result instanceof ProbeResult.Alive;
+		if (isAnswered && !this.table.isSelf(probe.target())) {
+			this.lastProbeUnanswered = false;
+		}
+		if (isAnswered && !probe.isDirect()) {
+			this.slowUntilNanos = this.scheduler.nanoTime() + this.options.get().suspectTimeout().toNanos();
+		}
+		if (probe.reason() == Probe.Reason.VERIFY_DEATH) {
+			this.verifier.onProbeEnded(probe.target(), isAnswered, probe.startedWithStatus(MemberStatus.SUSPECT));
+		}
+		else if (isAnswered && probe.startedWithStatus(MemberStatus.DEAD)) {
+			expediteProbe(MemberStatus.DEAD);
+		}
+	}
+
+	/**
+	 * Restarts the probe round in Tarantool mode, as Tarantool does when the allowed
+	 * members change.
+	 */
+	public void allowedMembersChanged() {
+		if (this.table.isTarantoolMode()) {
+			this.schedule.endRound();
+		}
+	}
+
+	public long periodStartNanos() {
+		return this.periodStartNanos;
+	}
+
+	public long periodNanos() {
+		return this.periodNanos;
+	}
+
+}

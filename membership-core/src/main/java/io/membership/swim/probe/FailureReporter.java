@@ -1,0 +1,167 @@
+package io.membership.swim.probe;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports a member as suspect when a probe fails, and as dead when the suspicion expires
+ * (SWIM §4.2).
+ * <p>
+ * The indirect probers show whether the target or this node is at fault (Lifeguard
+ * §IV.A). If an indirect prober sends a NACK, or the target's host reports a closed port,
+ * this node gossips the suspicion. If the indirect probers do not respond either, this
+ * node notifies only the target. A refutation then shows that this node is losing
+ * packets, which worsens its local health. Without a refutation the local health is
+ * unchanged, because the unresponsive members may all have failed.
+ */
+public final class FailureReporter {
+
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final GossipHandler gossip;
+
+	private final PiggybackSender piggyback;
+
+	private final IcmpRefusalFilter refusals;
+
+	private final SelfReachabilityCheck selfCheck;
+
+	/** For each unresponsive member, the local health penalty to apply if it refutes. */
+	private final Map<MemberUri, Integer> pendingPenalties = new HashMap<>();
+
+	public FailureReporter(Scheduler scheduler, Supplier<MembershipOptions> options, LocalHealth health,
+			MemberTable table, Capabilities capabilities, GossipHandler gossip, PiggybackSender piggyback,
+			IcmpRefusalFilter refusals, SelfReachabilityCheck selfCheck) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.gossip = gossip;
+		this.piggyback = piggyback;
+		this.refusals = refusals;
+		this.selfCheck = selfCheck;
+	}
+
+	/**
+	 * Reports a failed probe once, and records the local health penalty. There is no
+	 * penalty if the target sends non-decryptable packets, because these show that this
+	 * node can receive.
+	 */
+	void reportFailure(Probe probe) {
+		MemberUri target = probe.target();
+		Rumor known = this.table.get(target);
+		if (known == null || probe.isSupersededBy(known) || !probe.markFailureReported()) {
+			return;
+		}
+		long now = this.scheduler.nanoTime();
+		if (!this.table.isSelf(target)
+				&& !this.table.flags(target).isNonDecryptable(now, this.options.get().antiEntropyPeriod())) {
+			this.pendingPenalties.put(target, probe.indirect().healthPenalty(now, this.options.get().ackTimeout()));
+		}
+		suspect(probe);
+	}
+
+	/**
+	 * Applies the local health penalty for each suspect that has refuted in the meantime.
+	 */
+	void applyHealthPenalties() {
+		if (!this.pendingPenalties.isEmpty()) {
+			this.pendingPenalties.entrySet()
+				.removeIf((member) -> applyHealthPenalties(member.getKey(), member.getValue()));
+		}
+	}
+
+	/**
+	 * Applies the penalty if the member has refuted, and returns whether its suspicion
+	 * has ended.
+	 */
+	private boolean applyHealthPenalties(MemberUri member, int penalty) {
+		if (this.table.hasStatus(member, MemberStatus.ALIVE)) {
+			this.health.adjust(penalty);
+		}
+		return this.table.suspicionOf(member) == null;
+	}
+
+	/**
+	 * Reports the target of a failed probe as suspect, or as dead if its crash is proven.
+	 */
+	void suspect(Probe probe) {
+		Rumor known = this.table.get(probe.target());
+		if (known == null || known.isGone() || probe.isSupersededBy(known) || !this.table.self().isAlive()
+				|| !this.options.get().suspicionEnabled() || this.selfCheck.exempts(probe.target())) {
+			return;
+		}
+		IndirectProbe indirect = probe.indirect();
+		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
+		boolean namesSuspectingMembers = this.capabilities.reportsSuspectingMembers();
+		RumorSupplement proof = namesSuspectingMembers ? proofOfCrash(probe) : null;
+		if (proof != null) {
+			this.gossip.applyIfVerified(
+					new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null, timeToLive, proof),
+					indirect.evidence());
+			return;
+		}
+		RumorSupplement suspectingMembers = namesSuspectingMembers ? indirect.suspectingMembers(this.table.selfUri())
+				: RumorSupplement.NONE;
+		boolean needsConfirmation = this.capabilities.has(Capability.NEGATIVE_ACKS)
+				&& this.options.get().indirectProbes() > 0;
+		Rumor rumor = new Rumor(known.uri(), MemberStatus.SUSPECT, known.incarnation(), null, 0, suspectingMembers);
+		if (!needsConfirmation || indirect.isConfirmed()) {
+			this.gossip.applyAndGossip(rumor.withTimeToLive(timeToLive), indirect.evidence());
+		}
+		else if (this.table.apply(rumor, indirect.evidence())) {
+			this.piggyback.ping(known.uri(), probe.data());
+		}
+	}
+
+	boolean isCrashProven(Probe probe) {
+		return proofOfCrash(probe) != null;
+	}
+
+	/**
+	 * Returns the witnesses of a crash, or {@code null} if no crash is proven. A crash is
+	 * proven if the lifeline (idle TCP connection) to the target broke and the target's
+	 * port is closed. The suspicion phase is then skipped.
+	 */
+	private @Nullable RumorSupplement proofOfCrash(Probe probe) {
+		return (probe.reason() == Probe.Reason.LIFELINE_BROKEN && this.refusals.mayShortenSuspicion(probe.target()))
+				? probe.indirect().proofOfCrash(this.table.selfUri(), probe.target(), this.table.witnessQuorum())
+				: null;
+	}
+
+	public void declareDead(MemberUri suspect) {
+		Rumor known = this.table.get(suspect);
+		if (known != null) {
+			this.gossip.originate(suspect, MemberStatus.DEAD, known.incarnation(), null,
+					Evidence.own(Cause.SUSPICION_TIMED_OUT));
+		}
+	}
+
+}

@@ -1,0 +1,135 @@
+package io.membership.swim.probe;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+import io.membership.MemberUri;
+import io.membership.ProbeResult;
+import io.membership.message.Rumor;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+
+/**
+ * Sends a last direct ping to a member before this node declares it dead. The ping
+ * carries the SUSPECT or DEAD rumor, so a running member answers with a refutation. An
+ * isolated node omits the rumor, because it could not receive the refutation.
+ * <p>
+ * The number of pings in flight is limited, because many members fail at once when a zone
+ * is lost. Further pings wait in a queue.
+ */
+public final class FinalPingSender {
+
+	public static final int MAX_IN_FLIGHT = 64;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final InflightProbes probes;
+
+	private final ProbeRouting routing;
+
+	private final Consumer<MemberUri> onUnanswered;
+
+	private final Map<MemberUri, Request> queue = new LinkedHashMap<>(0);
+
+	private final Map<MemberUri, Request> inFlight = new HashMap<>(0);
+
+	/** Prevents recursion when a ping ends immediately, because it cannot be sent. */
+	private boolean sending;
+
+	public FinalPingSender(LocalHealth health, MemberTable table, InflightProbes probes, ProbeRouting routing,
+			Consumer<MemberUri> onUnanswered) {
+		this.health = health;
+		this.table = table;
+		this.probes = probes;
+		this.routing = routing;
+		this.onUnanswered = onUnanswered;
+	}
+
+	/**
+	 * Pings the subject of a SUSPECT or DEAD rumor, unless a ping about the same
+	 * incarnation is already in flight.
+	 * @param shortTimeout whether a short timeout is enough
+	 */
+	public void send(Rumor rumor, boolean shortTimeout) {
+		Request request = new Request(rumor.as(rumor.status()), shortTimeout, false);
+		Request running = this.inFlight.get(rumor.uri());
+		if (running == null) {
+			this.queue.put(rumor.uri(), request);
+			sendQueued();
+		}
+		else if (rumor.incarnation() > running.rumor().incarnation()) {
+			this.inFlight.put(rumor.uri(), request.unsent(true));
+		}
+	}
+
+	/** Pings a suspect whose suspicion is about to expire, with the full timeout. */
+	public void sendToSuspect(MemberUri suspect) {
+		send(Objects.requireNonNull(this.table.get(suspect)), false);
+	}
+
+	private void sendQueued() {
+		if (this.sending) {
+			return;
+		}
+		this.sending = true;
+		try {
+			while (!this.queue.isEmpty() && this.inFlight.size() < MAX_IN_FLIGHT) {
+				MemberUri member = this.queue.keySet().iterator().next();
+				Request request = Objects.requireNonNull(this.queue.remove(member));
+				Probe probe = this.probes.create(Probe.Reason.FINAL_PING, member, this::onProbeCompleted);
+				probe.withTimeout(this.routing.finalPingTimeout(member, request.shortTimeout()));
+				if (this.health.mayGossip(request.rumor())) {
+					probe.withRumor(request.rumor());
+				}
+				this.inFlight.put(member, request);
+				probe.start();
+			}
+		}
+		finally {
+			this.sending = false;
+		}
+	}
+
+	private void onProbeCompleted(Probe probe, ProbeResult result) {
+		Request request = this.inFlight.remove(probe.target());
+		if (request == null) {
+			return;
+		}
+		// This node cancels its probes when it changes its URI
+		boolean wasCanceled = result instanceof ProbeResult.NoResponse && !probe.hasTimedOut();
+		if (wasCanceled || request.isUnsent()) {
+			this.queue.put(probe.target(), request.unsent(false));
+		}
+		else if (!(result instanceof ProbeResult.Alive)) {
+			this.onUnanswered.accept(probe.target());
+		}
+		sendQueued();
+	}
+
+	public void stop() {
+		this.queue.clear();
+		this.inFlight.clear();
+	}
+
+	/**
+	 * A final ping to send.
+	 *
+	 * @param rumor the SUSPECT or DEAD rumor that the ping carries
+	 * @param shortTimeout whether a short timeout is enough
+	 * @param isUnsent whether the ping is waiting for a ping about an older incarnation
+	 * to end
+	 */
+	private record Request(Rumor rumor, boolean shortTimeout, boolean isUnsent) {
+
+		Request unsent(boolean unsent) {
+			return new Request(this.rumor, this.shortTimeout, unsent);
+		}
+
+	}
+
+}

@@ -1,0 +1,155 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberUri;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.state.CrashWitnessQuorum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The indirect phase of one probe: records the members that were asked to probe the
+ * target, and their NACKs and refusals (SWIM §4.1, Lifeguard §IV.A). A refusal is an ICMP
+ * port unreachable from the target's host. A NACK also shows that this node can still
+ * receive packets.
+ */
+final class IndirectProbe {
+
+	/** The indirect probers, each mapped to whether it supports NACKs. */
+	private final Map<MemberUri, Boolean> probers = new HashMap<>();
+
+	private final List<MemberUri> nackSenders = new ArrayList<>();
+
+	private final List<MemberUri> refusalWitnesses = new ArrayList<>();
+
+	private long askedNanos;
+
+	/**
+	 * Records that a member was asked to probe the target.
+	 * @param supportsNack whether the member supports NACKs
+	 */
+	void addProber(MemberUri prober, boolean supportsNack, long nowNanos) {
+		this.probers.put(prober, supportsNack);
+		this.askedNanos = nowNanos;
+	}
+
+	/** Returns whether the last indirect prober was asked within the given time. */
+	boolean wereAskedWithin(Duration time, long nowNanos) {
+		return nowNanos - this.askedNanos <= time.toNanos();
+	}
+
+	boolean wasAsked(MemberUri member) {
+		return this.probers.containsKey(member);
+	}
+
+	int count() {
+		return this.probers.size();
+	}
+
+	/**
+	 * Records a NACK from an indirect prober.
+	 * @param wasRefused whether the indirect prober found the target's port closed
+	 */
+	void recordNack(MemberUri prober, boolean wasRefused) {
+		if (!this.probers.containsKey(prober)) {
+			return;
+		}
+		if (!this.nackSenders.contains(prober)) {
+			this.nackSenders.add(prober);
+		}
+		if (wasRefused) {
+			recordRefusal(prober);
+		}
+	}
+
+	/** Records that an indirect prober or this node found the target's port closed. */
+	void recordRefusal(MemberUri witness) {
+		if (!this.refusalWitnesses.contains(witness)) {
+			this.refusalWitnesses.add(witness);
+		}
+	}
+
+	/** Returns whether every indirect prober has sent a NACK. */
+	boolean allSentNack() {
+		return !this.probers.isEmpty() && this.nackSenders.size() == this.probers.size();
+	}
+
+	/** Returns whether independent witnesses each received a refusal. */
+	boolean areRefusalsConclusive(MemberUri target, CrashWitnessQuorum witnesses) {
+		return witnesses.areConclusive(target, List.of(), this.refusalWitnesses);
+	}
+
+	/** Returns whether any member found the target's port closed. */
+	boolean hasRefusal() {
+		return !this.refusalWitnesses.isEmpty();
+	}
+
+	/**
+	 * Returns the suspecting members for a SUSPECT rumor: the prober, and every indirect
+	 * prober that sent a NACK.
+	 */
+	RumorSupplement suspectingMembers(MemberUri prober) {
+		return RumorSupplement.ofSuspicion(Stream.concat(Stream.of(prober), this.nackSenders.stream()).toList(),
+				List.copyOf(this.refusalWitnesses));
+	}
+
+	/**
+	 * Returns the two witnesses for a DEAD rumor, or {@code null} if they do not prove a
+	 * crash. The prober counts as a witness even without a refusal, because its lifeline
+	 * (idle TCP connection) to the target broke.
+	 */
+	@Nullable RumorSupplement proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
+		if (areRefusalsConclusive(target, witnesses)) {
+			return RumorSupplement.ofSuspicion(List.of(), witnesses.pairOf(this.refusalWitnesses));
+		}
+		return witnesses.areConclusive(target, List.of(prober), this.refusalWitnesses) ? RumorSupplement
+			.ofSuspicion(List.of(prober, this.refusalWitnesses.get(0)), List.of(this.refusalWitnesses.get(0))) : null;
+	}
+
+	Evidence evidence() {
+		return Evidence.ofProbe(hasRefusal() ? Cause.REFUSED : Cause.PROBE_FAILED, count(), this.nackSenders.size(),
+				missedNacks());
+	}
+
+	/** Returns the number of indirect probers that support NACKs but sent none. */
+	private int missedNacks() {
+		return (int) this.probers.entrySet()
+			.stream()
+			.filter((prober) -> prober.getValue() && !this.nackSenders.contains(prober.getKey()))
+			.count();
+	}
+
+	/**
+	 * Returns whether the suspicion may be gossiped. That is the case after a NACK or a
+	 * refusal, or if none of the indirect probers supports NACKs. Without any indirect
+	 * prober the result is {@code false} unless this node was refused, since there is no
+	 * member to gossip to either.
+	 */
+	boolean isConfirmed() {
+		return !this.nackSenders.isEmpty() || !this.refusalWitnesses.isEmpty()
+				|| (!this.probers.isEmpty() && !this.probers.containsValue(true));
+	}
+
+	/**
+	 * Returns the local health penalty for a failed probe, which is the number of missed
+	 * NACKs. If no NACK could be expected, or not yet, either side may be at fault. The
+	 * penalty is then 1, or 0 if the target's port was found closed.
+	 * @param nackTimeout the time after which a NACK counts as missed
+	 */
+	int healthPenalty(long nowNanos, Duration nackTimeout) {
+		int missedNacks = missedNacks();
+		boolean hadTime = nowNanos - this.askedNanos >= nackTimeout.toNanos();
+		if (this.probers.containsValue(true) && (hadTime || missedNacks == 0)) {
+			return missedNacks;
+		}
+		return this.refusalWitnesses.isEmpty() ? 1 : 0;
+	}
+
+}

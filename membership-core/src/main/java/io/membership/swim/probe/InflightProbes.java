@@ -1,0 +1,147 @@
+package io.membership.swim.probe;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+import io.membership.MemberUri;
+import io.membership.message.ProbeData;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks this node's probes in flight, and matches ACKs to them. An ACK belongs to the
+ * probe with the same target and timestamp, regardless of its sender and path. A short
+ * ACK belongs to the probe with the same sequence number. While the target's address is
+ * not validated, the timestamp and the sequence number are randomized so that they are
+ * hard to guess.
+ */
+public final class InflightProbes {
+
+	/** The maximum number of concurrent extra probes for one reason. */
+	static final int MAX_CONCURRENT = 16;
+
+	/** The number of distinct sequence numbers. Each is encoded in at most 3 bytes. */
+	private static final int SEQUENCE_RANGE = 1 << Short.SIZE;
+
+	private final Scheduler scheduler;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final Probe.Factory factory;
+
+	private final Map<Long, Probe> byTimestamp = new HashMap<>();
+
+	private final Map<Integer, Probe> bySequence = new HashMap<>();
+
+	private long lastTimestamp;
+
+	private int lastSequence = -1;
+
+	public InflightProbes(Scheduler scheduler, MemberTable table, Capabilities capabilities,
+			AddressValidation addresses, Probe.Factory factory) {
+		this.scheduler = scheduler;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.factory = factory;
+	}
+
+	/**
+	 * Creates and registers a probe. The caller must {@linkplain Probe#start start} it.
+	 */
+	public Probe create(Probe.Reason reason, MemberUri target, Probe.Listener listener) {
+		ProbeData data = this.capabilities.withIntroduction(newProbeData(target));
+		Probe probe = this.factory.create(reason, data, listener);
+		this.byTimestamp.put(data.sentAt(), probe);
+		return probe;
+	}
+
+	/**
+	 * Returns probe data with a timestamp that no probe in flight uses. The timestamp is
+	 * positive even if the wall clock is wrong, because recipients accept only positive
+	 * values.
+	 */
+	ProbeData newProbeData(MemberUri target) {
+		long now = Math.max(this.scheduler.nowMicros(), 2L * SEQUENCE_RANGE);
+		long timestamp = this.addresses.isValid(target) ? Math.max(now, this.lastTimestamp + 1)
+				: now - 1 - this.scheduler.random().nextInt(SEQUENCE_RANGE);
+		while (this.byTimestamp.containsKey(timestamp)) {
+			timestamp--;
+		}
+		this.lastTimestamp = Math.max(timestamp, this.lastTimestamp);
+		return ProbeData.of(this.table.selfUri(), target, timestamp);
+	}
+
+	/** Assigns the probe a sequence number that no other probe in flight uses. */
+	int assignSequence(Probe probe) {
+		if (this.lastSequence < 0) {
+			// Start at a random number, so that ACKs for a previous process do not match
+			this.lastSequence = this.scheduler.random().nextInt(SEQUENCE_RANGE);
+		}
+		boolean isValid = this.addresses.isValid(probe.target());
+		int sequence = isValid ? this.lastSequence : this.scheduler.random().nextInt(SEQUENCE_RANGE);
+		do {
+			sequence = (sequence + 1) % SEQUENCE_RANGE;
+		}
+		while (this.bySequence.putIfAbsent(sequence, probe) != null);
+		this.lastSequence = isValid ? sequence : this.lastSequence;
+		probe.setSequence(sequence);
+		return sequence;
+	}
+
+	@Nullable Probe findByData(ProbeData data) {
+		Probe probe = this.byTimestamp.get(data.sentAt());
+		return (probe != null && !probe.isCompleted() && probe.target().equals(data.target())) ? probe : null;
+	}
+
+	@Nullable Probe findBySequence(long sequence) {
+		return (sequence >= 0 && sequence < SEQUENCE_RANGE) ? this.bySequence.get((int) sequence) : null;
+	}
+
+	/** Returns the probes that are waiting for an ACK from the target. */
+	public List<Probe> pendingFor(MemberUri target) {
+		return all((probe) -> !probe.isCompleted() && probe.target().equals(target));
+	}
+
+	public boolean has(Probe.Reason reason, MemberUri target) {
+		return pendingFor(target).stream().anyMatch((probe) -> probe.reason() == reason);
+	}
+
+	public int count(Probe.Reason reason) {
+		return all((probe) -> probe.reason() == reason).size();
+	}
+
+	private List<Probe> all(Predicate<Probe> condition) {
+		return this.byTimestamp.values().stream().filter(condition).toList();
+	}
+
+	/** Removes a probe, and returns whether it was in flight. */
+	boolean remove(Probe probe) {
+		this.bySequence.remove(probe.sequence(), probe);
+		return this.byTimestamp.remove(probe.data().sentAt(), probe);
+	}
+
+	/**
+	 * Closes the answered probes that were still waiting for their target's own state.
+	 */
+	void closeAnswered(@Nullable MemberUri target) {
+		if (!this.byTimestamp.isEmpty()) {
+			all((probe) -> probe.isCompleted() && probe.target().equals(target)).forEach(Probe::close);
+		}
+	}
+
+	/** Ends all probes without starting a suspicion. */
+	public void cancelAll() {
+		List.copyOf(this.byTimestamp.values()).forEach(Probe::close);
+	}
+
+}

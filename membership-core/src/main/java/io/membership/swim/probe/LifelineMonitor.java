@@ -1,0 +1,180 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message.Capability;
+import io.membership.swim.Cancellable;
+import io.membership.swim.LifelineListener;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects and monitors this node's lifelines. A lifeline is an idle TCP connection for
+ * crash detection: the operating system closes it when the process at either end exits.
+ * <p>
+ * Each member with lifelines enabled connects to the two nearest such members on either
+ * side of the {@code MemberRing}. A crash therefore has four witnesses in a cluster of
+ * any size, and almost always at least one when many members crash together. The
+ * {@link Transport} owns the connections.
+ */
+public final class LifelineMonitor {
+
+	private static final int PEERS_PER_SIDE = 2;
+
+	/** The delay before peers are selected again, which batches membership changes. */
+	private static final Duration SELECTION_DELAY = Duration.ofSeconds(1);
+
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final BiConsumer<MemberUri, @Nullable MemberUri> onBroken;
+
+	private final PauseAwareClock.Timer selectionTimer;
+
+	private final Map<MemberUri, Cancellable> connections = new LinkedHashMap<>(0);
+
+	/** The members whose lifelines are open at the moment. */
+	private final Set<MemberUri> intact = new HashSet<>(0);
+
+	/**
+	 * Creates the lifeline monitor of one node.
+	 * @param onBroken receives the member whose lifeline broke, and another member that
+	 * had a lifeline to it, if any
+	 */
+	public LifelineMonitor(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, Capabilities capabilities, AddressValidation addresses,
+			BiConsumer<MemberUri, @Nullable MemberUri> onBroken) {
+		this.transport = transport;
+		this.options = options;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.onBroken = onBroken;
+		this.selectionTimer = clock.timer();
+	}
+
+	/** Enables or disables lifelines according to the current options. */
+	public void applyOptions() {
+		boolean enabled = this.options.get().lifelines() && !this.table.isTarantoolMode();
+		this.capabilities.acceptsLifelines(this.transport.acceptLifelines(enabled));
+		selectPeers();
+	}
+
+	/** Closes all lifelines gracefully, so that the peers do not suspect a crash. */
+	public void leave() {
+		connectOnlyTo(List.of());
+	}
+
+	/**
+	 * Stops monitoring without closing the lifelines gracefully, so the peers see them
+	 * break.
+	 */
+	public void stop() {
+		this.connections.clear();
+	}
+
+	/** Returns whether this node's lifeline to a member is open. */
+	boolean isIntact(MemberUri member) {
+		return this.intact.contains(member);
+	}
+
+	/** Returns whether any lifeline is open, which shows that the network allows them. */
+	boolean isAnyIntact() {
+		return !this.intact.isEmpty();
+	}
+
+	/** Schedules a new selection of peers after a member has changed. */
+	public void scheduleSelection() {
+		if (!this.selectionTimer.isScheduled() && this.capabilities.has(Capability.LIFELINES)) {
+			this.selectionTimer.schedule(SELECTION_DELAY, this::selectPeers);
+		}
+	}
+
+	private void selectPeers() {
+		connectOnlyTo(this.capabilities.has(Capability.LIFELINES) ? watchersOf(this.table.selfUri()) : List.of());
+	}
+
+	private void connectOnlyTo(List<MemberUri> watchers) {
+		this.connections.forEach((member, connection) -> {
+			if (!watchers.contains(member)) {
+				connection.cancel();
+			}
+		});
+		this.connections.keySet().retainAll(watchers);
+		this.intact.retainAll(watchers);
+		watchers.forEach((member) -> this.connections.computeIfAbsent(member, this::open));
+	}
+
+	private Cancellable open(MemberUri member) {
+		return this.transport.openLifeline(member, new LifelineListener() {
+
+			/**
+			 * Also validates the member's address, because the handshake required a
+			 * secret that was sent only to that address.
+			 */
+			@Override
+			public void opened() {
+				LifelineMonitor.this.intact.add(member);
+				LifelineMonitor.this.table.updateFlags(member, (flags) -> flags.setLifelineBroken(false));
+				LifelineMonitor.this.addresses.trust(member);
+			}
+
+			@Override
+			public void over(boolean broke) {
+				LifelineMonitor.this.intact.remove(member);
+				if (broke && LifelineMonitor.this.connections.containsKey(member)) {
+					LifelineMonitor.this.onBroken.accept(member, otherWatcher(member));
+				}
+			}
+
+		});
+	}
+
+	/**
+	 * Returns another member with a lifeline to the given member, preferably on a
+	 * different host than that member. The list is rotated so that each watcher picks a
+	 * different one.
+	 */
+	private @Nullable MemberUri otherWatcher(MemberUri member) {
+		List<MemberUri> watchers = new ArrayList<>(watchersOf(member));
+		Collections.rotate(watchers, -watchers.indexOf(this.table.selfUri()));
+		watchers.remove(this.table.selfUri());
+		return watchers.stream().min(Comparator.comparing((other) -> other.host().equals(member.host()))).orElse(null);
+	}
+
+	private List<MemberUri> watchersOf(MemberUri member) {
+		return Stream.concat(nearestOnSide(member, 1), nearestOnSide(member, -1)).distinct().toList();
+	}
+
+	private Stream<MemberUri> nearestOnSide(MemberUri member, int side) {
+		return this.table.ring()
+			.walkFrom(member, side)
+			.filter((other) -> this.table.isSelf(other) || this.capabilities.isSupportedBy(other, Capability.LIFELINES))
+			.limit(PEERS_PER_SIDE);
+	}
+
+}

@@ -1,0 +1,117 @@
+package io.membership.swim.probe;
+
+import java.util.function.Consumer;
+
+import io.membership.MemberUri;
+import io.membership.ProbeResult;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.state.AddressResolver;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.RunState;
+import io.membership.swim.state.SendResult;
+
+/**
+ * Sends single pings that are not part of failure detection, so a missing ACK starts no
+ * suspicion. These pings contact seeds, validate addresses, and check a member for the
+ * application.
+ */
+public final class OneShotPinger {
+
+	/** The result of a ping that was requested while the protocol was not running. */
+	public static final ProbeResult NOT_RUNNING = new ProbeResult.NotSent("this node is not running");
+
+	private final AddressResolver resolver;
+
+	private final MemberTable table;
+
+	private final AddressValidation addresses;
+
+	private final RunState runState;
+
+	private final InflightProbes probes;
+
+	private final PiggybackSender piggyback;
+
+	public OneShotPinger(AddressResolver resolver, MemberTable table, AddressValidation addresses, RunState runState,
+			InflightProbes probes, PiggybackSender piggyback) {
+		this.resolver = resolver;
+		this.table = table;
+		this.addresses = addresses;
+		this.runState = runState;
+		this.probes = probes;
+		this.piggyback = piggyback;
+	}
+
+	/** Pings an address, and passes the result to the callback within the ack timeout. */
+	public void ping(MemberUri uri, Consumer<ProbeResult> callback) {
+		if (!this.runState.enter()) {
+			callback.accept(NOT_RUNNING);
+			return;
+		}
+		this.probes.create(Probe.Reason.REQUESTED, uri, (probe, result) -> callback.accept(result)).start();
+	}
+
+	/**
+	 * Pings an address that the application supplied, which therefore needs no
+	 * validation.
+	 */
+	public void pingTrusted(MemberUri uri, Consumer<ProbeResult> callback) {
+		this.runState.enter();
+		this.addresses.trust(uri);
+		ping(uri, callback);
+	}
+
+	/** Pings an address and ignores the result. */
+	public void contact(MemberUri uri) {
+		ping(uri, (result) -> {
+		});
+	}
+
+	/** Pings an address that the application supplied, and ignores the result. */
+	public void contactTrusted(MemberUri uri) {
+		pingTrusted(uri, (result) -> {
+		});
+	}
+
+	/**
+	 * Pings a member, which has one protocol period to answer.
+	 * @param via the member itself, or another member that forwards the ping
+	 * @param onAnswered runs if the member answers
+	 */
+	public void pingVia(MemberUri uri, MemberUri via, Runnable onAnswered) {
+		if (this.runState.enter()) {
+			this.probes.create(Probe.Reason.ROLL_CALL, uri, (probe, result) -> {
+				if (result instanceof ProbeResult.Alive) {
+					onAnswered.run();
+				}
+			}).via(via).start();
+		}
+	}
+
+	/** Sends the smallest possible ping, whose answer validates the address. */
+	public void validate(MemberUri address) {
+		this.probes.create(Probe.Reason.VALIDATION, address, (probe, result) -> {
+		}).start();
+	}
+
+	/**
+	 * Broadcasts a ping on every local network. The ping names this node as its target,
+	 * so each recipient forwards it back, and this node learns of the recipient.
+	 * @return the number of networks to which the ping was sent
+	 */
+	public int broadcast(int port) {
+		if (!this.runState.enter()) {
+			return 0;
+		}
+		int networks = 0;
+		for (MemberUri address : this.resolver.broadcastAddresses(port)) {
+			this.addresses.trust(address);
+			if (this.piggyback.ping(address, this.probes.newProbeData(this.table.selfUri())) == SendResult.SENT) {
+				networks++;
+			}
+		}
+		return networks;
+	}
+
+}

@@ -1,0 +1,319 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Message.Capability;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.support.Durations;
+import io.membership.support.RandomOrderIterator;
+import io.membership.support.RecentDurations;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.state.AddressResolver;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PeerMeasurements;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how a probe reaches a member: computes the timeouts, sends refusal probes and
+ * selects the indirect probers. A refusal probe repeats a PING from a connected socket,
+ * so that an ICMP port unreachable (a refusal) becomes visible.
+ */
+public final class ProbeRouting {
+
+	/**
+	 * The minimum adaptive timeout, so that a short pause on either side causes no extra
+	 * packets.
+	 */
+	private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
+
+	private static final Duration MIN_REFUSAL_PROBE_DELAY = Duration.ofMillis(50);
+
+	/** The minimum time for which this node waits when it verifies a reported crash. */
+	public static final Duration MIN_FINAL_PING_TIMEOUT = Duration.ofMillis(20);
+
+	private static final Duration MIN_INDIRECT_PROBE_DELAY = Duration.ofMillis(5);
+
+	/**
+	 * Two round trips for each of the two TCP connections, and one for the ping itself.
+	 */
+	private static final int ROUND_TRIPS_TO_CONNECT = 5;
+
+	/**
+	 * The maximum number of members examined to find one that supports NACKs, which
+	 * bounds the cost in a large cluster.
+	 */
+	private static final int MAX_CANDIDATES = 64;
+
+	private static final int SMALL_CLUSTER_SIZE = 24;
+
+	private final Transport transport;
+
+	private final AddressResolver resolver;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final PiggybackSender piggyback;
+
+	private final IcmpRefusalFilter refusals;
+
+	private final RecentDurations roundTrips = new RecentDurations();
+
+	public ProbeRouting(Transport transport, AddressResolver resolver, Supplier<MembershipOptions> options,
+			LocalHealth health, MemberTable table, Capabilities capabilities, PiggybackSender piggyback,
+			IcmpRefusalFilter refusals) {
+		this.transport = transport;
+		this.resolver = resolver;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.refusals = refusals;
+		this.piggyback = piggyback;
+	}
+
+	/**
+	 * Returns how long to wait for a direct ACK before indirect probing starts. Zero
+	 * means not to wait. The timeout adapts to the measured round-trip time, as in TCP
+	 * (RFC 6298 §2). Tarantool members always get the full ack timeout, because their
+	 * single thread may be busy.
+	 */
+	Duration timeout(MemberUri member) {
+		Duration timeout = this.options.get().ackTimeout();
+		PeerMeasurements measurements = this.table.measurements(member);
+		if (measurements.roundTripTime() != null && this.options.get().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
+				&& this.capabilities.isCapable(member)) {
+			timeout = Durations.shorter(timeout, Durations.longer(MIN_TIMEOUT, measurements.timeout()));
+		}
+		return this.health.scale(timeout);
+	}
+
+	/**
+	 * Returns how long to wait before sending a refusal probe, which is cheaper than
+	 * indirect probing and can therefore start earlier.
+	 */
+	Duration refusalProbeDelay(MemberUri member) {
+		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !this.capabilities.isCapable(member)) {
+			return timeout(member);
+		}
+		Duration late = Durations.longer(MIN_REFUSAL_PROBE_DELAY, this.table.measurements(member).timeout());
+		return Durations.shorter(this.health.scale(late), timeout(member));
+	}
+
+	void recordRoundTrip(Duration roundTrip) {
+		this.roundTrips.add(roundTrip);
+	}
+
+	/**
+	 * Returns how long to wait for the answer to a final ping. The timeout covers twice
+	 * the member's round-trip time. It also covers twice this node's slowest recent round
+	 * trips, because most members of a large cluster have never been measured. A single
+	 * slow sample is ignored: it is usually the first answer of a new process.
+	 * @param shortTimeout whether a short timeout is enough. This is ignored while
+	 * members are reached by TCP, because the ping may try UDP first
+	 */
+	Duration finalPingTimeout(MemberUri member, boolean shortTimeout) {
+		Duration minimum = (shortTimeout && this.transport.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
+				: Durations.longer(this.options.get().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
+		return twoRoundTrips(member, minimum);
+	}
+
+	/**
+	 * Returns how long to wait before indirect probing starts, after a lifeline (idle TCP
+	 * connection for crash detection) broke.
+	 */
+	Duration indirectProbeDelayAfterBreak(MemberUri member) {
+		return twoRoundTrips(member, MIN_INDIRECT_PROBE_DELAY);
+	}
+
+	private Duration twoRoundTrips(MemberUri member, Duration minimum) {
+		Duration roundTrip = Durations.longer(this.roundTrips.secondLongest(),
+				this.table.measurements(member).steadyRoundTrip());
+		return Durations.longer(this.health.scale(minimum),
+				Durations.shorter(roundTrip.multipliedBy(2), this.options.get().protocolPeriod()));
+	}
+
+	/**
+	 * Returns the time that a probe may spend on opening TCP connections. The member's
+	 * own round-trip time limits it, so that distant members do not slow down failure
+	 * detection for nearby ones.
+	 */
+	Duration connectionDelay(MemberUri member) {
+		Duration delay = this.transport.connectionDelay(member);
+		Duration roundTrip = delay.isZero() ? null : this.table.measurements(member).roundTripTime();
+		return (roundTrip != null) ? Durations.shorter(delay, roundTrip.multipliedBy(ROUND_TRIPS_TO_CONNECT)) : delay;
+	}
+
+	/**
+	 * Returns the extra time that a refusal probe adds to the timeout. It is limited so
+	 * that enough of the period remains for indirect probing.
+	 */
+	public static Duration refusalProbeExtension(Duration timeout, Duration period) {
+		return Durations.longer(Durations.shorter(period.minus(timeout), timeout), Duration.ZERO).dividedBy(2);
+	}
+
+	/**
+	 * Sends a refusal probe, which reveals whether the target's host is up but its
+	 * process has ended (RFC 1122 §4.1.3.3). This is the fastest way to detect a crash,
+	 * and also a retry in case the first PING was lost.
+	 * <p>
+	 * A refusal is not proof of a crash: a restarting process and a rejecting firewall
+	 * cause one too. {@link IcmpRefusalFilter} decides whether it is reported.
+	 * @param ping the data of this node's own probe, or of a probe that it forwarded
+	 * @return whether refusal probes {@linkplain #canProbeRefusal apply} to the target
+	 */
+	boolean probeRefusal(MemberUri target, ProbeData ping, Runnable onRefused) {
+		if (!canProbeRefusal(target)) {
+			return false;
+		}
+		this.piggyback.resendPing(target, ping, () -> {
+			if (this.refusals.record(target)) {
+				onRefused.run();
+			}
+		});
+		return true;
+	}
+
+	/**
+	 * Returns whether the target refused so recently that another refusal probe is not
+	 * needed.
+	 */
+	boolean wasRecentlyRefused(MemberUri target) {
+		return this.refusals.isRecent(target);
+	}
+
+	/**
+	 * Returns whether refusal probes apply to a member. They apply to dead members too.
+	 * After a process behind NAT is replaced, packets from this node's main port may
+	 * still be routed to the old process, while packets from a new port reach the new
+	 * one.
+	 */
+	boolean canProbeRefusal(MemberUri member) {
+		Rumor known = this.table.get(member);
+		return this.options.get().uses(MembershipExtension.REFUSAL_PROBE) && known != null
+				&& known.status().compareTo(MemberStatus.DEAD) <= 0 && !this.table.isSelf(member);
+	}
+
+	/**
+	 * Records the member that relayed the target's ACK, or {@code null} if the target
+	 * answered directly.
+	 */
+	void recordRelay(MemberUri target, @Nullable MemberUri via) {
+		if (!Objects.equals(this.table.flags(target).via(), via) && !this.table.isUnknown(target)) {
+			this.table.updateFlags(target, (flags) -> flags.setVia(via));
+			this.resolver.onRouteChanged(target, via);
+		}
+	}
+
+	/**
+	 * Returns a supplier of indirect probers, which returns {@code null} when none is
+	 * left. The order is:
+	 * <ol>
+	 * <li>a member on a third host, if a crash needs a witness</li>
+	 * <li>the given watcher, or the member that last relayed an ACK</li>
+	 * <li>a member that supports NACKs</li>
+	 * <li>random members (SWIM §4.1)</li>
+	 * <li>members on the target's host, which may have failed with it</li>
+	 * </ol>
+	 * The last rule applies only in a small cluster. In a large one, a paused host may
+	 * run hundreds of members, and probers on other hosts would confirm a suspicion of
+	 * each.
+	 * @param watcher a member that had a lifeline to the target, or {@code null}
+	 * @param needsWitness whether a crash is likely, so that one indirect prober should
+	 * run on a third host
+	 */
+	Supplier<@Nullable MemberUri> indirectProbers(MemberUri target, @Nullable MemberUri watcher, boolean needsWitness) {
+		MemberUri preferred = (watcher != null) ? watcher : lastRelay(target);
+		MemberUri first = (!this.table.isTarantoolMode() && canProbeIndirectly(this.table.get(preferred), target))
+				? preferred : null;
+		Supplier<@Nullable MemberUri> randomProbers = inRandomOrder(target, first);
+		Deque<MemberUri> selected = new ArrayDeque<>();
+		MemberUri other;
+		while (this.capabilities.has(Capability.NEGATIVE_ACKS) && selected.size() < MAX_CANDIDATES
+				&& (other = randomProbers.get()) != null) {
+			if (this.capabilities.isSupportedBy(other, Capability.NEGATIVE_ACKS)) {
+				selected.addFirst(other);
+				break;
+			}
+			selected.add(other);
+		}
+		if (first != null) {
+			selected.addFirst(first);
+		}
+		MemberUri witness = needsWitness ? independentWitness(target, selected.peekFirst()) : null;
+		if (witness != null) {
+			selected.addFirst(witness);
+		}
+		return () -> selected.isEmpty() ? randomProbers.get() : selected.remove();
+	}
+
+	/**
+	 * Picks a random indirect prober on a third host, unless the first one already runs
+	 * on such a host.
+	 */
+	private @Nullable MemberUri independentWitness(MemberUri target, @Nullable MemberUri firstProber) {
+		Predicate<Rumor> isIndependent = (member) -> member.isAlive()
+				&& this.table.witnessQuorum().isOnThirdHost(member, this.table.selfUri(), target);
+		Rumor first = this.table.get(firstProber);
+		if (first != null && isIndependent.test(first)) {
+			return null;
+		}
+		return this.table.sample().take(1, isIndependent).stream().map(Rumor::uri).findFirst().orElse(null);
+	}
+
+	/**
+	 * Returns the member that last relayed an ACK from the target, or otherwise from any
+	 * member that this node cannot reach directly. If only a few members connect two
+	 * parts of a cluster, random selection would rarely find one.
+	 */
+	private @Nullable MemberUri lastRelay(MemberUri target) {
+		List<MemberUri> unreached = this.table.membersWithFlags((flags) -> flags.via() != null);
+		return this.table.flags((unreached.isEmpty() || unreached.contains(target)) ? target : unreached.get(0)).via();
+	}
+
+	private Supplier<@Nullable MemberUri> inRandomOrder(MemberUri target, @Nullable MemberUri except) {
+		boolean hostMayBeDown = this.table.size() <= SMALL_CLUSTER_SIZE
+				&& this.capabilities.has(Capability.NEGATIVE_ACKS)
+				&& !HostFailureDetector.shareHost(target, this.table.selfUri());
+		RandomOrderIterator<Rumor> members = this.table.sample();
+		Queue<MemberUri> sameHost = new ArrayDeque<>(0);
+		return () -> {
+			while (members.hasNext()) {
+				Rumor other = members.next();
+				if (!canProbeIndirectly(other, target) || other.uri().equals(except)) {
+					continue;
+				}
+				if (!hostMayBeDown || !HostFailureDetector.shareHost(other.uri(), target)) {
+					return other.uri();
+				}
+				sameHost.add(other.uri());
+			}
+			return sameHost.poll();
+		};
+	}
+
+	private boolean canProbeIndirectly(@Nullable Rumor other, MemberUri target) {
+		return other != null && other.isAlive() && !this.table.isSelf(other.uri()) && !other.uri().equals(target);
+	}
+
+}

@@ -1,0 +1,73 @@
+package io.membership.swim.probe;
+
+import io.membership.MemberUri;
+import io.membership.ProbeResult;
+import io.membership.swim.state.MemberTable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Evaluates the probes that a node sends to its own advertised address. A failed
+ * self-probe does not mean that the node is down. It only shows that the address does not
+ * lead back to the node, for example behind NAT without hairpinning (RFC 4787 §6). The
+ * node logs one warning for each advertised address. With extensions off it also suspects
+ * itself, as Tarantool does.
+ */
+public final class SelfReachabilityCheck {
+
+	/**
+	 * The number of consecutive failures at which packet loss is an unlikely explanation.
+	 */
+	static final int FAILURES_BEFORE_WARNING = 3;
+
+	private static final Logger logger = LoggerFactory.getLogger(SelfReachabilityCheck.class);
+
+	private final MemberTable table;
+
+	/** The advertised address that the other fields describe. */
+	private @Nullable MemberUri address;
+
+	private int consecutiveFailures;
+
+	private boolean warned;
+
+	public SelfReachabilityCheck(MemberTable table) {
+		this.table = table;
+	}
+
+	/** Returns whether a failed probe of the target must not start a suspicion. */
+	boolean exempts(MemberUri target) {
+		return this.table.isSelf(target) && !this.table.isTarantoolMode();
+	}
+
+	/** Records the result of a probe, and ignores probes of other members. */
+	void record(MemberUri target, ProbeResult result) {
+		if (!this.table.isSelf(target)) {
+			return;
+		}
+		if (!target.equals(this.address)) {
+			this.address = target;
+			this.consecutiveFailures = 0;
+			this.warned = false;
+		}
+		if (result instanceof ProbeResult.Alive) {
+			this.consecutiveFailures = 0;
+		}
+		else if (!this.warned && ++this.consecutiveFailures >= FAILURES_BEFORE_WARNING) {
+			this.warned = true;
+			warn(target);
+		}
+	}
+
+	private void warn(MemberUri self) {
+		String consequence = this.table.isTarantoolMode()
+				? "With extensions off, it therefore reports itself as suspect and then dead."
+				: "It stays alive, but other members can join it only if they reach that address.";
+		logger.warn("This node cannot reach its own advertised address {}. {} Likely causes are a wrong address, a"
+				+ " firewall, or NAT without hairpinning. Check that membership.advertise.host and"
+				+ " membership.advertise.port lead to this node. Behind NAT, forward the UDP port and enable"
+				+ " hairpinning (NAT loopback).", self, consequence);
+	}
+
+}

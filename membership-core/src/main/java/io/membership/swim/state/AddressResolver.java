@@ -1,0 +1,115 @@
+package io.membership.swim.state;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps member URIs to network addresses, and discovers seeds. The protocol reports which
+ * members respond, so that the resolver can refresh outdated addresses.
+ */
+public interface AddressResolver {
+
+	/**
+	 * Returns an opaque key for a member's current address.
+	 * @param member the member
+	 * @return a key that stays equal until the address changes, or {@code null} if there
+	 * is none
+	 */
+	default @Nullable Object addressKeyOf(MemberUri member) {
+		return null;
+	}
+
+	/**
+	 * Returns whether two members run on the same host, as far as their names and
+	 * addresses show.
+	 * @param one a member
+	 * @param other another member
+	 * @return whether they share a host
+	 */
+	default boolean isSameHost(MemberUri one, MemberUri other) {
+		return one.host().equals(other.host());
+	}
+
+	/**
+	 * Reports that a member's address may have changed, because the member does not
+	 * respond or a different member responds in its place. This has no effect on members
+	 * without a host name.
+	 * @param member the member
+	 */
+	default void recheckAddress(MemberUri member) {
+	}
+
+	/**
+	 * Reports that the message being processed is a member's response to the last message
+	 * sent to it. This confirms the address that was used.
+	 * @param member the member
+	 */
+	default void confirmAddress(MemberUri member) {
+	}
+
+	/**
+	 * Reports that a member now responds over a different route.
+	 * @param member the member
+	 * @param via the member that relayed the response, or {@code null} for a direct
+	 * response
+	 */
+	default void onRouteChanged(MemberUri member, @Nullable MemberUri via) {
+	}
+
+	/**
+	 * Returns the members whose names resolve to the same address as a URI.
+	 * @param uri the URI to look up
+	 * @return the URIs of the members at that address, which may include the given URI
+	 */
+	default Collection<MemberUri> membersAt(MemberUri uri) {
+		return List.of();
+	}
+
+	/**
+	 * Starts an asynchronous lookup of dynamically discovered seeds.
+	 * @param listener receives all known seeds each time they may have changed
+	 */
+	default void findSeeds(Consumer<Collection<MemberUri>> listener) {
+	}
+
+	/**
+	 * Returns whether seed discovery is failing, in which case undiscovered members may
+	 * exist.
+	 * @return {@code false} if discovery works or is not configured
+	 */
+	default boolean isSeedDiscoveryFailing() {
+		return false;
+	}
+
+	/**
+	 * Returns whether the host name of a seed has never been resolved.
+	 * @param missingSeeds the configured seeds that have not responded
+	 * @return whether a DNS record may still be missing
+	 */
+	default boolean hasUnresolvedSeed(Collection<MemberUri> missingSeeds) {
+		return false;
+	}
+
+	/**
+	 * Returns the addresses for a UDP broadcast.
+	 * @param port the UDP port
+	 * @return the broadcast address of every network, or this host's own address for a
+	 * network without one
+	 */
+	List<MemberUri> broadcastAddresses(int port);
+
+	/**
+	 * Returns the IP address that this node advertises, so that members with outdated DNS
+	 * records can still reach it.
+	 * @return an IPv4 address as an unsigned number, or 0 if this node has no host name
+	 * or no suitable address
+	 */
+	default int ownAddress() {
+		return 0;
+	}
+
+}

@@ -1,0 +1,230 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
+import io.membership.support.BoundedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks departed members (dead, non-decryptable or left) and the time of their
+ * departure. After a member is reaped, this class keeps its tombstone.
+ * <p>
+ * A member that had already departed when this node learned of it is reaped sooner.
+ * Otherwise each new node would keep the member for the full time and pass it on to the
+ * next new node. A cluster with daily joins would then never reap any member.
+ * <p>
+ * A tombstone rejects rumors that are not newer than the tombstone, so that outdated
+ * gossip cannot revive the member. Each rejected rumor renews the tombstone, because
+ * nodes without the forgetting extension gossip about departed members indefinitely.
+ */
+public final class DepartedMembers {
+
+	static final int MAX_TOMBSTONES = 10_000;
+
+	/**
+	 * Divides the retention time of a member that had already departed when this node
+	 * learned of it.
+	 */
+	private static final int SECONDHAND_RETENTION_DIVISOR = 8;
+
+	private static final int MAX_ABSENCES = 32;
+
+	private final LongSupplier nanoTime;
+
+	/**
+	 * The members that departed while this node knew them. All maps are ordered oldest
+	 * first.
+	 */
+	private final Map<MemberUri, DepartureRecord> observed = new LinkedHashMap<>();
+
+	/** The members that had already departed when this node learned of them. */
+	private final Map<MemberUri, DepartureRecord> secondhand = new LinkedHashMap<>();
+
+	private final Map<MemberUri, DepartureRecord> tombstones = new BoundedMap<>(MAX_TOMBSTONES);
+
+	/** The last absence of each of the members that joined or returned most recently. */
+	private final Map<MemberUri, Absence> absences = new BoundedMap<>(MAX_ABSENCES);
+
+	DepartedMembers(LongSupplier nanoTime) {
+		this.nanoTime = nanoTime;
+	}
+
+	/**
+	 * Records a member's new state, whether or not the member has departed.
+	 * @param wasKnown whether the member was already in the member list
+	 */
+	void onMemberUpdated(Rumor known, boolean wasKnown) {
+		MemberUri uri = known.uri();
+		Map<MemberUri, DepartureRecord> entries = wasKnown ? entriesContaining(uri) : this.secondhand;
+		Absence absence = wasKnown ? absence(uri) : new Absence(Long.MAX_VALUE, this.nanoTime.getAsLong());
+		remove(uri);
+		if (known.isGone()) {
+			entries.put(uri, entry(known, false));
+		}
+		else if (absence != null) {
+			this.absences.put(uri, absence);
+		}
+	}
+
+	/** Restarts the retention time of a departed member. */
+	public void restartRetention(MemberUri uri) {
+		Map<MemberUri, DepartureRecord> entries = entriesContaining(uri);
+		DepartureRecord before = entries.remove(uri);
+		if (before != null) {
+			entries.put(uri, entry(before.last(), true));
+		}
+	}
+
+	/** Removes a member's departure record and tombstone. */
+	public void remove(MemberUri uri) {
+		entriesContaining(uri).remove(uri);
+		this.tombstones.remove(uri);
+	}
+
+	/**
+	 * Returns the time at which a member departed, or {@code null} if it has not
+	 * departed.
+	 */
+	@Nullable public Long departedAtNanos(MemberUri uri) {
+		DepartureRecord entry = entriesContaining(uri).get(uri);
+		return (entry != null) ? entry.nanos() : null;
+	}
+
+	/**
+	 * Returns whether a member may have departed at least the given time ago. This is
+	 * always true of a member that had already departed when this node learned of it.
+	 */
+	boolean mayBeDepartedFor(MemberUri uri, Duration time) {
+		Absence absence = absence(uri);
+		return absence != null && (this.secondhand.containsKey(uri) || absence.nanos() >= time.toNanos());
+	}
+
+	/**
+	 * Returns the latest period in which a member was departed or unknown, or {@code
+	 * null} if that record has been evicted.
+	 */
+	@Nullable public Absence lastAbsence(MemberUri uri) {
+		Absence ongoing = absence(uri);
+		return (ongoing != null) ? ongoing : this.absences.get(uri);
+	}
+
+	private @Nullable Absence absence(MemberUri uri) {
+		DepartureRecord entry = entriesContaining(uri).get(uri);
+		long now = this.nanoTime.getAsLong();
+		return (entry != null) ? new Absence(entry.restarted() ? Long.MAX_VALUE : now - entry.nanos(), now) : null;
+	}
+
+	/**
+	 * Returns the departed members in eviction order. Members that this node has only
+	 * ever known as departed come first, and each group is ordered oldest first.
+	 */
+	public Stream<DepartureRecord> members() {
+		return Stream.concat(this.secondhand.values().stream(), this.observed.values().stream());
+	}
+
+	/** Returns the departed members whose retention time has expired. */
+	public List<Rumor> olderThan(Duration time) {
+		return Stream
+			.concat(olderThan(this.observed, time),
+					olderThan(this.secondhand, time.dividedBy(SECONDHAND_RETENTION_DIVISOR)))
+			.toList();
+	}
+
+	public int size() {
+		return this.observed.size() + this.secondhand.size();
+	}
+
+	// Tombstones
+
+	/** Creates a tombstone for a member that is not in the member list. */
+	public void addTombstone(Rumor last) {
+		addTombstone(last, false);
+	}
+
+	/** Creates a tombstone that records whether the member had extensions. */
+	public void addTombstone(Rumor last, boolean hadExtensions) {
+		this.tombstones.put(last.uri(),
+				new DepartureRecord(last.as(last.status()), this.nanoTime.getAsLong(), false, hadExtensions));
+	}
+
+	/** Returns whether a tombstone belongs to a Java member with extensions. */
+	boolean hadExtensions(MemberUri uri) {
+		DepartureRecord tombstone = this.tombstones.get(uri);
+		return tombstone != null && tombstone.hadExtensions();
+	}
+
+	/**
+	 * Returns the last known state of a removed member, or {@code null} if it has no
+	 * tombstone.
+	 */
+	@Nullable public Rumor tombstoneOf(MemberUri uri) {
+		DepartureRecord tombstone = this.tombstones.get(uri);
+		return (tombstone != null) ? tombstone.last() : null;
+	}
+
+	/**
+	 * Returns whether a tombstone rejects a rumor as outdated, and if so renews the
+	 * tombstone.
+	 */
+	public boolean rejects(Rumor rumor) {
+		Rumor last = tombstoneOf(rumor.uri());
+		if (last == null || rumor.supersedes(last)) {
+			return false;
+		}
+		addTombstone(last, hadExtensions(last.uri()));
+		return true;
+	}
+
+	/** Removes the tombstones that have not rejected a rumor within the given time. */
+	public void expireTombstones(Duration lifetime) {
+		olderThan(this.tombstones, lifetime).toList().forEach((last) -> remove(last.uri()));
+	}
+
+	public int tombstones() {
+		return this.tombstones.size();
+	}
+
+	private Map<MemberUri, DepartureRecord> entriesContaining(MemberUri member) {
+		return this.secondhand.containsKey(member) ? this.secondhand : this.observed;
+	}
+
+	private DepartureRecord entry(Rumor last, boolean restarted) {
+		return new DepartureRecord(last.withoutPayload(), this.nanoTime.getAsLong(), restarted, false);
+	}
+
+	private Stream<Rumor> olderThan(Map<MemberUri, DepartureRecord> entries, Duration time) {
+		long cutoff = this.nanoTime.getAsLong() - time.toNanos();
+		return entries.values().stream().takeWhile((entry) -> entry.nanos() - cutoff <= 0).map(DepartureRecord::last);
+	}
+
+	/**
+	 * The record of a departed member.
+	 *
+	 * @param last the last status and incarnation, without the payload, which would
+	 * escape the table's memory limit
+	 * @param nanos the time from which the retention counts
+	 * @param restarted whether the retention was restarted, so that the actual departure
+	 * was earlier
+	 * @param hadExtensions whether this is the tombstone of a Java member with extensions
+	 */
+	public record DepartureRecord(Rumor last, long nanos, boolean restarted, boolean hadExtensions) {
+	}
+
+	/**
+	 * A period in which a member was departed or unknown.
+	 *
+	 * @param nanos the length of the period, or {@link Long#MAX_VALUE} if unknown
+	 * @param untilNanos the end of the period, or the current time if it has not ended
+	 */
+	public record Absence(long nanos, long untilNanos) {
+
+	}
+
+}

@@ -1,0 +1,144 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+
+import io.membership.Evidence;
+import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds per-member state that only few members have at any time. The {@link MemberTable}
+ * stores an instance only while a field is set, which saves memory in a large cluster.
+ * The instance is removed together with its member, so other classes need no cleanup.
+ * Modify it only through {@link MemberTable#updateFlags}.
+ */
+public final class MemberFlags {
+
+	/** The shared instance for members without flags, and for non-members. */
+	static final MemberFlags EMPTY = new MemberFlags();
+
+	/** The evidence for the member's last status change or restart. */
+	private @Nullable Evidence evidence;
+
+	/** Whether the payload is missing or belongs to an earlier incarnation. */
+	private boolean payloadOutdated;
+
+	/** Whether the boot id belongs to an earlier incarnation. */
+	private boolean bootIdOutdated;
+
+	/**
+	 * Whether the member's state has not been confirmed since a long pause of this node,
+	 * see {@code PauseRecovery}.
+	 */
+	private boolean stale;
+
+	/**
+	 * Whether a node of another cluster has used the member's URI, see
+	 * {@code ForeignClusterFilter}.
+	 */
+	private boolean foreign;
+
+	/**
+	 * Whether the member's lifeline (idle TCP connection for crash detection) broke, and
+	 * the member has not responded since.
+	 */
+	private boolean lifelineBroken;
+
+	/** When the last non-decryptable packet from the member arrived. */
+	private @Nullable Long nonDecryptableNanos;
+
+	/**
+	 * The member that relayed the last ACK, if this node cannot reach the member
+	 * directly.
+	 */
+	private @Nullable MemberUri via;
+
+	/**
+	 * Since when the member's digest has differed from this node's digest, see {@code
+	 * DivergenceTracker}.
+	 */
+	private @Nullable Long divergedSinceNanos;
+
+	@Nullable public Evidence evidence() {
+		return this.evidence;
+	}
+
+	void setEvidence(@Nullable Evidence evidence) {
+		this.evidence = evidence;
+	}
+
+	public boolean isPayloadOutdated() {
+		return this.payloadOutdated;
+	}
+
+	void setPayloadOutdated(boolean payloadOutdated) {
+		this.payloadOutdated = payloadOutdated;
+	}
+
+	boolean isBootIdOutdated() {
+		return this.bootIdOutdated;
+	}
+
+	void setBootIdOutdated(boolean bootIdOutdated) {
+		this.bootIdOutdated = bootIdOutdated;
+	}
+
+	boolean isStale() {
+		return this.stale;
+	}
+
+	public void setStale(boolean stale) {
+		this.stale = stale;
+	}
+
+	public boolean isForeign() {
+		return this.foreign;
+	}
+
+	public void setForeign(boolean foreign) {
+		this.foreign = foreign;
+	}
+
+	public boolean isLifelineBroken() {
+		return this.lifelineBroken;
+	}
+
+	public void setLifelineBroken(boolean lifelineBroken) {
+		this.lifelineBroken = lifelineBroken;
+	}
+
+	public void setNonDecryptableNanos(@Nullable Long nonDecryptableNanos) {
+		this.nonDecryptableNanos = nonDecryptableNanos;
+	}
+
+	@Nullable public MemberUri via() {
+		return this.via;
+	}
+
+	public void setVia(@Nullable MemberUri via) {
+		this.via = via;
+	}
+
+	@Nullable public Long divergedSinceNanos() {
+		return this.divergedSinceNanos;
+	}
+
+	public void setDivergedSinceNanos(@Nullable Long divergedSinceNanos) {
+		this.divergedSinceNanos = divergedSinceNanos;
+	}
+
+	boolean isEmpty() {
+		return this.evidence == null && !this.payloadOutdated && !this.bootIdOutdated && !this.stale && !this.foreign
+				&& !this.lifelineBroken && this.nonDecryptableNanos == null && this.via == null
+				&& this.divergedSinceNanos == null;
+	}
+
+	/**
+	 * Returns whether a non-decryptable packet from the member arrived within the given
+	 * time.
+	 */
+	public boolean isNonDecryptable(long nowNanos, Duration within) {
+		return this.nonDecryptableNanos != null && nowNanos - this.nonDecryptableNanos <= within.toNanos();
+	}
+
+}

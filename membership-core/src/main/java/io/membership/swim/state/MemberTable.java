@@ -1,0 +1,649 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberIncarnationChangedEvent;
+import io.membership.MemberPayloadChangedEvent;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.MemberListDigest;
+import io.membership.message.Payload;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.message.SupplementInterner;
+import io.membership.message.TarantoolMode;
+import io.membership.support.RandomOrderIterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the state of all known members. This is the only class that applies rumors to the
+ * member list and publishes the resulting changes.
+ * <p>
+ * A rumor about a new incarnation can lack the payload or the boot id. This happens if
+ * the sender added the member by URI, suspected it, had no room in the packet, or has no
+ * extensions. The application then keeps seeing the previous values, but this node does
+ * not gossip them as part of the new incarnation. The missing values are accepted
+ * whenever they arrive.
+ */
+public final class MemberTable {
+
+	/**
+	 * The memory limit for evidence. Beyond it, the names of suspecting members are not
+	 * stored.
+	 */
+	private static final int MAX_EVIDENCE_BYTES = 2 << 20;
+
+	/**
+	 * The shared memory budget for payloads that are larger than this node's packets.
+	 */
+	private static final int MAX_EXCESS_PAYLOAD_BYTES = 4 << 20;
+
+	private final Scheduler scheduler;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberStore members;
+
+	private final SupplementInterner supplements = new SupplementInterner();
+
+	/** One entry for each member with the status SUSPECT, oldest first. */
+	private final Map<MemberUri, Suspicion> suspicions = new LinkedHashMap<>();
+
+	private final Function<MemberUri, Suspicion> newSuspicion;
+
+	private final Map<MemberUri, MemberFlags> flags = new HashMap<>(0);
+
+	private int evidenceBytes;
+
+	private final DepartedMembers departed;
+
+	private final CrashWitnessQuorum witnessQuorum;
+
+	private final Listener listener;
+
+	/** The allow list. An empty set allows all members. */
+	private Set<MemberUri> allowed = Set.of();
+
+	private MemberUri self;
+
+	public MemberTable(Scheduler scheduler, AddressResolver resolver, EventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, MemberStore members, MemberUri self,
+			Listener listener, Suspicion.Listener suspicionListener) {
+		this.scheduler = scheduler;
+		this.events = events;
+		this.options = options;
+		this.newSuspicion = (suspect) -> new Suspicion(scheduler, resolver, options, clock, this, suspect,
+				suspicionListener);
+		this.departed = new DepartedMembers(scheduler::nanoTime);
+		this.witnessQuorum = new CrashWitnessQuorum(resolver, this);
+		this.listener = listener;
+		this.members = members;
+		this.self = self;
+	}
+
+	/**
+	 * Returns whether all extensions are disabled, so that this node must behave exactly
+	 * like Tarantool. Every rule that deviates from Tarantool has to check this method.
+	 */
+	public boolean isTarantoolMode() {
+		return TarantoolMode.isEnabled(this.options.get());
+	}
+
+	/** Returns the state of the local member. */
+	public Rumor self() {
+		Rumor known = get(this.self);
+		if (known == null) {
+			throw new IllegalStateException("The local member is missing from the member table");
+		}
+		return known;
+	}
+
+	/** Returns this node's own URI. */
+	public MemberUri selfUri() {
+		return this.self;
+	}
+
+	public boolean isSelf(@Nullable MemberUri uri) {
+		return this.self.equals(uri);
+	}
+
+	/**
+	 * Changes this node's URI. The caller must then {@linkplain #apply apply} a rumor
+	 * with the new URI.
+	 */
+	public void renameSelf(MemberUri uri) {
+		this.self = uri;
+	}
+
+	/** Returns the state of a member, or {@code null} for a non-member. */
+	@Nullable public Rumor get(@Nullable MemberUri uri) {
+		int slot = (uri != null) ? this.members.find(uri) : MemberStore.ABSENT;
+		return (slot != MemberStore.ABSENT) ? this.members.at(slot) : null;
+	}
+
+	/** Returns whether a URI belongs to a member with the given status. */
+	public boolean hasStatus(MemberUri uri, MemberStatus status) {
+		Rumor known = get(uri);
+		return known != null && known.status() == status;
+	}
+
+	/** Returns whether a member is alive or suspect, and therefore expected to answer. */
+	public boolean isAliveOrSuspect(MemberUri uri) {
+		Rumor known = get(uri);
+		return known != null && !known.isGone();
+	}
+
+	/** Returns whether a URI is absent from the member list. */
+	public boolean isUnknown(MemberUri uri) {
+		return get(uri) == null;
+	}
+
+	public int size() {
+		return this.members.size();
+	}
+
+	/** Returns the digest of the member list, see {@link MemberListDigest}. */
+	public long digest() {
+		return this.members.digest();
+	}
+
+	/** Returns the states of all members, in no particular order. */
+	public Stream<Rumor> all() {
+		return IntStream.range(0, this.members.size()).mapToObj(this.members::at);
+	}
+
+	/** Calls an action with the state of each member, in no particular order. */
+	public void forEach(Consumer<Rumor> action) {
+		for (int slot = 0; slot < this.members.size(); slot++) {
+			action.accept(this.members.at(slot));
+		}
+	}
+
+	/** Returns the current suspicions, oldest first. */
+	public List<Suspicion> suspicions() {
+		return this.suspicions.isEmpty() ? List.of() : List.copyOf(this.suspicions.values());
+	}
+
+	@Nullable public Suspicion suspicionOf(MemberUri uri) {
+		return this.suspicions.get(uri);
+	}
+
+	public CrashWitnessQuorum witnessQuorum() {
+		return this.witnessQuorum;
+	}
+
+	/**
+	 * Returns the members that are dead, non-decryptable or left, and the tombstones.
+	 */
+	public DepartedMembers departed() {
+		return this.departed;
+	}
+
+	/**
+	 * Returns when this node marked a member dead, or {@code null} if the member is not
+	 * dead.
+	 */
+	@Nullable public Long deadSince(MemberUri uri) {
+		return hasStatus(uri, MemberStatus.DEAD) ? this.departed.departedAtNanos(uri) : null;
+	}
+
+	/**
+	 * Returns whether a member departed so long ago that other members may have reaped
+	 * it.
+	 */
+	public boolean mayBeReaped(MemberUri uri) {
+		return this.departed.mayBeDepartedFor(uri, this.options.get().forgetAfter());
+	}
+
+	/** Returns the members that have left gracefully since the given time. */
+	public List<Rumor> leftSince(long nanos) {
+		return this.departed.members()
+			.filter((entry) -> entry.nanos() - nanos >= 0)
+			.map((entry) -> get(entry.last().uri()))
+			.filter((known) -> known != null && known.status() == MemberStatus.LEFT)
+			.toList();
+	}
+
+	/** Returns a member's flags, which the caller must not modify. */
+	public MemberFlags flags(@Nullable MemberUri uri) {
+		return this.flags.getOrDefault(uri, MemberFlags.EMPTY);
+	}
+
+	/**
+	 * Returns the members that have flags matching a condition, in no particular order.
+	 */
+	public List<MemberUri> membersWithFlags(Predicate<MemberFlags> condition) {
+		return this.flags.keySet().stream().filter((uri) -> condition.test(flags(uri))).toList();
+	}
+
+	/** Updates a member's flags. Does nothing for a non-member. */
+	public void updateFlags(MemberUri uri, Consumer<MemberFlags> change) {
+		if (get(uri) != null) {
+			this.flags.compute(uri, (member, before) -> {
+				MemberFlags after = (before != null) ? before : new MemberFlags();
+				change.accept(after);
+				return after.isEmpty() ? null : after;
+			});
+		}
+	}
+
+	/**
+	 * Clears a member's stale flag, because the member responded or another node gossiped
+	 * about it.
+	 */
+	public void clearStale(MemberUri uri) {
+		if (!mayGossipAbout(uri)) {
+			updateFlags(uri, (flags) -> flags.setStale(false));
+		}
+	}
+
+	/**
+	 * Returns whether this node may gossip about a member, which requires that its state
+	 * is not stale.
+	 */
+	public boolean mayGossipAbout(MemberUri uri) {
+		return !flags(uri).isStale();
+	}
+
+	/**
+	 * Returns the state to send to a member about itself, so that the member can refute
+	 * it. A member with a tombstone is reported as dead.
+	 */
+	@Nullable public Rumor stateToReportTo(MemberUri uri) {
+		Rumor known = get(uri);
+		Rumor last = (known == null) ? this.departed.tombstoneOf(uri) : null;
+		return (last != null) ? last.as(MemberStatus.DEAD) : known;
+	}
+
+	/** Returns the alive and suspect members in hash order. */
+	public MemberRing ring() {
+		return this.members.ring();
+	}
+
+	/** Returns the number of alive members. */
+	public int aliveCount() {
+		return this.members.aliveCount();
+	}
+
+	/** Returns whether any member other than this node is alive. */
+	public boolean hasAlivePeer() {
+		return aliveCount() > (hasStatus(this.self, MemberStatus.ALIVE) ? 1 : 0);
+	}
+
+	/**
+	 * Returns a member's state for gossip, without a payload or boot id that belongs to
+	 * an earlier incarnation.
+	 */
+	public Rumor forGossip(Rumor known) {
+		MemberFlags flags = isTarantoolMode() ? MemberFlags.EMPTY : flags(known.uri());
+		Rumor result = flags.isPayloadOutdated() ? known.withoutPayload() : known;
+		return flags.isBootIdOutdated() ? result.withBootId(RumorSupplement.UNKNOWN) : result;
+	}
+
+	/** Returns a snapshot of the states that this node may gossip, for anti-entropy. */
+	public MemberListDigest gossipSnapshot() {
+		return new MemberListDigest(all().filter((known) -> mayGossipAbout(known.uri())).map(this::forGossip));
+	}
+
+	/**
+	 * Returns a random sample of the members, which is valid until the table changes.
+	 */
+	public RandomOrderIterator<Rumor> sample() {
+		return new RandomOrderIterator<>(this.scheduler.random(), this.members.size(), this.members::at);
+	}
+
+	/** Returns the members that match a condition, in random order. */
+	public List<MemberUri> shuffled(Predicate<Rumor> condition) {
+		return sample().take(size(), condition).stream().map(Rumor::uri).toList();
+	}
+
+	/**
+	 * Returns whether a rumor's payload fits into the memory budget for oversized
+	 * payloads.
+	 */
+	public boolean hasRoomForPayload(Rumor rumor) {
+		int more = MemberStore.excessPayloadBytesOf(rumor) - MemberStore.excessPayloadBytesOf(get(rumor.uri()));
+		return more <= 0 || this.members.excessPayloadBytes() + more <= MAX_EXCESS_PAYLOAD_BYTES;
+	}
+
+	/**
+	 * Applies a rumor if it supersedes the known state of the member.
+	 * @return whether the rumor should be gossiped
+	 */
+	public boolean apply(Rumor rumor, Evidence evidence) {
+		Rumor before = get(rumor.uri());
+		if (before != null && !rumor.supersedes(before)) {
+			return !isTarantoolMode() && rumor.incarnation() == before.incarnation()
+					&& fillMissingFields(before, rumor, evidence);
+		}
+		if (before == null && !isSelf(rumor.uri()) && this.departed.rejects(rumor)) {
+			return false;
+		}
+		if (!isSelf(rumor.uri()) && !permits(rumor)) {
+			boolean wasMember = remove(rumor.uri(), Evidence.own(Cause.NOT_ALLOWED));
+			if (!isTarantoolMode()) {
+				this.departed.addTombstone(rumor);
+			}
+			return wasMember;
+		}
+		Rumor known = this.events.intern(rumor.mergeInto(before, this.supplements));
+		Evidence fullEvidence = enrichEvidence(rumor, before, evidence);
+		int slot = this.members.put(known);
+		this.members.touch(slot, this.scheduler.nowMicros());
+		if (before != null && rumor.incarnation() > before.incarnation()) {
+			preferAnnouncedCapabilities(slot, rumor, before);
+		}
+		recordFlags(rumor, before, fullEvidence);
+		this.listener.onRumorApplied(known);
+		if (known.status() == MemberStatus.SUSPECT) {
+			this.suspicions.computeIfAbsent(known.uri(), this.newSuspicion).start(rumor.supplement());
+		}
+		else {
+			endSuspicion(known.uri());
+		}
+		this.departed.onMemberUpdated(known, before != null);
+		publishChange(before, snapshot(slot), fullEvidence);
+		return true;
+	}
+
+	/**
+	 * Fills in the missing payload or boot id of a known incarnation, even if the rumor's
+	 * status is outdated.
+	 * @return whether the rumor should be gossiped
+	 */
+	private boolean fillMissingFields(Rumor before, Rumor rumor, Evidence evidence) {
+		MemberFlags flags = flags(before.uri());
+		boolean addsPayload = rumor.payload() != null && flags.isPayloadOutdated();
+		boolean addsBootId = hasBootId(rumor) && (!hasBootId(before) || flags.isBootIdOutdated());
+		if (!addsPayload && !addsBootId) {
+			return false;
+		}
+		Rumor known = addsPayload ? before.withPayload(rumor.payload()) : before;
+		if (addsBootId) {
+			known = known.with(rumor.supplement()).withBootId(rumor.bootId()).mergeInto(before, this.supplements);
+		}
+		int slot = this.members.put(this.events.intern(known));
+		if (addsBootId) {
+			preferAnnouncedCapabilities(slot, rumor, before);
+		}
+		Evidence fullEvidence = (addsBootId && isRestart(rumor, before, evidence)) ? evidence.afterRestart() : evidence;
+		recordFlags(rumor, before, fullEvidence);
+		publishChange(before, snapshot(slot), fullEvidence);
+		return rumor.status() == before.status() && (fullEvidence.restarted() || known.payload() != before.payload());
+	}
+
+	/**
+	 * Discards the capabilities from a direct exchange if the member has announced its
+	 * capabilities since then. Without a boot id only a changed announcement counts,
+	 * because members keep relaying the old announcement after a Tarantool node has taken
+	 * over the URI.
+	 */
+	private void preferAnnouncedCapabilities(int slot, Rumor rumor, Rumor before) {
+		int announced = rumor.supplement().capabilities();
+		if (announced != RumorSupplement.UNKNOWN
+				&& (hasBootId(rumor) || announced != before.supplement().capabilities())) {
+			this.members.setMeasurements(slot,
+					this.members.measurements(slot).withCapabilities(RumorSupplement.UNKNOWN));
+		}
+	}
+
+	/**
+	 * Adds local knowledge to the evidence for a rumor: the suspecting members, and
+	 * whether the rumor is a refutation or a restart. A member that restarts, or returns
+	 * after leaving gracefully, does not count as refuting.
+	 */
+	private Evidence enrichEvidence(Rumor rumor, @Nullable Rumor before, Evidence evidence) {
+		Evidence fullEvidence = evidence;
+		if (before != null && rumor.status() != MemberStatus.SUSPECT) {
+			boolean wasSuspectOrDead = !before.isAlive() && before.status() != MemberStatus.LEFT;
+			fullEvidence = isRestart(rumor, before, fullEvidence) ? fullEvidence.afterRestart()
+					: (wasSuspectOrDead && rumor.isAlive() && isSecondhand(fullEvidence))
+							? fullEvidence.because(Cause.REFUTATION) : fullEvidence;
+			Suspicion suspicion = suspicionOf(rumor.uri());
+			if (suspicion != null) {
+				fullEvidence = fullEvidence.accusedBy(suspicion.suspectingMembers(), suspicion.refused())
+					.after(suspicion.age());
+			}
+		}
+		return fullEvidence.accusedBy(rumor.supplement().suspectedBy(), rumor.supplement().refused());
+	}
+
+	private static boolean isRestart(Rumor rumor, Rumor before, Evidence evidence) {
+		return isSecondhand(evidence) && hasBootId(before) && hasBootId(rumor) && rumor.bootId() != before.bootId();
+	}
+
+	private static boolean isSecondhand(Evidence evidence) {
+		return evidence.cause() == Cause.RUMOR || evidence.cause() == Cause.SYNC;
+	}
+
+	private static boolean hasBootId(@Nullable Rumor rumor) {
+		return rumor != null && rumor.bootId() != RumorSupplement.UNKNOWN;
+	}
+
+	/**
+	 * Records which fields a rumor lacks. Also stores the evidence if the member's status
+	 * changed or the member restarted.
+	 */
+	private void recordFlags(Rumor rumor, @Nullable Rumor before, Evidence fullEvidence) {
+		boolean isNewIncarnation = before == null || rumor.incarnation() > before.incarnation();
+		MemberStatus previous = (before != null) ? before.status() : MemberStatus.ALIVE;
+		updateFlags(rumor.uri(), (flags) -> {
+			flags.setLifelineBroken(flags.isLifelineBroken() && !isNewIncarnation);
+			flags.setPayloadOutdated(rumor.payload() == null && (flags.isPayloadOutdated() || isNewIncarnation));
+			flags.setBootIdOutdated(
+					!hasBootId(rumor) && (flags.isBootIdOutdated() || (isNewIncarnation && hasBootId(before))));
+			if (fullEvidence.restarted() || (rumor.supersedes(before) && rumor.status() != previous)) {
+				int otherBytes = this.evidenceBytes - bytesOf(flags.evidence());
+				boolean fits = otherBytes + bytesOf(fullEvidence) <= MAX_EVIDENCE_BYTES;
+				flags.setEvidence(
+						fits ? fullEvidence : Evidence.reported(fullEvidence.cause(), fullEvidence.reporter()));
+				this.evidenceBytes = otherBytes + bytesOf(flags.evidence());
+			}
+		});
+	}
+
+	private static int bytesOf(@Nullable Evidence evidence) {
+		return (evidence != null) ? Rumor.bytesOf(evidence.accusers()) + Rumor.bytesOf(evidence.refused()) : 0;
+	}
+
+	private void endSuspicion(MemberUri uri) {
+		Suspicion ended = this.suspicions.remove(uri);
+		if (ended != null) {
+			ended.end();
+		}
+	}
+
+	/** Removes the extension fields and capabilities of all members. */
+	public void clearSupplements() {
+		for (int slot = 0; slot < this.members.size(); slot++) {
+			this.members.put(this.events.intern(this.members.at(slot).with(RumorSupplement.NONE)));
+			this.members.setMeasurements(slot,
+					this.members.measurements(slot).withCapabilities(RumorSupplement.UNKNOWN));
+		}
+	}
+
+	/** Returns the measurements from direct exchanges with a member. */
+	public PeerMeasurements measurements(MemberUri uri) {
+		int slot = this.members.find(uri);
+		return (slot != MemberStore.ABSENT) ? this.members.measurements(slot) : PeerMeasurements.NONE;
+	}
+
+	/**
+	 * Returns a member's capabilities, or {@link RumorSupplement#UNKNOWN}. The result of
+	 * a direct exchange takes precedence over a gossiped announcement.
+	 */
+	public int capabilities(MemberUri uri) {
+		int reported = measurements(uri).capabilities();
+		Rumor known = (reported == RumorSupplement.UNKNOWN) ? get(uri) : null;
+		return (known != null) ? known.supplement().capabilities() : reported;
+	}
+
+	/**
+	 * Stores the capabilities that a member reported directly. Does nothing for a
+	 * non-member.
+	 */
+	public void recordPeerData(MemberUri uri, int capabilities) {
+		if (recordPeerData(uri, (measurements) -> measurements.withCapabilities(capabilities))) {
+			this.listener.onMemberChanged();
+		}
+	}
+
+	/** Updates a member's measurements, and returns whether the member is known. */
+	public boolean recordPeerData(MemberUri uri, UnaryOperator<PeerMeasurements> update) {
+		int slot = this.members.find(uri);
+		if (slot != MemberStore.ABSENT) {
+			this.members.setMeasurements(slot, update.apply(this.members.measurements(slot)));
+		}
+		return slot != MemberStore.ABSENT;
+	}
+
+	/**
+	 * Records that a member answered a probe.
+	 * @param clockDelta how far the member's clock is ahead, or {@code null} if the ACK
+	 * has no timestamp
+	 * @param roundTrip the round-trip time, or {@code null} if it could not be measured
+	 */
+	public void recordAck(MemberUri uri, @Nullable Duration clockDelta, @Nullable Duration roundTrip) {
+		clearStale(uri);
+		this.listener.onAck(uri);
+		if (flags(uri).isLifelineBroken()) {
+			updateFlags(uri, (flags) -> flags.setLifelineBroken(false));
+		}
+		int slot = this.members.find(uri);
+		if (slot != MemberStore.ABSENT) {
+			this.members.setMeasurements(slot, this.members.measurements(slot).withSample(clockDelta, roundTrip));
+			Suspicion suspicion = suspicionOf(uri);
+			if (suspicion != null) {
+				suspicion.restartTimeout();
+			}
+			this.members.touch(slot, this.scheduler.nowMicros());
+			this.events.publishMember(snapshot(slot));
+		}
+	}
+
+	private MemberSnapshot snapshot(int slot) {
+		Rumor known = this.members.at(slot);
+		return new MemberSnapshot(known, this.members.timestampMicros(slot), this.members.measurements(slot),
+				flags(known.uri()).evidence());
+	}
+
+	/** Removes a member other than this node, and returns whether it was removed. */
+	public boolean remove(MemberUri uri, Evidence evidence) {
+		int slot = this.members.find(uri);
+		if (isSelf(uri) || slot == MemberStore.ABSENT) {
+			return false;
+		}
+		MemberSnapshot last = snapshot(slot);
+		this.members.remove(slot);
+		endSuspicion(uri);
+		this.departed.remove(uri);
+		this.flags.remove(uri);
+		this.evidenceBytes -= bytesOf(last.evidence());
+		this.events.unpublishMember(uri);
+		this.events.notifyChange(() -> new MemberRemovedEvent(last.toMember(), evidence));
+		this.listener.onMemberChanged();
+		return true;
+	}
+
+	/**
+	 * Sets the allow list and removes the members that are not on it. An empty list
+	 * allows all members.
+	 */
+	public void setAllowedMembers(Collection<MemberUri> uris) {
+		this.allowed = Set.copyOf(uris);
+		List<MemberUri> others = all().map(Rumor::uri).filter((uri) -> !isAllowed(uri)).toList();
+		others.forEach((uri) -> remove(uri, Evidence.own(Cause.NOT_ALLOWED)));
+	}
+
+	boolean isRestricted() {
+		return !this.allowed.isEmpty();
+	}
+
+	public boolean isAllowed(MemberUri uri) {
+		return !isRestricted() || this.allowed.contains(uri);
+	}
+
+	/**
+	 * Returns whether the allow list permits a state. A member that is not on the list is
+	 * kept only while it is alive or non-decryptable.
+	 */
+	public boolean permits(Rumor rumor) {
+		return isAllowed(rumor.uri()) || rumor.isAlive() || rumor.status() == MemberStatus.NON_DECRYPTABLE;
+	}
+
+	/** Publishes a member's new state, and emits an event for each difference. */
+	private void publishChange(@Nullable Rumor before, MemberSnapshot after, Evidence fullEvidence) {
+		Rumor known = after.state();
+		MemberStatus previous = (before != null) ? before.status() : null;
+		this.events.publishMember(after);
+		if (previous != known.status()) {
+			this.events.observer().statusChanged(previous, known.status());
+			this.events.notifyChange(() -> new MemberStatusChangedEvent(after.toMember(), previous, fullEvidence));
+		}
+		if (before != null && hasDifferentPayload(before, known)) {
+			this.events
+				.notifyChange(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), fullEvidence));
+		}
+		else if (before != null && previous == known.status()
+				&& (known.supersedes(before) || fullEvidence.restarted())) {
+			this.events.notifyChange(
+					() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), fullEvidence));
+		}
+		this.listener.onMemberChanged();
+	}
+
+	/**
+	 * Returns whether two payloads differ. They are decoded only if their bytes differ
+	 * and their hashes are equal.
+	 */
+	private static boolean hasDifferentPayload(Rumor before, Rumor after) {
+		return !Objects.equals(before.payload(), after.payload())
+				&& (Payload.hashOf(before.payload()) != Payload.hashOf(after.payload())
+						|| !before.content().equals(after.content()));
+	}
+
+	/**
+	 * Receives notifications of changes to the table. The table calls the listener in the
+	 * middle of an update, so the listener must not change the table.
+	 */
+	public interface Listener {
+
+		/**
+		 * Called after the table has stored a newer status or incarnation, and before it
+		 * publishes the change.
+		 */
+		void onRumorApplied(Rumor known);
+
+		/**
+		 * Called after a member was added, updated or removed. An ACK alone is not an
+		 * update.
+		 */
+		void onMemberChanged();
+
+		/** Called when a member has answered a ping from this node. */
+		void onAck(MemberUri target);
+
+	}
+
+}

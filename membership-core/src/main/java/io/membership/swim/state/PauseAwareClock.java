@@ -1,0 +1,372 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.support.Durations;
+import io.membership.swim.Cancellable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the protocol's timers, and compensates for pauses of this process. During a
+ * pause (garbage collection, CPU starvation, a suspended machine), all other members
+ * appear to be silent. Every timer, packet and application call therefore updates this
+ * clock first, so that the pause is detected before the protocol acts.
+ * <p>
+ * On many systems the monotonic clock stops while the machine is suspended, so a forward
+ * jump of the wall clock also counts as a pause. If the wall clock was merely set ahead,
+ * the compensation is harmless, and the jump does not cause any member to be reaped.
+ */
+public final class PauseAwareClock {
+
+	/** Keeps the logger name that users configure for pause warnings. */
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Deadlines");
+
+	/** The minimum delay before a failed task is retried, which prevents a busy loop. */
+	static final Duration MIN_RETRY_DELAY = Duration.ofMillis(10);
+
+	/**
+	 * Pauses up to this length are never logged, however short the protocol period is.
+	 */
+	private static final long MIN_LOGGED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/** After a pause warning, only longer pauses are logged for this interval. */
+	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+	/** The time allowed for reading the packets that queued up during a pause. */
+	private static final long DRAIN_TIME_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	/**
+	 * The tolerance for comparing the two clocks, which are not read at the same instant.
+	 */
+	private static final long CLOCK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+	/**
+	 * The most time that one suspension adds to {@link #nanoTime}. Older state has
+	 * expired anyway.
+	 */
+	private static final long MAX_SUSPENSION_NANOS = TimeUnit.DAYS.toNanos(1);
+
+	private final Scheduler scheduler;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final Listener listener;
+
+	private final Set<Timer> pending = new LinkedHashSet<>();
+
+	private boolean stopped;
+
+	private long tickNanos;
+
+	private long tickMicros;
+
+	/**
+	 * The total time by which the wall clock has advanced beyond the monotonic clock.
+	 */
+	private long suspendedNanos;
+
+	/** The longest time that a packet may have been queued during the last pause. */
+	private long queueDelayNanos;
+
+	/** The time by which the packets queued during the last pause have been read. */
+	private long drainedAtNanos;
+
+	/** The length of the last pause that was logged. */
+	private long loggedPauseNanos;
+
+	private long loggedAtNanos;
+
+	public PauseAwareClock(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options,
+			LocalHealth health, Listener listener) {
+		this.scheduler = scheduler;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.listener = listener;
+		this.tickNanos = scheduler.nanoTime();
+		this.tickMicros = scheduler.nowMicros();
+		this.drainedAtNanos = this.tickNanos;
+		this.loggedAtNanos = this.tickNanos - LOG_INTERVAL_NANOS;
+	}
+
+	// Timers
+
+	/** Creates a timer for this node's own activity. Pauses do not extend it. */
+	public Timer timer() {
+		return new Timer(false);
+	}
+
+	/**
+	 * Creates a timer for awaiting a response from another member. A pause extends the
+	 * timeout once, by the length of the pause or the original delay, whichever is
+	 * shorter.
+	 */
+	public Timer deadline() {
+		return new Timer(true);
+	}
+
+	/**
+	 * Runs a task once after a delay. The task is not retried if it throws a runtime
+	 * exception.
+	 */
+	public Cancellable runAfter(Duration delay, Runnable task) {
+		Timer timer = timer();
+		timer.schedule(delay, () -> {
+			try {
+				task.run();
+			}
+			catch (RuntimeException ex) {
+				timer.cancel();
+				throw ex;
+			}
+		});
+		return timer;
+	}
+
+	/** Cancels all timers, and ignores any that are scheduled later. */
+	public void stop() {
+		this.stopped = true;
+		List.copyOf(this.pending).forEach(Timer::cancel);
+	}
+
+	// Time for measuring ages, which may be overestimated but never underestimated
+
+	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
+	public long nanoTime() {
+		return this.scheduler.nanoTime() + this.suspendedNanos;
+	}
+
+	/**
+	 * Returns how many nanoseconds the current packet may have been queued because of a
+	 * pause.
+	 */
+	public long maxQueueDelayNanos() {
+		return (this.scheduler.nanoTime() - this.drainedAtNanos < 0) ? this.queueDelayNanos : 0;
+	}
+
+	/**
+	 * Returns the longest pause, in nanoseconds, that can go undetected. A running node
+	 * receives at least the ACK for its probe in each protocol period.
+	 */
+	public long maxUndetectedPauseNanos() {
+		return period() + this.options.get().ackTimeout().toNanos();
+	}
+
+	// Pauses
+
+	/**
+	 * Records that this node is running, and detects a pause since the previous call. A
+	 * running node calls this method at least once per protocol period.
+	 */
+	void tick() {
+		long nanos = this.scheduler.nanoTime();
+		long micros = this.scheduler.nowMicros();
+		long idle = nanos - this.tickNanos;
+		long ahead = TimeUnit.MICROSECONDS.toNanos(micros - this.tickMicros);
+		long suspended = (ahead > idle + CLOCK_TOLERANCE_NANOS) ? ahead - idle : 0;
+		this.tickNanos = nanos;
+		this.tickMicros = micros;
+		recordElapsed(idle, Math.min(suspended, MAX_SUSPENSION_NANOS));
+		long maxIdle = (this.health.multiplier() + 1) * period();
+		if (suspended > maxIdle) {
+			logger.warn("This machine was suspended for {}, or its clock jumped ahead. If it was not suspended,"
+					+ " check its time synchronization", formatSeconds(suspended));
+			compensate(suspended);
+		}
+		MembershipOptions current = this.options.get();
+		if (idle + suspended >= current.forgetAfter().toNanos() && current.uses(MembershipExtension.FORGETTING)) {
+			this.listener.onLongPause();
+		}
+		else if (idle + suspended > maxIdle && current.uses(MembershipExtension.PAUSE_AWARENESS)) {
+			this.health.onPause(Duration.ofNanos(idle));
+			this.listener.onMissedPeriod();
+		}
+	}
+
+	private void recordElapsed(long idle, long suspended) {
+		this.suspendedNanos += suspended;
+		if (idle + suspended > maxUndetectedPauseNanos()) {
+			this.queueDelayNanos = idle + suspended;
+			this.drainedAtNanos = this.tickNanos + DRAIN_TIME_NANOS;
+		}
+	}
+
+	/** Detects a pause from a deadline that fires more than half an ack timeout late. */
+	private void measureLateness(long dueNanos) {
+		long late = this.tickNanos - dueNanos;
+		if (late > Math.max(MIN_LOGGED_PAUSE_NANOS, period())
+				&& dueNanos - this.loggedAtNanos >= ((late > this.loggedPauseNanos) ? 0 : LOG_INTERVAL_NANOS)) {
+			this.loggedPauseNanos = late;
+			this.loggedAtNanos = this.tickNanos;
+			logger.warn("This process was paused for {}, so other members may have suspected it. Check for long"
+					+ " garbage collections, CPU starvation or a suspended machine", formatSeconds(late));
+		}
+		long ackTimeout = this.options.get().ackTimeout().toNanos();
+		if (ackTimeout > 0 && 2 * late > ackTimeout) {
+			compensate(late);
+		}
+	}
+
+	private void compensate(long nanos) {
+		if (this.options.get().uses(MembershipExtension.PAUSE_AWARENESS)) {
+			Duration pause = Duration.ofNanos(nanos);
+			this.events.observer().paused(pause);
+			this.health.degrade();
+			this.listener.onPause(pause);
+			List.copyOf(this.pending).forEach((timer) -> timer.extend(pause));
+		}
+	}
+
+	private long period() {
+		return this.options.get().protocolPeriod().toNanos();
+	}
+
+	/**
+	 * Formats a duration without a formatter, which would load locale data while the
+	 * process is short of CPU time.
+	 */
+	private static String formatSeconds(long nanos) {
+		long tenths = Math.round(nanos / 1e8);
+		return tenths / 10 + "." + tenths % 10 + " s";
+	}
+
+	/**
+	 * A reusable timer that holds at most one scheduled task. If the task throws before
+	 * it has rescheduled or canceled the timer, the task is retried. An error therefore
+	 * never ends a periodic activity.
+	 */
+	public final class Timer implements Cancellable {
+
+		private final boolean isDeadline;
+
+		private @Nullable Runnable task;
+
+		private Duration delay = Duration.ZERO;
+
+		private long dueNanos;
+
+		private @Nullable Cancellable scheduled;
+
+		private boolean extendable;
+
+		private boolean executing;
+
+		private Timer(boolean isDeadline) {
+			this.isDeadline = isDeadline;
+		}
+
+		/** Schedules a task, replacing any task that is already scheduled. */
+		public void schedule(Duration newDelay, Runnable newTask) {
+			if (!PauseAwareClock.this.stopped) {
+				PauseAwareClock.this.pending.add(this);
+				arm(newDelay);
+				this.task = newTask;
+				this.delay = newDelay;
+				this.dueNanos = PauseAwareClock.this.scheduler.nanoTime() + newDelay.toNanos();
+				this.extendable = this.isDeadline;
+				this.executing = false;
+			}
+		}
+
+		/** Returns whether a task is scheduled and has not started yet. */
+		public boolean isScheduled() {
+			return this.scheduled != null && !this.executing;
+		}
+
+		@Override
+		public void cancel() {
+			replace(null);
+			this.task = null;
+			PauseAwareClock.this.pending.remove(this);
+		}
+
+		private void extend(Duration pause) {
+			if (this.extendable && isScheduled()) {
+				arm(Durations.shorter(pause, this.delay)
+					.plusNanos(Math.max(this.dueNanos - PauseAwareClock.this.tickNanos, 0)));
+				this.extendable = false;
+			}
+		}
+
+		private void arm(Duration wait) {
+			replace(PauseAwareClock.this.scheduler.schedule(wait, this::fire));
+		}
+
+		/**
+		 * Cancels the previous task only after the next one has been allocated, so that
+		 * an {@code OutOfMemoryError} cannot leave the timer without a task.
+		 */
+		private void replace(@Nullable Cancellable next) {
+			Cancellable last = this.scheduled;
+			this.scheduled = next;
+			if (last != null) {
+				last.cancel();
+			}
+		}
+
+		private void fire() {
+			Cancellable fired = this.scheduled;
+			Runnable due = Objects.requireNonNull(this.task);
+			try {
+				tick();
+				if (this.extendable) {
+					measureLateness(this.dueNanos);
+				}
+				if (this.scheduled == fired) {
+					this.executing = true;
+					due.run();
+				}
+			}
+			catch (Throwable ex) {
+				if (this.scheduled == fired) {
+					schedule(Durations.longer(this.delay, MIN_RETRY_DELAY), due);
+				}
+				throw ex;
+			}
+			finally {
+				this.executing = false;
+			}
+			if (this.scheduled == fired) {
+				cancel();
+			}
+		}
+
+	}
+
+	/** Receives notifications when the clock detects that this process was paused. */
+	public interface Listener {
+
+		/**
+		 * Called when a deadline fired late. The delay must not count against any member.
+		 */
+		void onPause(Duration pause);
+
+		/**
+		 * Called when this node has missed a whole protocol period, so its suspicions may
+		 * be outdated.
+		 */
+		void onMissedPeriod();
+
+		/**
+		 * Called after a pause so long that other members may have reaped dead members in
+		 * the meantime.
+		 */
+		void onLongPause();
+
+	}
+
+}

@@ -1,0 +1,117 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+
+import io.membership.message.RumorSupplement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what this node has measured in direct exchanges with a member: capabilities,
+ * clock offset and round-trip time.
+ * <p>
+ * The record is immutable, so that the published member list can share it. It has only
+ * primitive fields and takes 32 bytes, because there is eventually one instance per
+ * member. Round-trip times are floats, which are exact to the nanosecond up to 16 ms and
+ * have seven significant digits above that.
+ *
+ * @param capabilities the capabilities that the member reported directly, or
+ * {@link RumorSupplement#UNKNOWN}
+ * @param clockDeltaNanos how far the member's clock is ahead, or {@link #UNKNOWN_CLOCK}
+ * @param smoothedNanos the smoothed round-trip time (RFC 6298 §2), or
+ * {@link #UNKNOWN_TIME}
+ * @param deviationNanos the mean deviation of the round-trip time
+ */
+public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smoothedNanos, float deviationNanos) {
+
+	private static final long UNKNOWN_CLOCK = Long.MIN_VALUE;
+
+	private static final float UNKNOWN_TIME = -1;
+
+	/** The inverse of a new sample's weight in the mean (RFC 6298: alpha). */
+	private static final int SMOOTHING = 8;
+
+	/** The inverse of a new sample's weight in the deviation (RFC 6298: beta). */
+	private static final int DEVIATION_SMOOTHING = 4;
+
+	/** The number of deviations that the timeout adds to the mean (RFC 6298: K). */
+	private static final int TIMEOUT_DEVIATIONS = 4;
+
+	/** The value for a member without measurements. */
+	public static final PeerMeasurements NONE = new PeerMeasurements(RumorSupplement.UNKNOWN, UNKNOWN_CLOCK,
+			UNKNOWN_TIME, 0);
+
+	/** Returns whether the member has ever answered a probe of this node. */
+	public boolean hasAnswered() {
+		return this.clockDeltaNanos != UNKNOWN_CLOCK || this.smoothedNanos != UNKNOWN_TIME;
+	}
+
+	/** Returns how far the member's clock is ahead, or {@code null} if unknown. */
+	@Nullable public Duration clockDelta() {
+		return (this.clockDeltaNanos != UNKNOWN_CLOCK) ? Duration.ofNanos(this.clockDeltaNanos) : null;
+	}
+
+	/** Returns the smoothed round-trip time, or {@code null} if unknown. */
+	@Nullable public Duration roundTripTime() {
+		return (this.smoothedNanos != UNKNOWN_TIME) ? Duration.ofNanos(mean()) : null;
+	}
+
+	/**
+	 * Returns a copy that includes the measurements from an ACK.
+	 * @param clockDelta how far the member's clock is ahead, or {@code null} if the ACK
+	 * has no timestamp
+	 * @param roundTrip the round-trip time, or {@code null} if it could not be measured
+	 */
+	PeerMeasurements withSample(@Nullable Duration clockDelta, @Nullable Duration roundTrip) {
+		long clock = (clockDelta != null) ? clockDelta.toNanos() : this.clockDeltaNanos;
+		if (roundTrip == null) {
+			return new PeerMeasurements(this.capabilities, clock, this.smoothedNanos, this.deviationNanos);
+		}
+		long sample = roundTrip.toNanos();
+		if (this.smoothedNanos == UNKNOWN_TIME) {
+			return withEstimate(clock, sample, sample / 2);
+		}
+		long distance = sample - mean();
+		long deviation = (long) this.deviationNanos;
+		return withEstimate(clock, mean() + distance / SMOOTHING,
+				deviation + (Math.abs(distance) - deviation) / DEVIATION_SMOOTHING);
+	}
+
+	/**
+	 * Returns a copy updated for an ACK whose round-trip time is ambiguous. Such an ACK
+	 * is not a valid sample, but the timeout is raised to allow an equally slow response
+	 * (RFC 6298 §3 and §5.5).
+	 * @param elapsed the upper bound of the round-trip time
+	 */
+	public PeerMeasurements withAmbiguousSample(Duration elapsed) {
+		long deviation = Math.max((long) this.deviationNanos, (elapsed.toNanos() - mean()) / TIMEOUT_DEVIATIONS);
+		return withEstimate(this.clockDeltaNanos, (long) this.smoothedNanos, deviation);
+	}
+
+	/** Returns the adaptive ack timeout, or zero if there are no samples. */
+	public Duration timeout() {
+		return Duration.ofNanos(mean() + TIMEOUT_DEVIATIONS * (long) this.deviationNanos);
+	}
+
+	/**
+	 * Returns the part of the round trip that is consistent between samples, and
+	 * therefore due to distance. A slow first answer from a cold JVM yields zero.
+	 */
+	public Duration steadyRoundTrip() {
+		return Duration.ofNanos(Math.max(0, mean() - 2 * (long) this.deviationNanos));
+	}
+
+	private long mean() {
+		return (long) Math.max(0, this.smoothedNanos);
+	}
+
+	private PeerMeasurements withEstimate(long clock, long mean, long deviation) {
+		return new PeerMeasurements(this.capabilities, clock, mean, deviation);
+	}
+
+	/** Returns a copy with the given capabilities. */
+	PeerMeasurements withCapabilities(int changed) {
+		return (changed == this.capabilities) ? this
+				: new PeerMeasurements(changed, this.clockDeltaNanos, this.smoothedNanos, this.deviationNanos);
+	}
+
+}

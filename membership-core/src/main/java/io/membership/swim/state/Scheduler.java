@@ -1,0 +1,41 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+import io.membership.swim.Cancellable;
+
+/**
+ * Supplies the protocol with time, delayed tasks and random numbers. The protocol has no
+ * other source of these, so a simulation with a fixed seed is repeatable.
+ */
+public interface Scheduler {
+
+	/**
+	 * Returns the wall-clock time, for timestamps that other members or users read.
+	 * @return microseconds since the epoch
+	 */
+	long nowMicros();
+
+	/**
+	 * Returns a monotonic time, for timeouts.
+	 * @return nanoseconds since an arbitrary origin
+	 */
+	long nanoTime();
+
+	/**
+	 * Returns the protocol's only source of randomness.
+	 * @return the random generator
+	 */
+	RandomGenerator random();
+
+	/**
+	 * Runs a task after a delay. A task that runs out of memory or stack is retried after
+	 * at least the same delay, unless it has been canceled.
+	 * @param delay the delay, zero or more
+	 * @param task the task
+	 * @return a handle that cancels the task
+	 */
+	Cancellable schedule(Duration delay, Runnable task);
+
+}

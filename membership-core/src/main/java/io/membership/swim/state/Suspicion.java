@@ -1,0 +1,344 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.RumorSupplement;
+import io.membership.support.Durations;
+
+/**
+ * Tracks one suspect member and the time that it has left to refute the suspicion (SWIM
+ * §4.2). The timeout depends on how many members confirm the suspicion, and on refusals
+ * (ICMP port unreachable).
+ * <p>
+ * A refutation ends the suspicion. An ACK only restarts the timeout, because the member
+ * may answer this node without having learned that it is suspected.
+ */
+public final class Suspicion {
+
+	/**
+	 * The number of confirmations at which the timeout reaches its minimum (Lifeguard:
+	 * K).
+	 */
+	private static final int MAX_CONFIRMATIONS = 3;
+
+	/**
+	 * The ratio of the maximum timeout to the configured suspect timeout, as in
+	 * memberlist.
+	 */
+	private static final int MAX_TIMEOUT_MULTIPLIER = 6;
+
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final MemberUri suspect;
+
+	private final PauseAwareClock.Timer timer;
+
+	private final Listener listener;
+
+	/**
+	 * The members known to have probed the suspect unsuccessfully. Only as many are kept
+	 * as can affect the timeout.
+	 */
+	private List<MemberUri> suspectingMembers = List.of();
+
+	/** The suspecting members that received a refusal from the suspect's address. */
+	private List<MemberUri> refused = List.of();
+
+	/**
+	 * Tracked separately, because the list of suspecting members may already be full when
+	 * this node's own probe fails.
+	 */
+	private boolean isSuspectedLocally;
+
+	private FinalPing finalPing = FinalPing.NOT_SENT;
+
+	private long startNanos;
+
+	/** The time from which the timeout counts. */
+	private long timeoutStartNanos;
+
+	public Suspicion(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, MemberUri suspect, Listener listener) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.options = options;
+		this.table = table;
+		this.suspect = suspect;
+		this.timer = clock.deadline();
+		this.listener = listener;
+	}
+
+	/** Starts the suspicion, or restarts it for a new incarnation. */
+	void start(RumorSupplement report) {
+		this.startNanos = this.scheduler.nanoTime();
+		this.timeoutStartNanos = this.startNanos;
+		this.suspectingMembers = List.of();
+		this.isSuspectedLocally = false;
+		this.refused = List.of();
+		this.finalPing = FinalPing.NOT_SENT;
+		if (!confirm(report)) {
+			setTimer();
+		}
+	}
+
+	/**
+	 * Adds suspecting members. When the refusals become conclusive, the short refusal
+	 * timeout starts from zero, because a restarting process also refuses packets for a
+	 * moment.
+	 * @return whether a suspecting member or a refusal was added
+	 */
+	public boolean confirm(RumorSupplement report) {
+		int before = this.suspectingMembers.size() + this.refused.size();
+		boolean wasRefused = isRefused();
+		MemberUri self = this.table.selfUri();
+		this.isSuspectedLocally |= report.suspectedBy().contains(self) || report.refused().contains(self);
+		this.refused = merge(this.refused, report.refused(), CrashWitnessQuorum.REQUIRED);
+		this.suspectingMembers = merge(this.suspectingMembers, report.suspectedBy(), MAX_CONFIRMATIONS + 1);
+		this.suspectingMembers = merge(this.suspectingMembers, this.refused, Integer.MAX_VALUE);
+		if (this.suspectingMembers.size() + this.refused.size() == before) {
+			return false;
+		}
+		if (isRefused() && !wasRefused) {
+			this.timeoutStartNanos = this.scheduler.nanoTime();
+		}
+		setTimer();
+		this.listener.onConfirmed(this);
+		return true;
+	}
+
+	/**
+	 * Adds known members other than the suspect, up to a limit. If all members of a full
+	 * list share one host, the list still accepts a member from another host, because
+	 * only that member is an independent witness.
+	 */
+	private List<MemberUri> merge(List<MemberUri> present, List<MemberUri> offered, int limit) {
+		List<MemberUri> all = present;
+		for (MemberUri member : offered) {
+			if (!all.contains(member) && !member.equals(this.suspect) && !this.table.isUnknown(member)
+					&& (all.size() < limit || isFirstOnAnotherHost(member, all))) {
+				all = Stream.concat(all.stream(), Stream.of(member)).toList();
+			}
+		}
+		return all;
+	}
+
+	private boolean isFirstOnAnotherHost(MemberUri member, List<MemberUri> others) {
+		return this.table.witnessQuorum().shareOneHost(others) && !this.resolver.isSameHost(member, others.get(0));
+	}
+
+	/**
+	 * Restarts the timeout and discards the refusals, because the suspect has responded.
+	 */
+	void restartTimeout() {
+		this.finalPing = FinalPing.NOT_SENT;
+		this.timeoutStartNanos = this.scheduler.nanoTime();
+		this.refused = List.of();
+	}
+
+	/**
+	 * Extends the suspicion by the length of a pause, but by no more than one timeout.
+	 */
+	public void extend(Duration pause) {
+		this.timeoutStartNanos += Durations.shorter(pause, timeout()).toNanos();
+	}
+
+	void end() {
+		this.timer.cancel();
+	}
+
+	/**
+	 * Schedules the final ping or the expiry. Without dynamic suspicion and refusal
+	 * probes no timer is needed, because expiry is checked at the start of each protocol
+	 * period, as in Tarantool. Those extensions need an exact timer, because the periods
+	 * of an unhealthy node last several seconds.
+	 */
+	public void setTimer() {
+		Duration untilFinalPing = untilFinalPing();
+		if (!untilFinalPing.isZero()) {
+			this.finalPing = FinalPing.NOT_SENT;
+		}
+		if (uses(MembershipExtension.DYNAMIC_SUSPICION) || uses(MembershipExtension.REFUSAL_PROBE)) {
+			this.timer.schedule((this.finalPing == FinalPing.NOT_SENT) ? untilFinalPing : remaining(), this::onTimer);
+		}
+		else {
+			this.timer.cancel();
+		}
+	}
+
+	/**
+	 * Returns the time until the final ping. It is sent one ack timeout before the
+	 * expiry, so that waiting for the ACK does not delay failure detection.
+	 */
+	private Duration untilFinalPing() {
+		return Durations.longer(remaining().minus(this.options.get().ackTimeout()), Duration.ZERO);
+	}
+
+	/**
+	 * Checks the remaining time again, because an ACK or a pause may have extended it.
+	 */
+	private void onTimer() {
+		if (isExpired()) {
+			expire();
+			return;
+		}
+		if (untilFinalPing().isZero()) {
+			sendFinalPing();
+		}
+		setTimer();
+	}
+
+	/**
+	 * Declares the suspect dead if it has missed this node's final ping, and otherwise
+	 * sends that ping. Tarantool mode has no final ping.
+	 */
+	public void expire() {
+		if (isFinalPingUnanswered() || this.table.isTarantoolMode()) {
+			this.listener.onExpired(this.suspect);
+		}
+		else {
+			sendFinalPing();
+		}
+	}
+
+	private void sendFinalPing() {
+		if (this.finalPing == FinalPing.NOT_SENT) {
+			this.finalPing = FinalPing.SENT;
+			this.listener.onExpiring(this.suspect);
+		}
+	}
+
+	public void onFinalPingUnanswered() {
+		if (this.finalPing == FinalPing.SENT) {
+			this.finalPing = FinalPing.UNANSWERED;
+			if (isExpired()) {
+				expire();
+			}
+		}
+	}
+
+	public boolean isFinalPingUnanswered() {
+		return this.finalPing == FinalPing.UNANSWERED;
+	}
+
+	public boolean isExpired() {
+		return remaining().isZero();
+	}
+
+	public Duration remaining() {
+		return Durations.longer(timeout().minusNanos(this.scheduler.nanoTime() - this.timeoutStartNanos),
+				Duration.ZERO);
+	}
+
+	/**
+	 * Returns the time that the suspect has to refute. The time is very short after
+	 * conclusive refusals. It is longer if there are few confirmations although enough
+	 * members are alive.
+	 * <p>
+	 * Alive members count even if they cannot send confirmations. Such a member declares
+	 * the suspect dead after its own timeout, and gossips that to this node.
+	 */
+	Duration timeout() {
+		MembershipOptions current = this.options.get();
+		double scale = current.suspicionScaling() ? Math.max(1, Math.log10(this.table.size())) : 1;
+		Duration base = Duration.ofNanos(Math.round(current.suspectTimeout().toNanos() * scale));
+		if (uses(MembershipExtension.REFUSAL_PROBE) && isRefused()) {
+			return Durations.shorter(current.refusedTimeout(), base);
+		}
+		boolean isDynamic = uses(MembershipExtension.DYNAMIC_SUSPICION) && this.table.aliveCount() > MAX_CONFIRMATIONS;
+		return isDynamic ? timeout(confirmations(), base, base.multipliedBy(MAX_TIMEOUT_MULTIPLIER)) : base;
+	}
+
+	/**
+	 * Computes the dynamic suspicion timeout (Lifeguard §IV.B). The timeout is longest
+	 * with a single suspecting member, which may be slow itself, and decreases with each
+	 * confirmation.
+	 */
+	static Duration timeout(int confirmations, Duration min, Duration max) {
+		double certainty = Math.min(Math.log(confirmations + 1.0) / Math.log(MAX_CONFIRMATIONS + 1.0), 1);
+		long reduction = Math.round(max.minus(min).toNanos() * certainty);
+		return Durations.longer(max.minusNanos(reduction), min);
+	}
+
+	int confirmations() {
+		return Math.min(Math.max(this.suspectingMembers.size() - 1, 0), MAX_CONFIRMATIONS);
+	}
+
+	/**
+	 * Returns whether the refusals show that the suspect's port is closed. One refusal
+	 * and a second witness that got no response suffice, because hosts rate-limit ICMP
+	 * messages.
+	 */
+	public boolean isRefused() {
+		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)
+				&& this.table.witnessQuorum().areConclusive(this.suspect, this.suspectingMembers, this.refused);
+	}
+
+	public Duration age() {
+		return Duration.ofNanos(this.scheduler.nanoTime() - this.startNanos);
+	}
+
+	/** Returns the time from which the suspect's timeout counts. */
+	public long timeoutStartNanos() {
+		return this.timeoutStartNanos;
+	}
+
+	public MemberUri suspect() {
+		return this.suspect;
+	}
+
+	public List<MemberUri> suspectingMembers() {
+		return this.suspectingMembers;
+	}
+
+	/** Returns whether this node has failed to reach the suspect too. */
+	public boolean isSuspectedLocally() {
+		return this.isSuspectedLocally;
+	}
+
+	public List<MemberUri> refused() {
+		return this.refused;
+	}
+
+	private boolean uses(MembershipExtension extension) {
+		return this.options.get().uses(extension);
+	}
+
+	/** Connects a suspicion to the failure detector. */
+	public interface Listener {
+
+		/** Called when more members have confirmed the suspicion. */
+		void onConfirmed(Suspicion suspicion);
+
+		/** Returns whether refusals may shorten a member's suspicion on this node. */
+		boolean mayShortenSuspicion(MemberUri suspect);
+
+		/**
+		 * Called when the suspicion is about to expire, so that the final ping is sent.
+		 */
+		void onExpiring(MemberUri suspect);
+
+		/** Called when the suspicion has expired without a refutation. */
+		void onExpired(MemberUri suspect);
+
+	}
+
+	/** The state of the ping that precedes the expiry, see {@code FinalPingSender}. */
+	private enum FinalPing {
+
+		NOT_SENT, SENT, UNANSWERED
+
+	}
+
+}

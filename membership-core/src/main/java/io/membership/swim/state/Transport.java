@@ -1,0 +1,134 @@
+package io.membership.swim.state;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.WireFormat;
+import io.membership.swim.Cancellable;
+import io.membership.swim.LifelineListener;
+
+/**
+ * Sends the protocol's packets, and describes their format and size limits. The transport
+ * also maintains lifelines, which are idle TCP connections for crash detection.
+ */
+public interface Transport {
+
+	/** The largest UDP payload that every network carries (RFC 791 §3.1). */
+	int SAFE_BYTES = 548;
+
+	/**
+	 * Sends a message. If the recipient's host name is not resolved yet, the message is
+	 * queued. If the lookup then fails, {@code SwimProtocol.undeliverable} is called.
+	 * @param to the recipient
+	 * @param message the message
+	 * @return whether the message was sent or queued, or why not
+	 */
+	SendResult send(MemberUri to, Message message);
+
+	/**
+	 * Resends a message in a way that detects a refusal (ICMP port unreachable) from the
+	 * recipient's host. The call is harmless on networks that do not deliver refusals.
+	 * Nothing is sent if the recipient's address is unknown or too many refusal probes
+	 * are in progress.
+	 * @param to the recipient of the original message
+	 * @param message the message
+	 * @param onRefused called asynchronously, at most once, if the host refuses the
+	 * packet; the absence of a refusal proves nothing
+	 */
+	void probeRefusal(MemberUri to, Message message, Runnable onRefused);
+
+	/**
+	 * Starts or stops accepting lifelines from other members.
+	 * @param accepted whether to accept lifelines
+	 * @return whether other members can now connect
+	 */
+	default boolean acceptLifelines(boolean accepted) {
+		return false;
+	}
+
+	/**
+	 * Opens a lifeline to a member that accepts lifelines, and reconnects when necessary.
+	 * @param member the member
+	 * @param listener notified asynchronously each time the lifeline opens, closes or
+	 * fails to open
+	 * @return a handle that closes the lifeline and ends the notifications
+	 */
+	default Cancellable openLifeline(MemberUri member, LifelineListener listener) {
+		return () -> {
+		};
+	}
+
+	/**
+	 * Returns the extra time that a member's response may take because TCP connections
+	 * must first be opened in both directions.
+	 * @param member the member
+	 * @return zero unless this node reaches members by TCP
+	 */
+	default Duration connectionDelay(MemberUri member) {
+		return Duration.ZERO;
+	}
+
+	/**
+	 * Returns whether a member's last message arrived by TCP, and UDP is known to fail.
+	 * @param member the member
+	 * @return whether a refusal for the member may come from a firewall that rejects UDP
+	 */
+	default boolean isReachedOnlyByTcp(MemberUri member) {
+		return false;
+	}
+
+	/**
+	 * Returns the largest packet size that reaches a recipient without IP fragmentation.
+	 * The size is smaller for IPv6, whose header is longer.
+	 * @param to the recipient
+	 * @param maxPacketSize the largest size that is not fragmented over IPv4
+	 * @return a size no greater than {@code maxPacketSize}
+	 */
+	default int maxUnfragmentedSize(MemberUri to, int maxPacketSize) {
+		return maxPacketSize;
+	}
+
+	/**
+	 * Reports that large packets to or from a member are lost while small packets arrive.
+	 * The protocol repeats the call as long as it observes this.
+	 * @param member the member
+	 */
+	default void largePacketsLost(MemberUri member) {
+	}
+
+	/**
+	 * Returns the message encoding and its limits.
+	 * @return the current wire format
+	 */
+	WireFormat format();
+
+	/**
+	 * Returns the tag that identifies this cluster.
+	 * @return the tag of the cluster name, 0 for the default name
+	 */
+	default long cluster() {
+		return 0;
+	}
+
+	/**
+	 * Returns the cluster tags that this node accepts.
+	 * @return the tags of all accepted names, of which there are several while the
+	 * cluster is being renamed
+	 */
+	default Set<Long> clusters() {
+		return Set.of(cluster());
+	}
+
+	/**
+	 * Returns the key fingerprints that this node announces.
+	 * @return the fingerprints of the decryption keys, starting with the encryption key;
+	 * empty if the keys have no fingerprints
+	 */
+	default List<Integer> keys() {
+		return List.of();
+	}
+
+}

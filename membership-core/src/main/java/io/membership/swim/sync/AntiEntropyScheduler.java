@@ -1,0 +1,366 @@
+package io.membership.swim.sync;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.MemberListDigest;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.support.Backoff;
+import io.membership.support.RandomOrderIterator;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.EventSink;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules anti-entropy, in which this node compares its member list with a peer's. The
+ * delay is one protocol period after an exchange that changed something. It doubles after
+ * each exchange that did not, up to the anti-entropy period. A permanent difference
+ * therefore costs no more traffic than in Tarantool, which always waits the full
+ * anti-entropy period.
+ * <p>
+ * Peers that do not support digests are selected at random for a full-state exchange.
+ * With other peers, a range exchange starts only when the digest in an ACK differs from
+ * this node's. Each kind of exchange has its own backoff, so that neither starves the
+ * other. {@link PushPullExchange} builds the messages.
+ */
+public final class AntiEntropyScheduler {
+
+	/**
+	 * The number of random members examined to find one without digest support. The limit
+	 * keeps a few such members from receiving the requests of the whole cluster.
+	 */
+	private static final int MAX_CANDIDATES = 4;
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final BiConsumer<Rumor, Evidence> gossip;
+
+	private final Dissemination dissemination;
+
+	private final PushPullExchange pushPull;
+
+	private final DivergenceTracker divergence;
+
+	private final PauseAwareClock.Timer fullStateTimer;
+
+	private final Backoff fullStateBackoff;
+
+	private boolean awaitsFullState;
+
+	private final Backoff rangeBackoff;
+
+	/** The range exchange in progress, if any. */
+	private @Nullable RangeExchange current;
+
+	/** The start time of the last range exchange. */
+	private @Nullable Long lastStartNanos;
+
+	/**
+	 * Whether the last range exchange changed either list, which suggests that other
+	 * peers differ too.
+	 */
+	private boolean lastExchangeUseful;
+
+	/** Whether this node has not yet compared its list with any peer's. */
+	private boolean neverCompared = true;
+
+	/**
+	 * The last digest received from a peer if it matched this node's, otherwise
+	 * {@code null}.
+	 */
+	private @Nullable Long agreedDigest;
+
+	private @Nullable Long differingSince;
+
+	private long lastDigest;
+
+	private long changedNanos;
+
+	/**
+	 * Creates the anti-entropy scheduler of one node.
+	 * @param gossip applies a member state received from a peer
+	 */
+	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, EventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
+			Capabilities capabilities, Dissemination dissemination, PushPullExchange pushPull,
+			DivergenceTracker divergence, BiConsumer<Rumor, Evidence> gossip) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.dissemination = dissemination;
+		this.gossip = gossip;
+		this.pushPull = pushPull;
+		this.divergence = divergence;
+		this.fullStateTimer = clock.timer();
+		this.fullStateBackoff = newBackoff();
+		this.rangeBackoff = newBackoff();
+	}
+
+	public void start() {
+		cancelExchanges();
+		startFullStateExchange();
+	}
+
+	/**
+	 * Cancels all exchanges in progress, because they are based on an earlier member
+	 * list.
+	 */
+	public void cancelExchanges() {
+		this.current = null;
+		this.pushPull.stop();
+		this.divergence.stop();
+	}
+
+	private Backoff newBackoff() {
+		Backoff backoff = new Backoff(this.scheduler::nanoTime, this::period,
+				() -> this.options.get().antiEntropyPeriod());
+		backoff.next();
+		return backoff;
+	}
+
+	private Duration nextDelay(boolean useful, Backoff backoff) {
+		return this.table.isTarantoolMode() ? this.options.get().antiEntropyPeriod()
+				: (useful ? backoff.reset() : backoff).next();
+	}
+
+	private Duration period() {
+		return this.options.get().protocolPeriod();
+	}
+
+	/**
+	 * Applies a member state from a peer, which may be old, and returns whether it
+	 * changed the member list.
+	 */
+	private boolean apply(@Nullable MemberUri sender, Rumor entry) {
+		Rumor before = this.table.get(entry.uri());
+		this.gossip.accept(entry.withTimeToLive(this.dissemination.timeToLiveOfFullState()),
+				Evidence.reported(Evidence.Cause.SYNC, sender));
+		return !Objects.equals(before, this.table.get(entry.uri()));
+	}
+
+	private boolean apply(@Nullable MemberUri sender, List<Rumor> entries) {
+		boolean changed = false;
+		for (Rumor entry : entries) {
+			changed |= apply(sender, entry);
+		}
+		return changed;
+	}
+
+	// Full-state exchange
+
+	private void startFullStateExchange() {
+		this.pushPull.expireUpdates();
+		MemberUri peer = selectPeerWithoutDigests();
+		if (peer == null) {
+			scheduleFullStateExchange(this.table.hasAlivePeer() ? this.options.get().antiEntropyPeriod() : period());
+			return;
+		}
+		this.awaitsFullState = true;
+		this.fullStateTimer.schedule(period(), () -> scheduleFullStateExchange(period()));
+		this.pushPull.requestFullState(peer);
+	}
+
+	private void scheduleFullStateExchange(Duration delay) {
+		this.awaitsFullState = false;
+		this.fullStateTimer.schedule(delay, this::startFullStateExchange);
+	}
+
+	/**
+	 * Returns a random alive member without digest support, or {@code null}. In Tarantool
+	 * mode this node may select itself, as Tarantool does.
+	 */
+	private @Nullable MemberUri selectPeerWithoutDigests() {
+		RandomOrderIterator<Rumor> members = this.table.sample();
+		for (int remaining = supportsDigests() ? MAX_CANDIDATES : this.table.size(); remaining > 0
+				&& members.hasNext(); remaining--) {
+			Rumor member = members.next();
+			if (member.isAlive() && (this.table.isTarantoolMode() || !this.table.isSelf(member.uri()))
+					&& !this.capabilities.isSupportedBy(member.uri(), Capability.VIEW_DIGEST)) {
+				return member.uri();
+			}
+		}
+		return null;
+	}
+
+	public void receive(Message.SyncRequest request) {
+		MemberUri sender = request.sender();
+		boolean changed = apply(sender, request.entries());
+		if (changed && !this.table.isTarantoolMode() && !this.awaitsFullState
+				&& this.fullStateBackoff.currentDelay().compareTo(period()) > 0) {
+			scheduleFullStateExchange(nextDelay(true, this.fullStateBackoff));
+		}
+		if (sender != null) {
+			this.pushPull.respondWithinLimits(sender, request, () -> this.pushPull.respond(sender, request));
+		}
+	}
+
+	/** Applies a full-state response, whether or not this node requested it. */
+	public void receive(Message.SyncAck response) {
+		boolean changed = apply(response.sender(), response.entries());
+		if (this.awaitsFullState) {
+			scheduleFullStateExchange(nextDelay(changed, this.fullStateBackoff));
+		}
+	}
+
+	// Range exchange
+
+	/** Returns whether this node supports digests. */
+	boolean supportsDigests() {
+		return this.capabilities.has(Capability.VIEW_DIGEST);
+	}
+
+	/** Returns whether a digest equals the digest of this node's member list. */
+	boolean matchesLocalDigest(long digest) {
+		return supportsDigests() && digest == this.table.digest();
+	}
+
+	/**
+	 * Returns whether the most recently received digest matches this node's member list.
+	 */
+	public boolean isInSync() {
+		return this.agreedDigest != null && matchesLocalDigest(this.agreedDigest);
+	}
+
+	/**
+	 * Records a peer's digest. Returns {@code false} if it was ignored because this node
+	 * does not support digests or sent the digest itself.
+	 */
+	public boolean recordDigest(MemberUri peer, long digest) {
+		boolean accepted = supportsDigests() && !this.table.isSelf(peer);
+		if (accepted) {
+			this.agreedDigest = matchesLocalDigest(digest) ? digest : null;
+			this.divergence.recordDigest(peer, matchesLocalDigest(digest));
+		}
+		return accepted;
+	}
+
+	/**
+	 * Handles the digest in an ACK, and starts a range exchange if it differs and an
+	 * exchange is due.
+	 */
+	public void syncIfDifferent(MemberUri peer, long digest) {
+		if (!recordDigest(peer, digest)) {
+			return;
+		}
+		long now = this.scheduler.nanoTime();
+		updateProgress(now);
+		if (matchesLocalDigest(digest)) {
+			this.neverCompared = false;
+			this.differingSince = null;
+			this.dissemination.onMatchingDigest();
+			return;
+		}
+		this.differingSince = Objects.requireNonNullElse(this.differingSince, now);
+		if (this.current == null && (this.neverCompared || isDue(now, now - this.differingSince))) {
+			this.current = new RangeExchange(peer, this.table.gossipSnapshot(), now, false, false);
+			this.lastStartNanos = now;
+			this.pushPull.requestRanges(peer, this.current.localList);
+		}
+	}
+
+	/**
+	 * Resets the backoff if the member list has changed, and ends the current exchange if
+	 * the peer has stopped sending.
+	 */
+	private void updateProgress(long now) {
+		if (this.lastDigest != this.table.digest()) {
+			this.lastDigest = this.table.digest();
+			this.changedNanos = now;
+			this.rangeBackoff.reset().next();
+		}
+		if (this.current != null && now - this.current.lastActivityNanos >= period().toNanos() / 2) {
+			if (this.current.answered) {
+				this.lastExchangeUseful = this.current.useful;
+				nextDelay(this.lastExchangeUseful, this.rangeBackoff);
+			}
+			this.current = null;
+		}
+	}
+
+	/**
+	 * Returns whether a range exchange should start. Most differences are updates that
+	 * gossip is still spreading. An exchange therefore waits until the local list has
+	 * been stable for one period, or the difference has lasted for two. It also waits for
+	 * the end of any death broadcast.
+	 */
+	private boolean isDue(long now, long differingNanos) {
+		long period = period().toNanos();
+		long delay = this.rangeBackoff.currentDelay().toNanos() + (this.health.multiplier() - 1) * period;
+		boolean backoffElapsed = this.lastStartNanos == null || now - this.lastStartNanos >= delay;
+		return backoffElapsed && !this.dissemination.isBroadcastingDeaths()
+				&& (this.lastExchangeUseful || now - this.changedNanos >= period || differingNanos >= 2 * period);
+	}
+
+	/** Answers a digest request. Requests from non-members are dropped. */
+	public void receive(Message.SyncDigests request) {
+		MemberUri sender = request.sender();
+		if (sender == null || this.table.get(sender) == null) {
+			this.events.observer().dropped(DropReason.INCOMPLETE);
+		}
+		else if (!this.table.isSelf(sender)) {
+			this.pushPull.respondWithinLimits(sender, request, () -> this.pushPull.respond(sender, request));
+		}
+	}
+
+	public void receive(Message.SyncRange range) {
+		long before = this.table.digest();
+		this.divergence.receive(range);
+		for (Rumor entry : range.entries()) {
+			// An entry for this node without a payload counts as an empty payload, which
+			// this node refutes unless its payload is empty
+			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
+			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
+		}
+		RangeExchange last = this.current;
+		if (last != null && last.peer.equals(range.sender())) {
+			boolean corrected = range.complete() && this.pushPull.pushNewerStates(last.peer, range, last.localList);
+			boolean useful = corrected || this.table.digest() != before;
+			if (useful) {
+				this.divergence.clearMismatch(last.peer);
+			}
+			this.current = new RangeExchange(last.peer, last.localList, this.scheduler.nanoTime(), true,
+					last.useful || useful);
+			this.neverCompared = false;
+		}
+	}
+
+	/**
+	 * A range exchange: the peer, the local list that the request was based on, and the
+	 * progress so far.
+	 */
+	private record RangeExchange(MemberUri peer, MemberListDigest localList, long lastActivityNanos, boolean answered,
+			boolean useful) {
+	}
+
+}

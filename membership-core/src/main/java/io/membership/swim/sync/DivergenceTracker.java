@@ -1,0 +1,265 @@
+package io.membership.swim.sync;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ViewDifference;
+import io.membership.message.MemberListDigest;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.MemberFlags;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which members have the same member list as this node, based on the digests that
+ * they send. A mismatch shortly before or after a local change is ignored, because the
+ * update is probably still spreading.
+ * <p>
+ * An operator can also request the exact differences from one member. The member's
+ * response is applied like any other update, so most differences disappear as a result. A
+ * missing response does not count as agreement: the lists are reported as equal only if
+ * the member answers with the same digest.
+ */
+public final class DivergenceTracker {
+
+	/** The number of protocol periods that an update needs to reach all members. */
+	private static final int PROPAGATION_PERIODS = 2;
+
+	/**
+	 * The maximum number of concurrent comparisons. Further requests get an empty result.
+	 */
+	private static final int MAX_COMPARISONS = 8;
+
+	/** A comparison is complete when the member has sent nothing for this long. */
+	private static final Duration IDLE_TIMEOUT = Duration.ofMillis(500);
+
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final PushPullExchange pushPull;
+
+	private final Map<MemberUri, PendingComparison> comparisons = new HashMap<>();
+
+	private long digest;
+
+	private long changedNanos;
+
+	public DivergenceTracker(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, Capabilities capabilities, PushPullExchange pushPull) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.pushPull = pushPull;
+		this.changedNanos = scheduler.nanoTime();
+	}
+
+	/** Records whether a peer's digest matches this node's. */
+	void recordDigest(MemberUri peer, boolean isSame) {
+		long now = this.scheduler.nanoTime();
+		if (this.table.digest() != this.digest) {
+			this.digest = this.table.digest();
+			// Mismatches are recorded only while the list is stable, so only then can
+			// there be any to clear
+			if (now - this.changedNanos >= gracePeriodNanos()) {
+				this.table.membersWithFlags((flags) -> flags.divergedSinceNanos() != null && agrees(flags, now))
+					.forEach(this::clearMismatch);
+			}
+			this.changedNanos = now;
+		}
+		if (isSame) {
+			clearMismatch(peer);
+		}
+		else if (now - this.changedNanos >= gracePeriodNanos() && this.table.flags(peer).divergedSinceNanos() == null) {
+			this.table.updateFlags(peer, (flags) -> flags.setDivergedSinceNanos(now));
+		}
+	}
+
+	/** Clears the mismatch recorded for a peer. */
+	void clearMismatch(MemberUri peer) {
+		if (this.table.flags(peer).divergedSinceNanos() != null) {
+			this.table.updateFlags(peer, (flags) -> flags.setDivergedSinceNanos(null));
+		}
+	}
+
+	/**
+	 * Returns, for each member that has answered and supports digests, whether its member
+	 * list matches this node's.
+	 */
+	public Map<MemberUri, Boolean> agreement() {
+		long now = this.scheduler.nanoTime();
+		Map<MemberUri, Boolean> agreement = new HashMap<>();
+		this.table.forEach((known) -> {
+			MemberUri peer = known.uri();
+			if (!this.table.isSelf(peer) && this.table.measurements(peer).hasAnswered() && hasDigest(peer)) {
+				agreement.put(peer, agrees(this.table.flags(peer), now));
+			}
+		});
+		return agreement;
+	}
+
+	private boolean agrees(MemberFlags flags, long now) {
+		return flags.divergedSinceNanos() == null || now - flags.divergedSinceNanos() < gracePeriodNanos();
+	}
+
+	private long gracePeriodNanos() {
+		return PROPAGATION_PERIODS * this.options.get().protocolPeriod().toNanos();
+	}
+
+	private boolean hasDigest(MemberUri peer) {
+		return Capability.VIEW_DIGEST.isIn(this.table.capabilities(peer));
+	}
+
+	// Comparisons requested by an operator
+
+	/**
+	 * Requests the differences between a member's list and this node's.
+	 * @param callback receives the differences, or an empty optional if the member does
+	 * not respond
+	 * @return whether the caller must also probe the member, because a member with an
+	 * identical list sends no response
+	 */
+	public boolean requestDifferences(MemberUri peer, Consumer<Optional<List<ViewDifference>>> callback) {
+		PendingComparison comparison = this.comparisons.get(peer);
+		if (comparison != null) {
+			comparison.callbacks.add(callback);
+			return false;
+		}
+		if (this.comparisons.size() == MAX_COMPARISONS || !this.capabilities.has(Capability.VIEW_DIGEST)
+				|| this.table.isSelf(peer) || this.table.get(peer) == null) {
+			callback.accept(Optional.empty());
+			return false;
+		}
+		comparison = new PendingComparison(peer);
+		comparison.callbacks.add(callback);
+		this.comparisons.put(peer, comparison);
+		comparison.send();
+		return true;
+	}
+
+	/**
+	 * Handles the result of the probe that accompanies a comparison.
+	 * @param isSame whether the ACK carried this node's digest
+	 */
+	public void onProbeCompleted(MemberUri peer, boolean isSame) {
+		PendingComparison comparison = this.comparisons.get(peer);
+		if (comparison != null) {
+			comparison.agrees = isSame && hasDigest(peer);
+			comparison.send();
+			comparison.restartIdleTimer();
+		}
+	}
+
+	/**
+	 * Compares a range of a member's list with this node's. Must be called before the
+	 * range is applied.
+	 */
+	void receive(Message.SyncRange range) {
+		PendingComparison comparison = this.comparisons.get(range.sender());
+		if (comparison != null && range.complete()) {
+			comparison.compare(range);
+			comparison.restartIdleTimer();
+		}
+	}
+
+	/** Ends all pending comparisons with an empty result. */
+	void stop() {
+		List.copyOf(this.comparisons.values()).forEach((comparison) -> comparison.complete(false));
+	}
+
+	/** A pending comparison with one member. */
+	private final class PendingComparison {
+
+		private final MemberUri peer;
+
+		private final MemberListDigest localList = DivergenceTracker.this.table.gossipSnapshot();
+
+		private final PauseAwareClock.Timer idleTimer = DivergenceTracker.this.clock.timer();
+
+		private final List<Consumer<Optional<List<ViewDifference>>>> callbacks = new ArrayList<>(1);
+
+		private final Map<MemberUri, ViewDifference> differences = new TreeMap<>();
+
+		private boolean isSent;
+
+		private boolean agrees;
+
+		PendingComparison(MemberUri peer) {
+			this.peer = peer;
+		}
+
+		/** Sends the request once, as soon as the member is known to support digests. */
+		void send() {
+			if (!this.isSent && hasDigest(this.peer)) {
+				this.isSent = true;
+				DivergenceTracker.this.pushPull.requestRanges(this.peer, this.localList);
+			}
+		}
+
+		void restartIdleTimer() {
+			this.idleTimer.schedule(IDLE_TIMEOUT, () -> complete(this.agrees || !this.differences.isEmpty()));
+		}
+
+		void complete(boolean hasResult) {
+			this.idleTimer.cancel();
+			DivergenceTracker.this.comparisons.remove(this.peer);
+			List<ViewDifference> result = hasResult ? List.copyOf(this.differences.values()) : null;
+			this.callbacks.forEach((callback) -> callback.accept(Optional.ofNullable(result)));
+		}
+
+		void compare(Message.SyncRange range) {
+			Map<MemberUri, Rumor> theirs = PushPullExchange.byMember(range.entries());
+			theirs.values().removeIf((entry) -> !MemberListDigest.isIncluded(entry.status()));
+			for (MemberListDigest.Entry entry : this.localList
+				.within(new MemberListDigest.Range(range.from(), range.to()))) {
+				if (MemberListDigest.isIncluded(entry.known().status())) {
+					compare(entry.known(), theirs.remove(entry.known().uri()));
+				}
+			}
+			theirs.forEach(
+					(uri, only) -> addDifference(new ViewDifference(uri, null, only.status(), 0, only.incarnation())));
+		}
+
+		private void compare(Rumor mine, @Nullable Rumor theirs) {
+			if (theirs == null) {
+				addDifference(new ViewDifference(mine.uri(), mine.status(), null, mine.incarnation(), 0));
+				return;
+			}
+			// Ignore the payload if the peer omitted it because it did not fit in the
+			// packet
+			Rumor comparable = (theirs.payload() != null) ? mine : mine.withoutPayload();
+			if (MemberListDigest.contribution(comparable) != MemberListDigest.contribution(theirs)) {
+				addDifference(new ViewDifference(mine.uri(), mine.status(), theirs.status(), mine.incarnation(),
+						theirs.incarnation()));
+			}
+		}
+
+		private void addDifference(ViewDifference difference) {
+			this.differences.put(difference.uri(), difference);
+		}
+
+	}
+
+}

@@ -1,0 +1,120 @@
+package io.membership.swim.sync;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.BiConsumer;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.swim.state.PauseAwareClock;
+
+/**
+ * Sends a series of packets at a limited rate, one packet per recipient in each interval,
+ * so that they do not overflow the recipients' receive buffers. When the queues are full,
+ * new packets are dropped, and the requester retries or asks another member.
+ * <p>
+ * Queued packets contain member states that quickly become stale. They are discarded
+ * automatically if the process or its machine was paused.
+ */
+public final class PacedSender {
+
+	/** The maximum number of concurrent recipients. */
+	static final int MAX_RECIPIENTS = 32;
+
+	/**
+	 * The maximum queue length per recipient: twice the packets needed for 10,000
+	 * members.
+	 */
+	static final int MAX_QUEUE_LENGTH = 1024;
+
+	/**
+	 * The total number of queued packets, about 12 MB, at which new packets are dropped.
+	 */
+	static final int MAX_QUEUED = 8192;
+
+	/**
+	 * The interval between packets, which gives 140 kB/s per recipient at the default
+	 * size.
+	 */
+	public static final Duration INTERVAL = Duration.ofMillis(10);
+
+	/** The gap in sending after which all queued packets count as stale. */
+	static final Duration STALE_AFTER = Duration.ofSeconds(1);
+
+	private final PauseAwareClock clock;
+
+	private final BiConsumer<MemberUri, Message> sender;
+
+	private final Map<MemberUri, Queue<Message>> queues = new LinkedHashMap<>();
+
+	private final PauseAwareClock.Timer timer;
+
+	private long lastScheduledNanos;
+
+	public PacedSender(PauseAwareClock clock, BiConsumer<MemberUri, Message> sender) {
+		this.clock = clock;
+		this.sender = sender;
+		this.timer = clock.timer();
+	}
+
+	/** Returns whether a series of packets to the recipient is still in progress. */
+	public boolean isBusyWith(MemberUri recipient) {
+		discardIfStale();
+		return this.queues.containsKey(recipient);
+	}
+
+	/**
+	 * Queues messages for sending in order. The first is sent immediately unless the
+	 * recipient already has a queue.
+	 */
+	public void send(MemberUri recipient, List<? extends Message> messages) {
+		discardIfStale();
+		if (messages.isEmpty() || this.queues.values().stream().mapToInt(Queue::size).sum() >= MAX_QUEUED) {
+			return;
+		}
+		Queue<Message> queue = this.queues.get(recipient);
+		if (queue == null && this.queues.size() < MAX_RECIPIENTS) {
+			this.queues.put(recipient, new ArrayDeque<>(messages.subList(1, messages.size())));
+			scheduleNext();
+			this.sender.accept(recipient, messages.get(0));
+		}
+		else if (queue != null && queue.size() + messages.size() <= MAX_QUEUE_LENGTH) {
+			queue.addAll(messages);
+		}
+	}
+
+	private void scheduleNext() {
+		if (!this.timer.isScheduled() && !this.queues.isEmpty()) {
+			this.lastScheduledNanos = this.clock.nanoTime();
+			this.timer.schedule(INTERVAL, this::sendOneToEach);
+		}
+	}
+
+	/**
+	 * Sends the next packet to each recipient. An empty queue is removed one interval
+	 * after its last packet, so that a new series cannot exceed the rate.
+	 */
+	private void sendOneToEach() {
+		discardIfStale();
+		this.queues.values().removeIf(Queue::isEmpty);
+		scheduleNext();
+		this.queues.forEach((recipient, queue) -> this.sender.accept(recipient, queue.remove()));
+	}
+
+	private void discardIfStale() {
+		if (this.clock.nanoTime() - this.lastScheduledNanos > STALE_AFTER.toNanos()) {
+			stop();
+		}
+	}
+
+	/** Discards all queued packets. */
+	void stop() {
+		this.queues.clear();
+		this.timer.cancel();
+	}
+
+}

@@ -1,0 +1,130 @@
+package io.membership.swim.sync;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.PingQueue;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+
+/**
+ * Corrects this node's state after its process was paused. After a short pause, suspects
+ * get more time to refute. After a missed protocol period, this node stops gossiping its
+ * suspicions and pings the suspects.
+ * <p>
+ * After a pause that outlasts the tombstones of other members, gossip from this node
+ * could revive members that the cluster has reaped. This node therefore gossips about a
+ * member only after the member has answered, or another node has mentioned it. It pings
+ * all members, and marks the unresponsive ones as dead in its own member list only. This
+ * procedure is harmless if the wall clock was merely set ahead.
+ */
+public final class PauseRecovery implements PauseAwareClock.Listener {
+
+	/**
+	 * How long received packets are dropped after a long pause. This drains the stale
+	 * packets from the receive buffer.
+	 */
+	private static final Duration DRAIN_TIME = Duration.ofMillis(100);
+
+	/**
+	 * The number of times that unresponsive members are pinged, one protocol period
+	 * apart.
+	 */
+	private static final int ROUNDS = 3;
+
+	/** How many suspects a healthy node pings after a missed protocol period. */
+	private static final int MAX_SUSPECTS_PINGED = 16;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Dissemination dissemination;
+
+	private final AntiEntropyScheduler antiEntropy;
+
+	private final Consumer<MemberUri> ping;
+
+	private final PingQueue pingQueue;
+
+	private boolean draining;
+
+	/**
+	 * Creates the pause recovery of one node.
+	 * @param ping pings one URI
+	 */
+	public PauseRecovery(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			LocalHealth health, MemberTable table, Dissemination dissemination, AntiEntropyScheduler antiEntropy,
+			Consumer<MemberUri> ping) {
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.dissemination = dissemination;
+		this.antiEntropy = antiEntropy;
+		this.ping = ping;
+		this.pingQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED,
+				(member) -> !table.mayGossipAbout(member), ping);
+	}
+
+	/**
+	 * Returns whether received packets must be dropped because they were queued during a
+	 * long pause.
+	 */
+	public boolean isDraining() {
+		return this.draining;
+	}
+
+	@Override
+	public void onPause(Duration pause) {
+		this.table.suspicions().forEach((suspicion) -> suspicion.extend(pause));
+	}
+
+	@Override
+	public void onMissedPeriod() {
+		this.dissemination.removeAll((rumor) -> rumor.status() == MemberStatus.SUSPECT);
+		this.table.suspicions()
+			.stream()
+			.limit(MAX_SUSPECTS_PINGED / this.health.multiplier())
+			.forEach((suspicion) -> this.ping.accept(suspicion.suspect()));
+	}
+
+	/** Marks the state of all other members as stale, and starts verifying it. */
+	@Override
+	public void onLongPause() {
+		this.draining = true;
+		this.table.forEach((known) -> this.table.updateFlags(known.uri(),
+				(flags) -> flags.setStale(!this.table.isSelf(known.uri()))));
+		this.dissemination.removeAll((rumor) -> !this.table.isSelf(rumor.uri()));
+		this.antiEntropy.cancelExchanges();
+		this.pingQueue.startRound(List.of(), DRAIN_TIME, () -> pingStaleMembers(ROUNDS));
+	}
+
+	private void pingStaleMembers(int rounds) {
+		this.draining = false;
+		List<Rumor> stale = this.table.all()
+			.filter((known) -> !known.isGone() && !this.table.mayGossipAbout(known.uri()))
+			.toList();
+		if (rounds > 0) {
+			this.pingQueue.startRound(stale.stream().map(Rumor::uri).toList(), this.options.get().protocolPeriod(),
+					() -> pingStaleMembers(rounds - 1));
+		}
+		else {
+			Evidence evidence = Evidence.ofProbe(Cause.PROBE_FAILED, 0, 0, 0);
+			stale.forEach((known) -> this.table.apply(known.as(MemberStatus.DEAD), evidence));
+		}
+	}
+
+}

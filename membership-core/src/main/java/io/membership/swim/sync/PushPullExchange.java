@@ -1,0 +1,338 @@
+package io.membership.swim.sync;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.MemberListDigest;
+import io.membership.message.MemberListDigest.Entry;
+import io.membership.message.MemberListDigest.Range;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.support.RandomOrderIterator;
+import io.membership.support.RateLimit;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.PacketBuilder;
+import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.EventSink;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds and sends the messages of a push-pull exchange, in which two members reconcile
+ * their member lists. {@link AntiEntropyScheduler} decides when an exchange starts. There
+ * are two formats:
+ * <ul>
+ * <li><em>Full state</em> ({@code anti_entropy_step} in Tarantool): the request is one
+ * packet of random member states. The response contains states that are missing from the
+ * request or newer.</li>
+ * <li><em>Ranges</em>: the request has a digest for each hash range of the member list.
+ * The response has all members in the ranges that differ. The requester then sends back
+ * its own newer states.</li>
+ * </ul>
+ * A response is much larger than its request, so each peer gets one response at a time,
+ * through {@link PacedSender}.
+ */
+public final class PushPullExchange {
+
+	/** Limits responses to scanning 200,000 members per second, plus one response. */
+	private static final RateLimit SCAN_LIMIT = new RateLimit(5_000, 1_000_005_000);
+
+	/**
+	 * The maximum number of extra full-state packets per exchange. The remaining updates
+	 * wait for the next exchange.
+	 */
+	private static final int MAX_RESPONSE_PACKETS = 256;
+
+	/**
+	 * The target number of members per range, which balances the sizes of request and
+	 * response.
+	 */
+	private static final int MEMBERS_PER_RANGE = 8;
+
+	/** The maximum number of ranges that recipients accept. */
+	private static final int MAX_RANGES = 256;
+
+	private static final int DIGEST_BYTES = 9;
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Capabilities capabilities;
+
+	private final AddressValidation addresses;
+
+	private final PacedSender pacedSender;
+
+	private long busyUntilNanos;
+
+	private final RecentUpdates recentUpdates = new RecentUpdates();
+
+	public PushPullExchange(Scheduler scheduler, Transport transport, EventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
+			Capabilities capabilities, AddressValidation addresses) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.pacedSender = new PacedSender(clock, addresses::send);
+		this.busyUntilNanos = scheduler.nanoTime();
+	}
+
+	/** Records that a member has changed, for peers that cannot compare digests. */
+	public void recordUpdate(MemberUri member) {
+		this.recentUpdates.add(member, this.scheduler.nanoTime());
+	}
+
+	/** Discards the recorded updates that every peer has probably received by now. */
+	void expireUpdates() {
+		this.recentUpdates.expire(this.scheduler.nanoTime());
+	}
+
+	/** Discards the packets that are still queued. */
+	void stop() {
+		this.pacedSender.stop();
+	}
+
+	/**
+	 * Runs a response that scans the whole member list. It runs only after the sender's
+	 * address is validated, and is dropped if the rate limit is exceeded.
+	 */
+	void respondWithinLimits(MemberUri sender, Message request, Runnable response) {
+		this.addresses.whenValid(sender, request, () -> {
+			if (tryAcquireScan(Math.max(this.table.size(), this.recentUpdates.size()))) {
+				response.run();
+			}
+		});
+	}
+
+	/**
+	 * Charges a scan of the given number of members to the rate limit, and returns
+	 * whether the scan is allowed.
+	 */
+	public boolean tryAcquireScan(int count) {
+		long now = this.scheduler.nanoTime();
+		if (SCAN_LIMIT.isExhausted(this.busyUntilNanos, now)) {
+			this.events.observer().dropped(DropReason.FORWARD_LIMITED);
+			return false;
+		}
+		this.busyUntilNanos = SCAN_LIMIT.consume(this.busyUntilNanos, now, count, Long.MAX_VALUE);
+		return true;
+	}
+
+	// Full-state exchange
+
+	void requestFullState(MemberUri peer) {
+		this.addresses.send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
+		sendUpdates(peer, recentUpdates(null, (known) -> true));
+	}
+
+	void respond(MemberUri peer, Message.SyncRequest request) {
+		Map<MemberUri, Rumor> theirs = byMember(request.entries());
+		Predicate<Rumor> isUnknown = (known) -> known.supersedes(theirs.get(known.uri()));
+		Queue<Rumor> updates = recentUpdates(peer, isUnknown);
+		this.addresses.send(peer, pack(peer, this::syncAck, updates, isUnknown));
+		sendUpdates(peer, updates);
+	}
+
+	/**
+	 * Returns the recently changed member states in random order. Peers without digest
+	 * support would otherwise receive each update only by chance.
+	 * @param requester the requesting peer, if any. If its own state changed recently, it
+	 * may have just started, so all members are returned
+	 */
+	private Queue<Rumor> recentUpdates(@Nullable MemberUri requester, Predicate<Rumor> wanted) {
+		Set<MemberUri> members = this.capabilities.has(Capability.VIEW_DIGEST) ? this.recentUpdates.members()
+				: Set.of();
+		List<Rumor> updates = ((requester != null && members.contains(requester)) ? this.table.all()
+				: members.stream().map(this.table::get))
+			.filter(Objects::nonNull)
+			.filter(wanted)
+			.toList();
+		return new ArrayDeque<>(new RandomOrderIterator<>(this.scheduler.random(), updates.size(), updates::get)
+			.take(updates.size(), (any) -> true));
+	}
+
+	private void sendUpdates(MemberUri peer, Queue<Rumor> updates) {
+		if (!this.pacedSender.isBusyWith(peer)) {
+			List<Message> responses = new ArrayList<>();
+			while (!updates.isEmpty() && responses.size() < MAX_RESPONSE_PACKETS) {
+				responses.add(pack(peer, this::syncAck, updates, (known) -> false));
+			}
+			this.pacedSender.send(peer, responses);
+		}
+	}
+
+	/**
+	 * Fills one packet with updates taken from the queue, and then with random members.
+	 */
+	private Message pack(MemberUri to, Function<List<Rumor>, Message> envelope, Queue<Rumor> updates,
+			Predicate<Rumor> wanted) {
+		PacketBuilder<Rumor> packet = new PacketBuilder<>(this.transport, this.options.get().maxPacketSize(), to,
+				envelope.apply(List.of()), this.transport.format()::sizeOfEntry);
+		while (!updates.isEmpty() && offer(packet, updates.element())) {
+			updates.remove();
+		}
+		RandomOrderIterator<Rumor> members = this.table.sample();
+		boolean hasRoom = updates.isEmpty();
+		while (hasRoom && members.hasNext()) {
+			Rumor known = members.next();
+			hasRoom = !wanted.test(known) || offer(packet, known);
+		}
+		return envelope.apply(packet.items());
+	}
+
+	/**
+	 * Adds a member to the packet. Returns {@code false} if it must wait for the next
+	 * packet, and {@code true} if it was added, must not be sent, or can never fit.
+	 */
+	private boolean offer(PacketBuilder<Rumor> packet, Rumor known) {
+		Rumor entry = this.table.forGossip(known);
+		boolean shouldSend = this.table.mayGossipAbout(entry.uri()) && this.health.mayGossip(entry)
+				&& !packet.items().contains(entry);
+		return !shouldSend || packet.add(entry) || packet.isEmpty();
+	}
+
+	private Message syncRequest(List<Rumor> entries) {
+		return new Message.SyncRequest(this.table.selfUri(), entries, List.of());
+	}
+
+	private Message syncAck(List<Rumor> entries) {
+		return new Message.SyncAck(this.table.selfUri(), entries, List.of());
+	}
+
+	// Range exchange
+
+	/** Sends a request with this node's own state and as many range digests as fit. */
+	void requestRanges(MemberUri peer, MemberListDigest localList) {
+		Rumor self = this.table.self();
+		PacketBuilder<Rumor> packet = packet(peer, new Message.SyncDigests(self.uri(), List.of(0L), List.of()));
+		addFirstEntry(packet, self);
+		int maxRanges = Math.min(MAX_RANGES, 1 + packet.roomFor(DIGEST_BYTES));
+		int ranges = Integer.highestOneBit(Math.min(maxRanges, Math.max(1, localList.size() / MEMBERS_PER_RANGE)));
+		this.addresses.send(peer, new Message.SyncDigests(self.uri(), localList.digests(ranges), packet.items()));
+	}
+
+	void respond(MemberUri peer, Message.SyncDigests request) {
+		if (!this.pacedSender.isBusyWith(peer)) {
+			MemberListDigest localList = this.table.gossipSnapshot();
+			List<Message> responses = new ArrayList<>();
+			for (Range range : localList.differences(request.digests())) {
+				responses.addAll(pack(peer, range, true, localList.within(range)));
+			}
+			this.pacedSender.send(peer, responses);
+		}
+	}
+
+	/**
+	 * Replies to a peer's range with the states that are missing from it or newer on this
+	 * node.
+	 * @param localList the local list that the request was based on
+	 * @return whether there were any such states
+	 */
+	boolean pushNewerStates(MemberUri peer, Message.SyncRange response, MemberListDigest localList) {
+		Range range = new Range(response.from(), response.to());
+		List<Entry> requested = localList.within(range);
+		if (!tryAcquireScan(requested.size())) {
+			return false;
+		}
+		Map<MemberUri, Rumor> theirs = byMember(response.entries());
+		List<Entry> newer = new ArrayList<>();
+		for (Entry entry : requested) {
+			Rumor mine = this.table.get(entry.known().uri());
+			if (mine != null && isNewer(this.table.forGossip(mine), theirs.get(mine.uri()))) {
+				newer.add(new Entry(entry.hash(), this.table.forGossip(mine)));
+			}
+		}
+		if (!newer.isEmpty()) {
+			this.pacedSender.send(peer, pack(peer, range, false, newer));
+		}
+		return !newer.isEmpty();
+	}
+
+	/**
+	 * Returns whether this node's state is newer, or has a payload that the peer lacks
+	 * for the same incarnation.
+	 */
+	private static boolean isNewer(Rumor mine, @Nullable Rumor theirs) {
+		return theirs == null || mine.supersedes(theirs)
+				|| (mine.incarnation() == theirs.incarnation() && mine.payload() != null && theirs.payload() == null);
+	}
+
+	/**
+	 * Splits a range into packets. Each packet covers its own subrange, so it is useful
+	 * even if the others are lost.
+	 * @param complete whether the entries are all the members that this node knows in the
+	 * range
+	 */
+	List<Message.SyncRange> pack(MemberUri to, Range range, boolean complete, List<Entry> entries) {
+		MemberUri self = this.table.selfUri();
+		Message empty = new Message.SyncRange(self, 0, 0, complete, List.of(), List.of());
+		List<Message.SyncRange> all = new ArrayList<>();
+		PacketBuilder<Rumor> packet = packet(to, empty);
+		long from = range.from();
+		for (Entry entry : entries) {
+			if (!packet.isEmpty() && !packet.add(entry.known())) {
+				all.add(new Message.SyncRange(self, from, entry.hash() - 1, complete, packet.items(), List.of()));
+				packet = packet(to, empty);
+				from = entry.hash();
+			}
+			if (packet.isEmpty()) {
+				addFirstEntry(packet, entry.known());
+			}
+		}
+		all.add(new Message.SyncRange(self, from, range.to(), complete, packet.items(), List.of()));
+		return all;
+	}
+
+	private PacketBuilder<Rumor> packet(MemberUri to, Message empty) {
+		return new PacketBuilder<>(this.transport, this.options.get().maxPacketSize(), to, empty,
+				this.transport.format()::sizeOfRumor);
+	}
+
+	/**
+	 * Adds the first entry of a packet, without its payload if necessary. The payload may
+	 * have arrived in a larger packet than this node can send.
+	 */
+	private static void addFirstEntry(PacketBuilder<Rumor> packet, Rumor first) {
+		if (!packet.add(first)) {
+			packet.add(first.withoutPayload());
+		}
+	}
+
+	static Map<MemberUri, Rumor> byMember(List<Rumor> entries) {
+		Map<MemberUri, Rumor> byMember = new HashMap<>();
+		entries.forEach((entry) -> byMember.put(entry.uri(), entry));
+		return byMember;
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.membership.swim.sync;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
+
+/**
+ * Remembers which members have changed recently. Anti-entropy sends these changes to
+ * peers that cannot compare digests, which would otherwise receive each update only by
+ * chance.
+ * <p>
+ * Entries are kept in two generations, for between one and two times {@link #LIFETIME}.
+ * They therefore need no timestamps, and take only a few bytes each when a node joins a
+ * cluster of thousands.
+ */
+public final class RecentUpdates {
+
+	/**
+	 * Long enough for a peer that syncs with random members to receive an update with
+	 * near certainty.
+	 */
+	public static final Duration LIFETIME = Duration.ofMinutes(1);
+
+	/** The size limit of one generation. Further updates are not recorded. */
+	private static final int MAX_BYTES = 2 << 20;
+
+	/** The current generation. It may contain duplicates. */
+	private ArrayList<MemberUri> current = new ArrayList<>(0);
+
+	private List<MemberUri> previous = new ArrayList<>(0);
+
+	private long currentSinceNanos;
+
+	private int currentBytes;
+
+	public void add(MemberUri member, long nowNanos) {
+		rotate(nowNanos);
+		if (size() == 0) {
+			this.currentSinceNanos = nowNanos;
+		}
+		if (this.currentBytes < MAX_BYTES) {
+			this.currentBytes += Rumor.bytesOf(List.of(member));
+			this.current.add(member);
+		}
+	}
+
+	/** Drops the expired generation and releases unused memory. */
+	void expire(long nowNanos) {
+		rotate(nowNanos);
+		this.current.trimToSize();
+	}
+
+	private void rotate(long nowNanos) {
+		if (nowNanos - this.currentSinceNanos >= LIFETIME.toNanos() && size() > 0) {
+			this.current.trimToSize();
+			this.previous = this.current;
+			this.currentBytes = 0;
+			this.current = new ArrayList<>(0);
+			this.currentSinceNanos = nowNanos;
+		}
+	}
+
+	/** Returns the number of entries, including duplicates. */
+	public int size() {
+		return this.current.size() + this.previous.size();
+	}
+
+	Set<MemberUri> members() {
+		Set<MemberUri> members = new LinkedHashSet<>(this.previous);
+		members.addAll(this.current);
+		return members;
+	}
+
+}

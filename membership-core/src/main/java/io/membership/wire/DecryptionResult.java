@@ -1,0 +1,73 @@
+package io.membership.wire;
+
+import io.membership.DropReason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of decrypting a packet: the plaintext, a drop reason, or both.
+ */
+public final class DecryptionResult {
+
+	private final byte @Nullable [] plaintext;
+
+	private final @Nullable DropReason reason;
+
+	private final long clusterTag;
+
+	private final @Nullable ReplayWindow window;
+
+	private DecryptionResult(byte @Nullable [] plaintext, @Nullable DropReason reason, long clusterTag,
+			@Nullable ReplayWindow window) {
+		this.plaintext = plaintext;
+		this.reason = reason;
+		this.clusterTag = clusterTag;
+		this.window = window;
+	}
+
+	static DecryptionResult of(byte[] plaintext) {
+		return new DecryptionResult(plaintext, null, 0, null);
+	}
+
+	/**
+	 * Returns the result for a packet that the sender's replay window has just accepted.
+	 */
+	static DecryptionResult sequenced(byte[] plaintext, ReplayWindow window) {
+		return new DecryptionResult(plaintext, null, 0, window);
+	}
+
+	static DecryptionResult dropped(DropReason reason) {
+		return new DecryptionResult(null, reason, 0, null);
+	}
+
+	/**
+	 * Returns the result for a packet from another cluster. Its plaintext serves only to
+	 * identify the sender.
+	 */
+	static DecryptionResult otherCluster(byte[] plaintext, long clusterTag) {
+		return new DecryptionResult(plaintext, DropReason.OTHER_CLUSTER, clusterTag, null);
+	}
+
+	/** Returns the encoded message, or {@code null} if the packet was not decrypted. */
+	byte @Nullable [] plaintext() {
+		return this.plaintext;
+	}
+
+	/** Returns the drop reason, or {@code null} if the packet is accepted. */
+	@Nullable DropReason reason() {
+		return this.reason;
+	}
+
+	/**
+	 * Returns the sender's replay window, or {@code null} if the packet has no sequence
+	 * number.
+	 */
+	@Nullable ReplayWindow window() {
+		return this.window;
+	}
+
+	/** Returns the cluster name tag of a packet from another cluster. */
+	long clusterTag() {
+		return this.clusterTag;
+	}
+
+}

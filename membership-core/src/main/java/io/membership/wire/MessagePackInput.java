@@ -1,0 +1,317 @@
+package io.membership.wire;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.math.BigInteger;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
+import org.msgpack.core.ExtensionTypeHeader;
+import org.msgpack.core.MessageFormat;
+import org.msgpack.core.MessageInsufficientBufferException;
+import org.msgpack.core.MessageNeverUsedFormatException;
+import org.msgpack.core.MessagePack.Code;
+import org.msgpack.core.MessagePackException;
+import org.msgpack.core.MessageSizeException;
+import org.msgpack.core.MessageTypeException;
+import org.msgpack.value.ValueType;
+
+/**
+ * Reads MessagePack primitives from a byte array. It reads in place and allocates only
+ * the objects that it returns, so that untrusted input cannot cause large allocations.
+ * Each read method throws {@link MessagePackException} if the input is truncated or has
+ * another type. Input that {@link MessagePackValidator} has validated is never truncated.
+ */
+final class MessagePackInput {
+
+	private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+
+	private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+	private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+	private static final int FIX_COUNT_MASK = 0x0f;
+
+	private static final int FIX_LENGTH_MASK = 0x1f;
+
+	private final byte[] encoded;
+
+	private int position;
+
+	MessagePackInput(byte[] encoded) {
+		this.encoded = encoded;
+	}
+
+	/** Returns the format of the next value, without consuming it. */
+	MessageFormat nextFormat() {
+		require(1);
+		return MessageFormat.valueOf(this.encoded[this.position]);
+	}
+
+	/** Returns the type of the next value, without consuming it. */
+	ValueType nextType() {
+		MessageFormat format = nextFormat();
+		if (format == MessageFormat.NEVER_USED) {
+			throw new MessageNeverUsedFormatException("The byte 0xc1 is not a valid MessagePack format");
+		}
+		return format.getValueType();
+	}
+
+	/** Returns the number of bytes consumed so far. */
+	int position() {
+		return this.position;
+	}
+
+	/** Moves back to the start of an earlier value. */
+	void rewind(int position) {
+		this.position = position;
+	}
+
+	/** Returns a copy of the bytes consumed since a position. */
+	byte[] bytesSince(int position) {
+		return Arrays.copyOfRange(this.encoded, position, this.position);
+	}
+
+	/** Returns the byte at an absolute position. */
+	byte byteAt(int position) {
+		return this.encoded[position];
+	}
+
+	void skip() {
+		skip(1);
+	}
+
+	/**
+	 * Skips the next value if it is a one-byte empty array, and returns whether it did.
+	 */
+	boolean skipIfEmptyArray() {
+		require(1);
+		boolean isEmpty = this.encoded[this.position] == Code.FIXARRAY_PREFIX;
+		this.position += isEmpty ? 1 : 0;
+		return isEmpty;
+	}
+
+	/** Skips a number of values. A negative number skips nothing. */
+	void skip(int values) {
+		for (long remaining = values; remaining > 0; remaining--) {
+			switch (nextType()) {
+				case ARRAY -> remaining += arrayHeader();
+				case MAP -> remaining += 2L * mapHeader();
+				case STRING, BINARY -> consume(stringHeader());
+				case EXTENSION -> {
+					int length = extensionLength();
+					consume(1);
+					consume(length);
+				}
+				case FLOAT -> consume((nextFormat() == MessageFormat.FLOAT32) ? 1 + Float.BYTES : 1 + Double.BYTES);
+				case INTEGER -> integerBits();
+				case NIL, BOOLEAN -> consume(1);
+			}
+		}
+	}
+
+	boolean bool() {
+		return switch (format()) {
+			case BOOLEAN -> this.encoded[this.position - 1] == (byte) 0xc3;
+			default -> throw unexpected();
+		};
+	}
+
+	/**
+	 * Reads an integer as a {@link Long}, or as a {@link BigInteger} if it does not fit.
+	 */
+	Number integer() {
+		boolean unsigned = nextFormat() == MessageFormat.UINT64;
+		long bits = integerBits();
+		return (unsigned && bits < 0) ? new BigInteger(Long.toUnsignedString(bits)) : (Number) bits;
+	}
+
+	/** Reads an integer as the nearest {@code double}. */
+	double integerAsDouble() {
+		boolean unsigned = nextFormat() == MessageFormat.UINT64;
+		long bits = integerBits();
+		// Halve the unsigned value, but keep the lost bit as a sticky bit so that
+		// rounding is correct
+		return (unsigned && bits < 0) ? ((bits >>> 1) | (bits & 1)) * 2.0 : bits;
+	}
+
+	/** Reads an integer. A value above {@link Long#MAX_VALUE} becomes negative. */
+	long integerBits() {
+		MessageFormat format = format();
+		byte first = this.encoded[this.position - 1];
+		return switch (format) {
+			case POSFIXINT, NEGFIXINT, INT8 -> (format == MessageFormat.INT8) ? int8() : first;
+			case UINT8 -> Byte.toUnsignedInt(int8());
+			case INT16 -> int16();
+			case UINT16 -> Short.toUnsignedInt(int16());
+			case INT32 -> int32();
+			case UINT32 -> Integer.toUnsignedLong(int32());
+			case INT64, UINT64 -> int64();
+			default -> throw unexpected();
+		};
+	}
+
+	float float32() {
+		return switch (format()) {
+			case FLOAT32 -> Float.intBitsToFloat(int32());
+			default -> throw unexpected();
+		};
+	}
+
+	/** Reads a 32-bit or 64-bit float. */
+	double float64() {
+		return switch (format()) {
+			case FLOAT32 -> Float.intBitsToFloat(int32());
+			case FLOAT64 -> Double.longBitsToDouble(int64());
+			default -> throw unexpected();
+		};
+	}
+
+	int arrayHeader() {
+		return switch (format()) {
+			case FIXARRAY -> this.encoded[this.position - 1] & FIX_COUNT_MASK;
+			case ARRAY16 -> Short.toUnsignedInt(int16());
+			case ARRAY32 -> size();
+			default -> throw unexpected();
+		};
+	}
+
+	int mapHeader() {
+		return switch (format()) {
+			case FIXMAP -> this.encoded[this.position - 1] & FIX_COUNT_MASK;
+			case MAP16 -> Short.toUnsignedInt(int16());
+			case MAP32 -> size();
+			default -> throw unexpected();
+		};
+	}
+
+	/** Returns whether the next value is a str or a bin. */
+	boolean nextIsString() {
+		ValueType type = nextType();
+		return type == ValueType.STRING || type == ValueType.BINARY;
+	}
+
+	/** Reads the header of a str or a bin, and returns its length in bytes. */
+	int stringHeader() {
+		return switch (format()) {
+			case FIXSTR -> this.encoded[this.position - 1] & FIX_LENGTH_MASK;
+			case STR8, BIN8 -> Byte.toUnsignedInt(int8());
+			case STR16, BIN16 -> Short.toUnsignedInt(int16());
+			case STR32, BIN32 -> size();
+			default -> throw unexpected();
+		};
+	}
+
+	/** Reads the bytes of a str or a bin. */
+	byte[] string() {
+		int start = consume(stringHeader());
+		return bytesSince(start);
+	}
+
+	/**
+	 * Reads a str or a bin as text, because Lua does not distinguish them. Malformed
+	 * UTF-8 is replaced, so the result is suitable only for matching against known
+	 * values.
+	 * @return the text, or {@code null} after skipping a value of another type
+	 */
+	@Nullable String text() {
+		if (nextIsString()) {
+			int start = consume(stringHeader());
+			return text(start);
+		}
+		skip();
+		return null;
+	}
+
+	/** Decodes the bytes consumed since a position as UTF-8. */
+	String text(int start) {
+		return new String(this.encoded, start, this.position - start, StandardCharsets.UTF_8);
+	}
+
+	/**
+	 * Parses the bytes consumed since a position as a URI. Returns {@code null} if they
+	 * are invalid.
+	 */
+	@Nullable MemberUri uri(int start) {
+		return MemberUri.tryParse(this.encoded, start, this.position);
+	}
+
+	/** Returns whether the bytes consumed since a position equal a URI. */
+	boolean matchesSince(int start, MemberUri uri) {
+		return uri.isWritten(this.encoded, start, this.position);
+	}
+
+	ExtensionTypeHeader extensionHeader() {
+		int length = extensionLength();
+		return new ExtensionTypeHeader(int8(), length);
+	}
+
+	private int extensionLength() {
+		return switch (format()) {
+			case FIXEXT1 -> 1;
+			case FIXEXT2 -> 2;
+			case FIXEXT4 -> 4;
+			case FIXEXT8 -> 8;
+			case FIXEXT16 -> 16;
+			case EXT8 -> Byte.toUnsignedInt(int8());
+			case EXT16 -> Short.toUnsignedInt(int16());
+			case EXT32 -> size();
+			default -> throw unexpected();
+		};
+	}
+
+	/**
+	 * Consumes a number of bytes.
+	 * @return the position of the first byte
+	 */
+	int consume(int length) {
+		require(length);
+		int start = this.position;
+		this.position += length;
+		return start;
+	}
+
+	private MessageFormat format() {
+		MessageFormat format = nextFormat();
+		this.position++;
+		return format;
+	}
+
+	private byte int8() {
+		return this.encoded[consume(1)];
+	}
+
+	private short int16() {
+		return (short) SHORT.get(this.encoded, consume(Short.BYTES));
+	}
+
+	private int int32() {
+		return (int) INT.get(this.encoded, consume(Integer.BYTES));
+	}
+
+	private long int64() {
+		return (long) LONG.get(this.encoded, consume(Long.BYTES));
+	}
+
+	private int size() {
+		int size = int32();
+		if (size < 0) {
+			throw new MessageSizeException(Integer.toUnsignedLong(size));
+		}
+		return size;
+	}
+
+	private void require(int length) {
+		if (length > this.encoded.length - this.position) {
+			throw new MessageInsufficientBufferException();
+		}
+	}
+
+	private static MessagePackException unexpected() {
+		return new MessageTypeException("The next value has an unexpected type");
+	}
+
+}

@@ -1,0 +1,78 @@
+package io.membership.wire;
+
+import org.msgpack.core.MessagePackException;
+
+/**
+ * Checks that untrusted bytes start with one complete MessagePack value of limited depth.
+ * It walks the value without building objects, so that later readers can trust all length
+ * headers. Trailing bytes are ignored, as in Tarantool.
+ * <p>
+ * The content is not checked, because a node must forward values from other members that
+ * it does not understand.
+ */
+final class MessagePackValidator {
+
+	/**
+	 * The maximum nesting depth of a payload, including the payload itself. Tarantool
+	 * encodes 128 levels, of which the packet, the rumor array and the rumor use three.
+	 */
+	static final int MAX_PAYLOAD_DEPTH = 125;
+
+	/**
+	 * The maximum nesting depth of a packet. It allows any accepted payload to be
+	 * forwarded in any message, including a RANGE message, which nests one level deeper.
+	 */
+	static final int MAX_DEPTH = MAX_PAYLOAD_DEPTH + 4;
+
+	/** The result for a value that is malformed or nested too deeply. */
+	static final int INVALID = -1;
+
+	private final MessagePackInput in;
+
+	private int maxDepth;
+
+	private MessagePackValidator(byte[] encoded) {
+		this.in = new MessagePackInput(encoded);
+	}
+
+	/**
+	 * Validates the value at the start of an array.
+	 * @param encoded the bytes
+	 * @return the nesting depth of arrays and maps, or {@link #INVALID}
+	 */
+	static int depth(byte[] encoded) {
+		MessagePackValidator validator = new MessagePackValidator(encoded);
+		try {
+			return validator.value(1) ? validator.maxDepth : INVALID;
+		}
+		catch (MessagePackException ex) {
+			return INVALID;
+		}
+	}
+
+	private boolean value(int level) {
+		return switch (this.in.nextType()) {
+			case ARRAY -> enter(level) && values(this.in.arrayHeader(), level + 1);
+			case MAP -> enter(level) && values(2L * this.in.mapHeader(), level + 1);
+			default -> {
+				this.in.skip();
+				yield true;
+			}
+		};
+	}
+
+	private boolean enter(int level) {
+		this.maxDepth = Math.max(this.maxDepth, level);
+		return level <= MAX_DEPTH;
+	}
+
+	private boolean values(long count, int level) {
+		for (long i = 0; i < count; i++) {
+			if (!value(level)) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+}

@@ -1,0 +1,234 @@
+package io.membership.wire;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Collection;
+import java.util.Map;
+import java.util.UUID;
+
+import io.membership.Binary;
+import io.membership.InvalidPayloadException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes Java values as MessagePack: the types that
+ * {@link io.membership.Membership#setPayload} accepts, and those that
+ * {@link MessagePackValueReader} returns. Rejects values that a peer could not read. A
+ * value that is too large for a packet is rejected before it is fully encoded, so that
+ * passing a huge object by mistake wastes no time or memory.
+ */
+final class MessagePackValueWriter {
+
+	/**
+	 * The maximum nesting depth of an outgoing packet. It is lower than
+	 * {@link MessagePackValidator#MAX_DEPTH}, because not every member can read that
+	 * depth.
+	 */
+	private static final int MAX_DEPTH = 100;
+
+	private final MessagePackOutput out;
+
+	private final int enclosingDepth;
+
+	/** A lower bound on the number of bytes written so far. */
+	private long minBytesWritten;
+
+	/**
+	 * Creates a writer.
+	 * @param out the output
+	 * @param enclosingDepth the number of arrays and maps that enclose each value in the
+	 * packet
+	 */
+	MessagePackValueWriter(MessagePackOutput out, int enclosingDepth) {
+		this.out = out;
+		this.enclosingDepth = enclosingDepth;
+	}
+
+	/**
+	 * Writes a value.
+	 * @param value the value
+	 * @param name the name of the value in exception messages
+	 * @throws InvalidPayloadException if the value or a nested value cannot be sent
+	 */
+	void write(@Nullable Object value, String name) {
+		write(value, new Path(null, name, this.enclosingDepth + 1));
+	}
+
+	private void write(@Nullable Object value, Path path) {
+		reserve(1, path);
+		if (value == null) {
+			this.out.nil();
+		}
+		else if (value instanceof CharSequence text) {
+			reserve(text.length(), path);
+			text(text.toString(), path);
+		}
+		else if (value instanceof Boolean bool) {
+			this.out.bool(bool);
+		}
+		else if (value instanceof Number number) {
+			number(number, path);
+		}
+		else if (value instanceof Map<?, ?> map) {
+			map(map, path);
+		}
+		else if (value instanceof Collection<?> collection) {
+			collection(collection, path);
+		}
+		else if (value instanceof UUID uuid) {
+			uuid(uuid, path);
+		}
+		else if (value instanceof Binary binary) {
+			binary(binary, path);
+		}
+		else if (value instanceof byte[] bytes) {
+			reserve(bytes.length, path);
+			this.out.binary(bytes);
+		}
+		else if (value instanceof RawMessagePackValue verbatim) {
+			verbatim.writeTo(this.out);
+		}
+		else {
+			throw path.invalid("is of type " + value.getClass().getName() + ", which cannot be sent");
+		}
+	}
+
+	private void reserve(int bytes, Path path) {
+		checkSize(bytes, path);
+		this.minBytesWritten += bytes;
+	}
+
+	private void checkSize(long bytes, Path path) {
+		if (this.minBytesWritten + bytes > PacketCodec.MAX_PACKET_BYTES) {
+			throw new InvalidPayloadException(
+					path.root() + " is too large: a packet cannot exceed " + PacketCodec.MAX_PACKET_BYTES + " bytes");
+		}
+	}
+
+	private void binary(Binary binary, Path path) {
+		if (binary.extensionType().isPresent()) {
+			throw path.invalid(
+					"is of extension type " + binary.extensionType().getAsInt() + ", which not every member can read");
+		}
+		reserve(binary.length(), path);
+		this.out.binary(binary.toByteArray());
+	}
+
+	private void text(String text, Path path) {
+		if (!Utf8.isEncodable(text)) {
+			throw path.invalid("contains an unpaired surrogate, which cannot be encoded as UTF-8");
+		}
+		this.out.text(text);
+	}
+
+	private void number(Number number, Path path) {
+		if (number instanceof Long || number instanceof Integer || number instanceof Short || number instanceof Byte) {
+			this.out.integer(number.longValue());
+		}
+		else if (number instanceof Double) {
+			this.out.float64(number.doubleValue());
+		}
+		else if (number instanceof Float) {
+			this.out.float32(number.floatValue());
+		}
+		else if (number instanceof BigInteger integer) {
+			integer(integer, path);
+		}
+		else if (number instanceof BigDecimal decimal) {
+			decimal(decimal, path);
+		}
+		else {
+			throw path.invalid("is of type " + number.getClass().getName() + ", which cannot be sent");
+		}
+	}
+
+	private void integer(BigInteger integer, Path path) {
+		if (integer.bitLength() < Long.SIZE) {
+			this.out.integer(integer.longValue());
+		}
+		else if (integer.bitLength() == Long.SIZE && integer.signum() > 0) {
+			this.out.uint64(integer.longValue());
+		}
+		else {
+			throw path.invalid("is not in the range -2^63 to 2^64-1");
+		}
+	}
+
+	private void decimal(BigDecimal decimal, Path path) {
+		if (!TarantoolDecimalCodec.isEncodable(decimal)) {
+			throw path
+				.invalid("is not a decimal of at most " + TarantoolDecimalCodec.MAX_DIGITS + " digits and a scale from "
+						+ TarantoolDecimalCodec.MIN_SCALE + " to " + TarantoolDecimalCodec.MAX_SCALE);
+		}
+		this.out.extension(MessagePackExtensionTypes.DECIMAL, TarantoolDecimalCodec.encode(decimal));
+	}
+
+	private void uuid(UUID uuid, Path path) {
+		if (!MessagePackExtensionTypes.isEncodable(uuid)) {
+			throw path.invalid("is a UUID of a reserved variant, which Tarantool does not support");
+		}
+		this.out.extension(MessagePackExtensionTypes.UUID, MessagePackExtensionTypes.encode(uuid));
+	}
+
+	private void collection(Collection<?> collection, Path path) {
+		path.checkDepth();
+		checkSize(collection.size(), path);
+		// Copy first, so that the header matches even if the collection is modified
+		// concurrently
+		@Nullable Object[] elements = collection.toArray();
+		this.out.arrayHeader(elements.length);
+		for (int i = 0; i < elements.length; i++) {
+			write(elements[i], path.child(i));
+		}
+	}
+
+	private void map(Map<?, ?> map, Path path) {
+		path.checkDepth();
+		checkSize(2L * map.size(), path);
+		Object[] entries = map.entrySet().toArray();
+		this.out.mapHeader(entries.length);
+		for (Object element : entries) {
+			Map.Entry<?, ?> entry = (Map.Entry<?, ?>) element;
+			Path inside = path.child(entry.getKey());
+			if (isNan(entry.getKey())) {
+				throw inside.invalid("has NaN as a key, which Lua does not support");
+			}
+			write(entry.getKey(), inside);
+			write(entry.getValue(), inside);
+		}
+	}
+
+	private static boolean isNan(@Nullable Object value) {
+		return (value instanceof Double || value instanceof Float) && Double.isNaN(((Number) value).doubleValue());
+	}
+
+	/** The path to a nested value, for exception messages. */
+	private record Path(@Nullable Path parent, @Nullable Object step, int depth) {
+
+		Path child(@Nullable Object step) {
+			return new Path(this, step, this.depth + 1);
+		}
+
+		void checkDepth() {
+			if (this.depth > MAX_DEPTH) {
+				throw invalid("is nested too deeply: a packet cannot exceed " + MAX_DEPTH + " levels");
+			}
+		}
+
+		/** Returns the path of the top-level value. */
+		Path root() {
+			return (this.parent != null) ? this.parent.root() : this;
+		}
+
+		InvalidPayloadException invalid(String reason) {
+			return new InvalidPayloadException(this + " " + reason);
+		}
+
+		@Override
+		public String toString() {
+			return (this.parent != null) ? this.parent + "[" + this.step + "]" : String.valueOf(this.step);
+		}
+
+	}
+
+}

@@ -1,0 +1,151 @@
+package io.membership.wire;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import org.jspecify.annotations.Nullable;
+import org.msgpack.value.ValueType;
+
+/**
+ * Encodes and decodes the optional sixth element of a rumor, a map with small integer
+ * keys. Unknown keys and invalid values are ignored.
+ */
+final class RumorSupplementCodec {
+
+	private static final int CAPABILITIES = 1;
+
+	private static final int BOOT_ID = 2;
+
+	private static final int SUSPECTING_MEMBERS = 3;
+
+	private static final int REFUSED = 4;
+
+	private static final int KEYS = 5;
+
+	private static final int ADDRESS = 6;
+
+	/**
+	 * The maximum number of list elements that are kept. The protocol never sends more.
+	 */
+	private static final int MAX_LIST_SIZE = 8;
+
+	private static final long MAX_UNSIGNED = 0xffff_ffffL;
+
+	private RumorSupplementCodec() {
+	}
+
+	static void write(Rumor rumor, MessagePackOutput out) {
+		RumorSupplement supplement = rumor.supplement();
+		boolean capabilities = supplement.capabilities() != RumorSupplement.UNKNOWN;
+		boolean bootId = rumor.bootId() != RumorSupplement.UNKNOWN;
+		boolean suspectingMembers = !supplement.suspectedBy().isEmpty();
+		boolean refused = !supplement.refused().isEmpty();
+		boolean keys = !supplement.keys().isEmpty();
+		boolean address = supplement.address() != 0;
+		out.mapHeader((capabilities ? 1 : 0) + (bootId ? 1 : 0) + (suspectingMembers ? 1 : 0) + (refused ? 1 : 0)
+				+ (keys ? 1 : 0) + (address ? 1 : 0));
+		if (capabilities) {
+			out.integer(CAPABILITIES);
+			out.integer(supplement.capabilities());
+		}
+		if (bootId) {
+			out.integer(BOOT_ID);
+			out.integer(rumor.bootId());
+		}
+		if (suspectingMembers) {
+			out.integer(SUSPECTING_MEMBERS);
+			uris(supplement.suspectedBy(), out);
+		}
+		if (refused) {
+			out.integer(REFUSED);
+			uris(supplement.refused(), out);
+		}
+		if (keys) {
+			out.integer(KEYS);
+			out.arrayHeader(supplement.keys().size());
+			supplement.keys().forEach((key) -> out.integer(Integer.toUnsignedLong(key)));
+		}
+		if (address) {
+			out.integer(ADDRESS);
+			out.integer(Integer.toUnsignedLong(supplement.address()));
+		}
+	}
+
+	private static void uris(List<MemberUri> uris, MessagePackOutput out) {
+		out.arrayHeader(uris.size());
+		uris.forEach(out::uri);
+	}
+
+	static RumorSupplement read(MessagePackInput in, UriCache uris) {
+		if (in.nextType() != ValueType.MAP) {
+			in.skip();
+			return RumorSupplement.NONE;
+		}
+		int capabilities = RumorSupplement.UNKNOWN;
+		long bootId = RumorSupplement.UNKNOWN;
+		List<MemberUri> suspectingMembers = List.of();
+		List<MemberUri> refused = List.of();
+		List<Integer> keys = List.of();
+		long address = RumorSupplement.UNKNOWN;
+		int entries = in.mapHeader();
+		for (int i = 0; i < entries; i++) {
+			switch ((int) integer(in, Short.MAX_VALUE)) {
+				case CAPABILITIES -> capabilities = (int) integer(in, Integer.MAX_VALUE);
+				case BOOT_ID -> bootId = integer(in, RumorSupplement.MAX_BOOT_ID);
+				case SUSPECTING_MEMBERS -> suspectingMembers = list(in, MemberUri[]::new, uris::read);
+				case REFUSED -> refused = list(in, MemberUri[]::new, uris::read);
+				case KEYS -> keys = list(in, Integer[]::new, RumorSupplementCodec::key);
+				case ADDRESS -> address = integer(in, MAX_UNSIGNED);
+				default -> in.skip();
+			}
+		}
+		RumorSupplement supplement = new RumorSupplement(capabilities, bootId, suspectingMembers, refused, keys);
+		return (address != RumorSupplement.UNKNOWN) ? supplement.withAddress((int) address) : supplement;
+	}
+
+	/**
+	 * Reads an integer from 0 to a maximum. Any other value is read as
+	 * {@link RumorSupplement#UNKNOWN}.
+	 */
+	private static long integer(MessagePackInput in, long max) {
+		if (in.nextType() != ValueType.INTEGER) {
+			in.skip();
+			return RumorSupplement.UNKNOWN;
+		}
+		long value = in.integerBits();
+		return (value >= 0 && value <= max) ? value : RumorSupplement.UNKNOWN;
+	}
+
+	private static @Nullable Integer key(MessagePackInput in) {
+		long key = integer(in, MAX_UNSIGNED);
+		return (key != RumorSupplement.UNKNOWN) ? (int) key : null;
+	}
+
+	/**
+	 * Reads the first valid elements of an array. Uses a fixed-size array, because a
+	 * growing list would allocate too much for so few input bytes.
+	 */
+	private static <T> List<T> list(MessagePackInput in, IntFunction<T[]> arrays,
+			Function<MessagePackInput, @Nullable T> reader) {
+		if (in.nextType() != ValueType.ARRAY) {
+			in.skip();
+			return List.of();
+		}
+		int elements = in.arrayHeader();
+		T[] kept = arrays.apply(Math.min(elements, MAX_LIST_SIZE));
+		int count = 0;
+		for (int i = 0; i < elements; i++) {
+			T element = reader.apply(in);
+			if (element != null && count < kept.length) {
+				kept[count++] = element;
+			}
+		}
+		return (count == 0) ? List.of() : List.of((count == kept.length) ? kept : Arrays.copyOf(kept, count));
+	}
+
+}

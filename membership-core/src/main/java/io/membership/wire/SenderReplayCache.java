@@ -1,0 +1,74 @@
+package io.membership.wire;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import javax.crypto.spec.SecretKeySpec;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An LRU cache of the derived key and replay window of each process that has sent an
+ * authenticated packet. A node keeps the cache when its keys change, so that old packets
+ * cannot be replayed after a key rotation. Not thread-safe.
+ */
+public final class SenderReplayCache {
+
+	/**
+	 * The maximum number of senders, enough for all members of a cluster and their recent
+	 * restarts.
+	 */
+	private static final int MAX_SENDERS = 1 << 14;
+
+	private final Map<Id, SenderState> senders = new LinkedHashMap<>(16, 0.75f, true) {
+
+		@Override
+		protected boolean removeEldestEntry(Map.Entry<Id, SenderState> eldest) {
+			return size() > MAX_SENDERS;
+		}
+
+	};
+
+	/** Returns the state of a sender, or {@code null} if it is unknown. */
+	@Nullable SenderState find(Id id) {
+		return this.senders.get(id);
+	}
+
+	/** Adds a sender whose first packet was authenticated. */
+	void add(Id id, SenderState sender) {
+		this.senders.put(id, sender);
+	}
+
+	/**
+	 * Identifies a sending process.
+	 *
+	 * @param key the fingerprint of its shared key
+	 * @param saltHigh the first 8 bytes of its salt
+	 * @param saltLow the last 2 bytes of its salt
+	 */
+	record Id(int key, long saltHigh, short saltLow) implements Comparable<Id> {
+
+		private static final Comparator<Id> ORDER = Comparator.comparingLong(Id::saltHigh)
+			.thenComparingInt(Id::saltLow)
+			.thenComparingInt(Id::key);
+
+		/** Allows {@code HashMap} to store colliding keys in a tree. */
+		@Override
+		public int compareTo(Id other) {
+			return ORDER.compare(this, other);
+		}
+
+	}
+
+	/**
+	 * The state of one sending process.
+	 *
+	 * @param key the key derived for that process
+	 * @param window the replay window of its packets
+	 */
+	record SenderState(SecretKeySpec key, ReplayWindow window) {
+
+	}
+
+}

@@ -1,0 +1,83 @@
+package io.membership;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.membership.swim.Cancellable;
+import io.membership.swim.LifelineListener;
+
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+/**
+ * Checks the layers of {@code swim} and {@code node}. A lower layer never names a class
+ * of a higher one, so it can call upward only through a listener that it declares.
+ */
+@AnalyzeClasses(packages = "io.membership", importOptions = ImportOption.DoNotIncludeTests.class)
+class LayerTests {
+
+	/** These two interfaces are API, so they cannot move to the lowest layer. */
+	private static final DescribedPredicate<JavaClass> SHARED_INTERFACES = belongToAnyOf(Cancellable.class,
+			LifelineListener.class);
+
+	@ArchTest
+	static final ArchRule swimIsLayered = layeredArchitecture().consideringOnlyDependenciesInLayers()
+		.layer("swim")
+		.definedBy("io.membership.swim")
+		.layer("probe")
+		.definedBy("io.membership.swim.probe")
+		.layer("join")
+		.definedBy("io.membership.swim.join")
+		.layer("sync")
+		.definedBy("io.membership.swim.sync")
+		.layer("gossip")
+		.definedBy("io.membership.swim.gossip")
+		.layer("state")
+		.definedBy("io.membership.swim.state")
+		.whereLayer("swim")
+		.mayNotBeAccessedByAnyLayer()
+		.whereLayer("probe")
+		.mayOnlyBeAccessedByLayers("swim")
+		.whereLayer("join")
+		.mayOnlyBeAccessedByLayers("swim", "probe")
+		.whereLayer("sync")
+		.mayOnlyBeAccessedByLayers("swim", "probe")
+		.whereLayer("gossip")
+		.mayOnlyBeAccessedByLayers("swim", "probe", "join", "sync")
+		.ignoreDependency(alwaysTrue(), SHARED_INTERFACES);
+
+	@ArchTest
+	static final ArchRule nodeIsLayered = layeredArchitecture().consideringOnlyDependenciesInLayers()
+		.layer("node")
+		.definedBy("io.membership.node")
+		.layer("transport")
+		.definedBy("io.membership.node.transport")
+		.layer("events")
+		.definedBy("io.membership.node.events")
+		.layer("snapshot")
+		.definedBy("io.membership.node.snapshot")
+		.layer("state")
+		.definedBy("io.membership.node.state")
+		.whereLayer("node")
+		.mayNotBeAccessedByAnyLayer()
+		.whereLayer("transport")
+		.mayOnlyBeAccessedByLayers("node")
+		.whereLayer("events")
+		.mayOnlyBeAccessedByLayers("node")
+		.whereLayer("snapshot")
+		.mayOnlyBeAccessedByLayers("node");
+
+	/** The builder is API too, and constructs the engine that implements the API. */
+	@ArchTest
+	static final ArchRule packagesHaveNoCycles = slices().matching("io.(**)")
+		.should()
+		.beFreeOfCycles()
+		.ignoreDependency(alwaysTrue(), SHARED_INTERFACES)
+		.ignoreDependency(belongToAnyOf(MembershipBuilder.class), alwaysTrue());
+
+}

@@ -1,0 +1,171 @@
+package io.membership.node.transport;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link LargePacketLossDetector}.
+ */
+class LargePacketLossDetectorTests {
+
+	private static final MemberUri SELF = MemberUri.of("self", 3301);
+
+	private static final MemberUri PEER = MemberUri.of("peer", 3301);
+
+	private static final int LARGE = LargePacketLossDetector.SAFE_BYTES + 1;
+
+	private static final ProbeData PROBE = new ProbeData(SELF, PEER, 1, ProbeData.UNKNOWN, Map.of());
+
+	private static final Message PING = new Message.Ping(SELF, PROBE, List.of());
+
+	private static final Message ACK = new Message.Ack(PEER, PROBE, List.of());
+
+	private static final Message GOSSIP = new Message.Gossip(PEER, List.of());
+
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+	private final Set<MemberUri> members = new HashSet<>(Set.of(PEER));
+
+	private long now;
+
+	private final LargePacketLossDetector detector = new LargePacketLossDetector(() -> 1472, () -> this.now,
+			this.members::contains);
+
+	@BeforeEach
+	void listenToTheLog() {
+		this.log.start();
+		logger().addAppender(this.log);
+	}
+
+	@AfterEach
+	void close() {
+		logger().detachAppender(this.log);
+	}
+
+	@Test
+	void warnsIfAReachablePeerDoesNotAnswerLargePings() {
+		requestRepeatedly(PING, LARGE, GOSSIP);
+		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
+			.containsExactly(
+					"Large packets to or from peer:3301 seem to be lost while small ones arrive. The network's MTU is"
+							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, now 1472 B) on all members,"
+							+ " and keep payloads within it (logged at most every 10 min)");
+	}
+
+	@Test
+	void lostSmallPingsDoNotWarn() {
+		requestRepeatedly(PING, LargePacketLossDetector.SAFE_BYTES, GOSSIP);
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void completelySilentPeerDoesNotWarn() {
+		for (int i = 0; i < 20; i++) {
+			this.detector.sent(PEER, PING, LARGE);
+		}
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void nonMemberIsNotTracked() {
+		this.members.clear();
+		requestRepeatedly(PING, LARGE, GOSSIP);
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void forgettingAPeerResetsItsLossCount() {
+		for (int i = 0; i < 4 * LargePacketLossDetector.TOLERATED_LOSSES; i++) {
+			this.detector.sent(PEER, PING, LARGE);
+			this.detector.received(GOSSIP);
+			if (i % LargePacketLossDetector.TOLERATED_LOSSES == 0) {
+				this.detector.forget(PEER);
+			}
+		}
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void ackResetsTheLossCount() {
+		for (int i = 0; i < 20; i++) {
+			this.detector.sent(PEER, PING, LARGE);
+			this.detector.received((i % LargePacketLossDetector.TOLERATED_LOSSES == 0) ? ACK : GOSSIP);
+		}
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void lossesFarApartAreNotAddedUp() {
+		for (int i = 0; i < 20; i++) {
+			this.detector.sent(PEER, PING, LARGE);
+			this.detector.received(GOSSIP);
+			this.now += Duration.ofSeconds(31).toNanos();
+		}
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void warnsIfDigestsAreUnansweredAlthoughPingsAreAnswered() {
+		Message digests = new Message.SyncDigests(SELF, List.of(1L), List.of());
+		requestRepeatedly(digests, 100, ACK);
+		assertThat(this.log.list).hasSize(1);
+	}
+
+	@Test
+	void warnsIfOnlyLargeSendsFail() {
+		failRepeatedly(LargePacketLossDetector.SAFE_BYTES);
+		assertThat(this.log.list).hasSize(1);
+	}
+
+	@Test
+	void occasionalSendFailuresDoNotWarn() {
+		failRepeatedly(LARGE);
+		assertThat(this.log.list).isEmpty();
+	}
+
+	@Test
+	void failuresOfAllSendsDoNotWarn() {
+		for (int i = 0; i < 20; i++) {
+			this.detector.sendFailed(PEER, LARGE);
+			this.detector.sendFailed(PEER, LargePacketLossDetector.SAFE_BYTES);
+		}
+		assertThat(this.log.list).isEmpty();
+	}
+
+	/** Alternates failed large sends with successful sends of the given size. */
+	private void failRepeatedly(int bytesSent) {
+		for (int i = 0; i <= LargePacketLossDetector.TOLERATED_LOSSES + 1; i++) {
+			this.detector.sendFailed(PEER, LARGE);
+			this.detector.sent(PEER, GOSSIP, bytesSent);
+		}
+	}
+
+	private void requestRepeatedly(Message request, int bytes, Message received) {
+		for (int i = 0; i <= LargePacketLossDetector.TOLERATED_LOSSES + 1; i++) {
+			this.detector.sent(PEER, request, bytes);
+			this.detector.received(received);
+			this.now += Duration.ofSeconds(2).toNanos();
+		}
+	}
+
+	private static Logger logger() {
+		return (Logger) LoggerFactory.getLogger("io.membership.node.LostDatagrams");
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.membership.reference;
+
+import java.time.Duration;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static io.membership.reference.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Port of Tarantool's {@code test/integration/dissemination_test.lua}.
+ * <p>
+ * A hundred members do not fit in one packet, so this test exercises the size limit.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
+class TarantoolDisseminationTests {
+
+	@RegisterExtension
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 100);
+
+	private static final int COUNT = 100;
+
+	/**
+	 * The maximum size of a rumor with a URI like {@code localhost:12345} and no payload.
+	 */
+	private static final int SIZE_OF_AN_EVENT = 24;
+
+	/**
+	 * An idle machine needs two seconds. On a busy machine, some nodes respond late and
+	 * are suspected until the JIT compiler has warmed up, which delays convergence.
+	 */
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	@Test
+	@Order(1)
+	void testDiscoverJoin() {
+		servers.all().forEach(servers.node(1)::assertReaches);
+		assertThat(servers.node(1).unansweredProbes()).isLessThan(COUNT / 10);
+
+		eventually(TIMEOUT, () -> assertThat(servers.all())
+			.allSatisfy((server) -> assertThat(aliveMembersOf(server)).isEqualTo(COUNT)));
+		assertThat(servers.all()).allSatisfy((server) -> assertThat(server.sizeChecker().largest())
+			.as("full datagrams, or the size trap has nothing to catch")
+			.isGreaterThan(TarantoolStyleNode.TUNED.maxPacketSize() - SIZE_OF_AN_EVENT));
+	}
+
+	private static long aliveMembersOf(TarantoolStyleNode server) {
+		return server.membership()
+			.members()
+			.values()
+			.stream()
+			.map(Member::status)
+			.filter(MemberStatus.ALIVE::equals)
+			.count();
+	}
+
+	@Test
+	@Order(2)
+	void testDiscoverKill() {
+		MemberUri killed = servers.node(1).uri();
+
+		servers.node(1).stop();
+
+		eventually(TIMEOUT, () -> assertThat(servers.all().subList(1, COUNT))
+			.allSatisfy((server) -> assertThat(server.statusOf(killed)).isNotNull().isNotEqualTo(MemberStatus.ALIVE)));
+	}
+
+}

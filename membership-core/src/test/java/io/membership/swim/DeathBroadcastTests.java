@@ -1,0 +1,208 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.membership.Evidence;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.gossip.DeathBroadcast;
+import io.membership.swim.gossip.Dissemination;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link DeathBroadcast}, with seed 5.
+ */
+class DeathBroadcastTests {
+
+	private static final Duration ROUND = Duration.ofMillis(50);
+
+	private static final int MANY = 60;
+
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(5);
+
+	private final VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS);
+
+	private final Wiring parts = this.node.parts();
+
+	private final List<FakePeer> peers = IntStream.range(2, 12).mapToObj(this.cluster::peer).toList();
+
+	@Test
+	void eachDeathIsSentOnceToTheNextMemberAndToTwoOthers() {
+		begin(Capability.LIFELINES.bit());
+		List<MemberUri> dead = declareDead(MANY);
+		assertThat(this.peers).filteredOn((peer) -> !deathsSentTo(peer).isEmpty())
+			.hasSize(3)
+			.contains(next())
+			.allSatisfy((peer) -> assertThat(deathsSentTo(peer)).isEqualTo(dead));
+	}
+
+	@Test
+	void deadRecipientIsReplacedByOneThatReceivesAllDeaths() {
+		begin(Capability.LIFELINES.bit());
+		List<MemberUri> dead = new ArrayList<>(declareDead(5));
+		dead.add(next().uri());
+		spread(witnessed(next().uri()));
+		this.cluster.advance(ROUND);
+		assertThat(deathsSentTo(next())).isEqualTo(dead);
+	}
+
+	@Test
+	void fewDeathsAreGossipedAfterTheBroadcast() {
+		begin(Capability.LIFELINES.bit());
+		assertThat(gossipedOf(declareDead(MANY))).hasSize(4);
+	}
+
+	@Test
+	void allDeathsAreGossipedIfRecipientsDoNotBroadcast() {
+		begin(0);
+		assertThat(gossipedOf(declareDead(MANY))).hasSize(MANY);
+	}
+
+	@Test
+	void refutedDeathIsNotGossiped() {
+		begin(Capability.LIFELINES.bit());
+		List<MemberUri> dead = declareDead(2);
+		spread(SwimTestData.rumor(dead.get(0), MemberStatus.ALIVE, 3));
+		assertThat(gossipedOf(dead)).containsExactly(dead.get(1));
+	}
+
+	@Test
+	void deathOfARefutingRemovedOrStaleMemberIsNotBroadcast() {
+		begin(Capability.LIFELINES.bit());
+		List<MemberUri> dead = IntStream.range(100, 105).mapToObj(SwimTestData::uri).toList();
+		dead.forEach((member) -> spread(witnessed(member)));
+		spread(SwimTestData.rumor(dead.get(0), MemberStatus.ALIVE, 3));
+		this.node.protocol().removeMember(dead.get(1));
+		this.node.protocol().removeMember(dead.get(2));
+		this.node.protocol().addMember(dead.get(2));
+		this.parts.table().updateFlags(dead.get(3), (notes) -> notes.setStale(true));
+		this.cluster.advance(ROUND);
+		assertThat(rumorsSentTo(next())).filteredOn(Rumor::isGone).extracting(Rumor::uri).containsExactly(dead.get(4));
+		assertThat(gossipedOf(dead)).containsExactly(dead.get(4));
+	}
+
+	@Test
+	void withExtensionsOffDeathsAreOnlyPiggybackedAndNameNoWitnesses() {
+		begin(Capability.LIFELINES.bit());
+		List<MemberUri> dead = IntStream.range(100, 106).mapToObj(SwimTestData::uri).toList();
+		dead.forEach((member) -> spread(witnessed(member)));
+		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
+		assertThat(gossipedOf(dead)).isEqualTo(dead);
+		assertThat(this.parts.dissemination().matching(DeathBroadcast::isCrashReport)).isEmpty();
+		assertThat(next().received(Message.Leave.class)).isEmpty();
+	}
+
+	@Test
+	void slowGossipDoesNotEndTheBroadcastEarly() {
+		begin(Capability.LIFELINES.bit());
+		this.node.protocol()
+			.setOptions(MembershipOptions.DEFAULTS.toBuilder().gossipPeriod(Duration.ofSeconds(20)).build());
+		declareDead(1);
+		List<MemberUri> dead = declareDead(MANY);
+		this.cluster.advance(Duration.ofSeconds(3));
+		assertThat(deathsSentTo(next())).containsAll(dead);
+	}
+
+	@Test
+	void anyAckClearsTheBrokenLifelineFlag() {
+		begin(Capability.LIFELINES.bit());
+		MemberUri member = next().uri();
+		this.parts.table().updateFlags(member, (notes) -> notes.setLifelineBroken(true));
+		this.node.protocol().greet(member);
+		this.cluster.advance(ROUND);
+		assertThat(this.parts.table().flags(member).isLifelineBroken()).isFalse();
+	}
+
+	@Test
+	void witnessesOfAKnownDeathAreForwardedOnce() {
+		begin(Capability.LIFELINES.bit());
+		MemberUri dead = SwimTestData.uri(100);
+		spread(SwimTestData.rumor(dead, MemberStatus.DEAD, 2));
+		spread(witnessed(dead));
+		spread(witnessed(dead));
+		this.cluster.advance(ROUND);
+		assertThat(rumorsSentTo(next())).singleElement().matches(DeathBroadcast::isCrashReport);
+	}
+
+	@Test
+	void deathBySuspicionIsBroadcastIfALifelineBroke() {
+		assertThat(isBroadcastAfterABrokenLifeline(false)).isTrue();
+	}
+
+	@Test
+	void deathBySuspicionIsNotBroadcastIfTheMemberAnsweredSince() {
+		assertThat(isBroadcastAfterABrokenLifeline(true)).isFalse();
+	}
+
+	private boolean isBroadcastAfterABrokenLifeline(boolean answers) {
+		begin(Capability.LIFELINES.bit());
+		FakePeer target = this.peers.get(0);
+		if (!answers) {
+			target.stopAnswering();
+		}
+		this.parts.detector().probeAfterLifelineBreak(target.uri(), null);
+		this.cluster.advance(ROUND);
+		spread(SwimTestData.rumor(target.uri(), MemberStatus.SUSPECT, 2)
+			.with(RumorSupplement.ofSuspicion(List.of(this.peers.get(2).uri()), List.of(this.peers.get(1).uri()))));
+		this.parts.reporter().declareDead(target.uri());
+		return this.parts.dissemination().isBroadcastingDeaths();
+	}
+
+	private void begin(int abilities) {
+		this.peers.forEach((peer) -> peer.announcing(Capability.GOSSIP.bit() | abilities).answering());
+		this.node.begin(this.peers.toArray(FakePeer[]::new));
+		this.peers.forEach((peer) -> peer.gossip(this.node.uri(), peer.alive(2).withBootId(1)));
+		this.cluster.advance(Duration.ofMillis(5500));
+		this.parts.capabilities().acceptsLifelines(true);
+		this.peers.forEach(FakePeer::clearReceived);
+	}
+
+	private List<MemberUri> declareDead(int count) {
+		List<MemberUri> dead = IntStream.range(100, 100 + count).mapToObj(SwimTestData::uri).toList();
+		dead.forEach((member) -> spread(witnessed(member)));
+		this.cluster.advance(ROUND);
+		return dead;
+	}
+
+	private Rumor witnessed(MemberUri member) {
+		return SwimTestData.rumor(member, MemberStatus.DEAD, 2)
+			.with(RumorSupplement.ofSuspicion(List.of(), List.of(this.node.uri(), this.peers.get(1).uri())));
+	}
+
+	private void spread(Rumor rumor) {
+		this.parts.gossip().applyAndGossip(rumor, Evidence.own(Evidence.Cause.REFUSED));
+	}
+
+	private List<MemberUri> gossipedOf(List<MemberUri> dead) {
+		this.cluster.until("the end of the broadcast", Duration.ofSeconds(2),
+				() -> !this.parts.dissemination().isBroadcastingDeaths());
+		return dead.stream().filter((member) -> {
+			Dissemination.QueuedRumor pending = this.parts.dissemination().pendingAbout(member);
+			return pending != null && pending.rumor().isGone();
+		}).toList();
+	}
+
+	private FakePeer next() {
+		MemberUri next = this.parts.table().ring().walkFrom(this.node.uri(), 1).findFirst().orElseThrow();
+		return this.peers.stream().filter((peer) -> peer.uri().equals(next)).findFirst().orElseThrow();
+	}
+
+	private static List<MemberUri> deathsSentTo(FakePeer peer) {
+		return SwimTestData.urisOf(rumorsSentTo(peer));
+	}
+
+	private static List<Rumor> rumorsSentTo(FakePeer peer) {
+		return peer.received(Message.Gossip.class).stream().flatMap((gossip) -> gossip.rumors().stream()).toList();
+	}
+
+}

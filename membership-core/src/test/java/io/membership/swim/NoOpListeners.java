@@ -1,0 +1,96 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.DeathVerifier;
+import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.state.Environment;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Suspicion;
+
+/**
+ * Listeners that ignore every call, for classes that are tested alone.
+ */
+public class NoOpListeners
+		implements PauseAwareClock.Listener, MemberTable.Listener, Suspicion.Listener, AddressValidation.Listener {
+
+	/** Returns a fixture in which every address is already validated. */
+	public static ProtocolFixture fixture(Environment environment, Supplier<MembershipOptions> options,
+			MemberUri self) {
+		ProtocolFixture fixture = new ProtocolFixture(environment, options, self, new NoOpListeners());
+		fixture.addresses().trustAll();
+		return fixture;
+	}
+
+	public static IcmpRefusalFilter refusals(ProtocolFixture fixture) {
+		return fixture.newRefusalFilter(fixture.newLifelineMonitor());
+	}
+
+	/** Returns a verifier whose pings and probes are never sent. */
+	public static DeathVerifier verifier(ProtocolFixture fixture, Dissemination dissemination) {
+		return fixture.newDeathVerifier(refusals(fixture), dissemination, new DeathVerifier.Requests() {
+
+			@Override
+			public void probe(Rumor rumor) {
+			}
+
+			@Override
+			public void finalPing(Rumor rumor, boolean isCrashProven) {
+			}
+
+		});
+	}
+
+	@Override
+	public void onPause(Duration pause) {
+	}
+
+	@Override
+	public void onMissedPeriod() {
+	}
+
+	@Override
+	public void onLongPause() {
+	}
+
+	@Override
+	public void validate(MemberUri address) {
+	}
+
+	@Override
+	public void onRumorApplied(Rumor known) {
+	}
+
+	@Override
+	public void onMemberChanged() {
+	}
+
+	@Override
+	public void onConfirmed(Suspicion suspicion) {
+	}
+
+	@Override
+	public boolean mayShortenSuspicion(MemberUri suspect) {
+		return true;
+	}
+
+	@Override
+	public void onAck(MemberUri target) {
+	}
+
+	@Override
+	public void onExpiring(MemberUri suspect) {
+	}
+
+	@Override
+	public void onExpired(MemberUri suspect) {
+	}
+
+}

@@ -1,0 +1,97 @@
+package io.membership.swim;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.Message;
+import io.membership.message.Payload;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.MemberAdmission;
+import io.membership.swim.state.Environment;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
+
+/**
+ * Factory methods for the URIs, rumors and payloads that protocol tests use.
+ */
+public final class SwimTestData {
+
+	/** Evidence for tests that do not depend on the cause. */
+	public static final Evidence EVIDENCE = Evidence.own(Cause.REQUESTED);
+
+	public static final Payload EMPTY = new PacketCodec(PacketCipher.none()).emptyPayload();
+
+	private SwimTestData() {
+	}
+
+	public static MemberUri uri(int number) {
+		return VirtualSwimCluster.uri(number);
+	}
+
+	public static Rumor rumor(MemberUri uri, MemberStatus status, long incarnation) {
+		return new Rumor(uri, status, incarnation, null, 0);
+	}
+
+	public static Rumor rumor(MemberUri uri, MemberStatus status, long incarnation, Payload payload) {
+		return new Rumor(uri, status, incarnation, payload, 0);
+	}
+
+	public static Rumor alive(int number) {
+		return rumor(uri(number), MemberStatus.ALIVE, 1);
+	}
+
+	public static Payload payload(String key, Object value) {
+		return EMPTY.with(key, value);
+	}
+
+	/**
+	 * Returns a payload with the given encoded size, which must be at least 20 bytes.
+	 */
+	public static Payload payloadOfSize(int bytes) {
+		for (int length = bytes - 2; length > 0; length--) {
+			Payload payload = payload("p", "x".repeat(length));
+			if (sizeOf(payload) == bytes) {
+				return payload;
+			}
+		}
+		throw new IllegalArgumentException("No payload of one text has " + bytes + " bytes");
+	}
+
+	public static int sizeOf(Payload payload) {
+		PacketCodec codec = new PacketCodec(PacketCipher.none());
+		Rumor with = rumor(uri(1), MemberStatus.ALIVE, 1, payload);
+		return codec.sizeOfRumor(with) - codec.sizeOfRumor(alive(1)) + 1;
+	}
+
+	public static List<MemberUri> urisOf(List<Rumor> rumors) {
+		return rumors.stream().map(Rumor::uri).toList();
+	}
+
+	/** Returns an encoded PING that carries the given extra entries. */
+	public static byte[] encoded(Map<?, ?> extra) {
+		ProbeData data = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, extra);
+		return new PacketCodec(PacketCipher.none()).encode(new Message.Ping(uri(1), data, List.of()));
+	}
+
+	/** Returns a fixture for member 1 with the default options. */
+	public static ProtocolFixture fixture(Environment environment) {
+		return NoOpListeners.fixture(environment, () -> MembershipOptions.DEFAULTS, uri(1));
+	}
+
+	/** Returns an {@link MemberAdmission} without seeds. */
+	public static MemberAdmission admission(ProtocolFixture fixture,
+			BiConsumer<MemberUri, Consumer<ProbeResult>> ping) {
+		return fixture.newAdmission((uri) -> false, ping, () -> {
+		});
+	}
+
+}

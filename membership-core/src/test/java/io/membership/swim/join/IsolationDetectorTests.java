@@ -1,0 +1,160 @@
+package io.membership.swim.join;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.swim.VirtualNode;
+import io.membership.swim.VirtualSwimCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests how a node detects that no member answers it.
+ */
+class IsolationDetectorTests {
+
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(5);
+
+	private final List<VirtualNode> nodes = new ArrayList<>();
+
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+	private final Logger logger = (Logger) LoggerFactory.getLogger("io.membership.swim.Isolation");
+
+	private final Level level = this.logger.getLevel();
+
+	@BeforeEach
+	void captureLog() {
+		this.logger.setLevel(Level.INFO);
+		this.log.start();
+		this.logger.addAppender(this.log);
+	}
+
+	@AfterEach
+	void releaseLog() {
+		this.logger.detachAppender(this.log);
+		this.logger.setLevel(this.level);
+	}
+
+	@Test
+	void isolationInALargeClusterIsDetectedBeforeAllMembersAreDeclaredDead() {
+		begin(60, MembershipOptions.REFERENCE);
+		VirtualNode one = this.nodes.get(7);
+		cutOff(one);
+		Duration noticed = this.cluster.until("the isolation is detected", Duration.ofSeconds(15),
+				() -> isUnanswered(one));
+		assertThat(noticed).isGreaterThan(Duration.ofSeconds(8));
+		assertThat(one.environment().members().values())
+			.anyMatch((member) -> member.status() == MemberStatus.ALIVE && !member.uri().equals(one.uri()));
+		assertThat(this.nodes).filteredOn(IsolationDetectorTests::isUnanswered).containsExactly(one);
+		assertThat(logLines()).singleElement().asString().startsWith("No member has responded for 10 s: [");
+		this.nodes.forEach((other) -> this.cluster.heal(one.uri(), other.uri()));
+		this.cluster.until("the isolation ends", Duration.ofSeconds(60), () -> !isUnanswered(one));
+		assertThat(logLines()).last().asString().startsWith("This node is receiving responses again after ");
+	}
+
+	@Test
+	void nodeThatCanOnlyReceiveIsIsolated() {
+		begin(5, MembershipOptions.DEFAULTS);
+		VirtualNode receiveOnly = this.nodes.get(2);
+		this.nodes.forEach((other) -> this.cluster.setLoss(receiveOnly.uri(), other.uri(), 1));
+		this.cluster.until("the isolation is detected", Duration.ofSeconds(30), () -> isUnanswered(receiveOnly));
+	}
+
+	@Test
+	void fewSurvivorsAreNotIsolated() {
+		begin(40, MembershipOptions.DEFAULTS);
+		this.nodes.subList(3, 40).forEach(VirtualNode::crash);
+		this.cluster.advance(Duration.ofMinutes(2));
+		this.log.list.clear();
+		this.cluster.advance(Duration.ofMinutes(10));
+		assertThat(logLines()).isEmpty();
+		assertThat(this.nodes.subList(0, 3)).noneMatch(IsolationDetectorTests::isUnanswered);
+	}
+
+	@Test
+	@Tag("slow")
+	void packetLossIsNotIsolation() {
+		this.cluster.setLossEverywhere(0.2);
+		begin(10, MembershipOptions.DEFAULTS);
+		this.cluster.advance(Duration.ofHours(1));
+		assertThat(logLines()).isEmpty();
+	}
+
+	@Test
+	void nodeWhoseOnlySeedIsItsOwnAliasIsNotIsolated() {
+		VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS).begin();
+		this.cluster.alias(VirtualSwimCluster.uri(2), node);
+		node.environment().setMemberAt(VirtualSwimCluster.uri(2), node.uri());
+		node.protocol().join(List.of(VirtualSwimCluster.uri(2)), 0);
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(logLines()).isEmpty();
+	}
+
+	@Test
+	void abandonedRejoinAddressDoesNotMakeTheLastMemberIsolated() {
+		begin(2, MembershipOptions.DEFAULTS);
+		VirtualNode last = this.nodes.get(0);
+		last.protocol().rejoin(List.of(VirtualSwimCluster.uri(3)));
+		this.cluster.advance(Duration.ofMinutes(1));
+		this.nodes.get(1).protocol().leave();
+		this.cluster.advance(Duration.ofMinutes(1));
+		assertThat(logLines()).isEmpty();
+		assertThat(isUnanswered(last)).isFalse();
+	}
+
+	@Test
+	void nodeIsNotIsolatedAfterItsAliasedSeedLeavesGracefully() {
+		begin(2, MembershipOptions.DEFAULTS);
+		VirtualNode seed = this.nodes.get(0);
+		VirtualNode other = this.nodes.get(1);
+		MemberUri name = MemberUri.of("seed.example.com", 3301);
+		this.cluster.alias(name, seed);
+		other.environment().setMemberAt(name, seed.uri());
+		other.protocol().join(List.of(name), 0);
+		this.cluster.advance(Duration.ofMinutes(1));
+		seed.protocol().leave();
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(logLines()).isEmpty();
+	}
+
+	private void begin(int size, MembershipOptions options) {
+		this.nodes.addAll(this.cluster.star(size, options));
+		this.cluster.until("all know each other", Duration.ofMinutes(2),
+				() -> this.nodes.stream().allMatch((node) -> node.seesAlive(size)));
+		this.cluster.advance(Duration.ofSeconds(20));
+	}
+
+	private void cutOff(VirtualNode one) {
+		IntStream.range(0, this.nodes.size())
+			.filter((i) -> this.nodes.get(i) != one)
+			.forEach((i) -> this.cluster.cut(one.uri(), this.nodes.get(i).uri()));
+	}
+
+	private static boolean isUnanswered(VirtualNode node) {
+		return node.protocol().state().unanswered();
+	}
+
+	private List<String> logLines() {
+		return this.log.list.stream()
+			.filter((event) -> Objects.equals(event.getThreadName(), Thread.currentThread().getName()))
+			.map(ILoggingEvent::getFormattedMessage)
+			.toList();
+	}
+
+}

@@ -1,0 +1,77 @@
+package io.membership.wire;
+
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.membership.Encryption;
+import io.membership.EncryptionKey;
+import io.membership.MemberUri;
+import io.membership.MembershipCipher;
+import io.membership.message.Message;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Fuzz tests that any bytes decode to a message or a drop reason. As ordinary tests they
+ * run on Tarantool's packets; {@code docs/measuring.md} describes how to run the fuzzer.
+ */
+@Tag("slow")
+class PacketFuzzTests {
+
+	private static final EncryptionKey KEY = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
+
+	private static final MemberUri SELF = MemberUri.of("self", 3301);
+
+	private final PacketCodec plain = new PacketCodec(PacketCipher.none());
+
+	private final PacketCodec all = codec(Encryption.of(MembershipCipher.AES_256_GCM, KEY)
+		.accepting(Set.of(MembershipCipher.AES_256_CBC, MembershipCipher.NONE)));
+
+	/** A single sender, so that no packet counts as a replay. */
+	private final PacketCipher gcm = PacketCipher.aes256Gcm(List.of(KEY),
+			new PacketCipherContext("default", () -> SELF, new Random(2), new SenderReplayCache()));
+
+	/** A decoded message can be encoded again, and then decodes to the same message. */
+	@MethodSource("packets")
+	@FuzzTest(maxDuration = "20m")
+	void isDecodedOrDropped(byte[] packet) {
+		DecodeResult decoded = this.plain.decode(packet, packet.length);
+		if (decoded instanceof DecodeResult.Success success && success.message().sender() != null
+				&& !(success.message() instanceof Message.Unknown)) {
+			byte[] encoded = this.plain.encode(success.message());
+			assertThat(this.plain.sizeOf(success.message())).isEqualTo(encoded.length);
+			assertThat(this.plain.decode(encoded, encoded.length))
+				.isEqualTo(new DecodeResult.Success(success.message(), 0));
+		}
+	}
+
+	/** Decodes the bytes both as a raw packet and as the plaintext of each cipher. */
+	@MethodSource("packets")
+	@FuzzTest(maxDuration = "20m")
+	void isDecryptedOrDropped(byte[] packet) {
+		assertThat(this.all.decode(packet, packet.length)).isNotNull();
+		DecodeResult expected = this.plain.decode(packet, packet.length);
+		for (PacketCipher cipher : new PacketCipher[] { PacketCipher.aes256Cbc(KEY), this.gcm }) {
+			byte[] encrypted = cipher.encrypt(packet, SELF);
+			DecodeResult decoded = this.all.decode(encrypted, encrypted.length);
+			if (expected instanceof DecodeResult.Success) {
+				assertThat(decoded).isEqualTo(expected);
+			}
+		}
+	}
+
+	static Stream<byte[]> packets() {
+		return FuzzCorpus.packets();
+	}
+
+	private static PacketCodec codec(Encryption encryption) {
+		return PacketCodec.of(encryption,
+				new PacketCipherContext("default", () -> SELF, new Random(1), new SenderReplayCache()));
+	}
+
+}

@@ -1,0 +1,99 @@
+package io.membership.wire;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Function;
+
+import io.membership.Binary;
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Helper methods that build and decode packets in tests.
+ */
+final class TestPackets {
+
+	static final String SENDER = "sender:3301";
+
+	static final MemberUri SENDER_URI = MemberUri.parse(SENDER);
+
+	private static final PacketCodec CODEC = new PacketCodec(PacketCipher.none());
+
+	private TestPackets() {
+	}
+
+	/** Encodes a value as MessagePack. */
+	static byte[] pack(Object value) {
+		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
+		new MessagePackValueWriter(out, -1000).write(value, "test");
+		return out.toByteArray();
+	}
+
+	/** Returns an array that may hold nulls. */
+	static List<Object> array(Object... elements) {
+		return Arrays.asList(elements);
+	}
+
+	static Binary bin(String text) {
+		return Binary.of(text.getBytes(StandardCharsets.UTF_8));
+	}
+
+	/** Returns a raw value from MessagePack in hex. */
+	static RawMessagePackValue hex(String hex) {
+		return new RawMessagePackValue(HexFormat.of().parseHex(hex.replace(" ", "")));
+	}
+
+	/** Decodes a raw value, and returns any other value unchanged. */
+	static Object decodeIfRaw(Object value) {
+		return (value instanceof RawMessagePackValue)
+				? MessagePackValueReader.forApplications(new MessagePackInput(pack(value))).value() : value;
+	}
+
+	static byte[] encode(Message message) {
+		return CODEC.encode(message);
+	}
+
+	static DecodeResult decode(byte[] packet) {
+		return CODEC.decode(packet, packet.length);
+	}
+
+	static DecodeResult decode(Object value) {
+		return decode(pack(value));
+	}
+
+	static DecodeResult.Success decodeValid(Object value) {
+		DecodeResult decoded = decode(value);
+		assertThat(decoded).isInstanceOf(DecodeResult.Success.class);
+		return (DecodeResult.Success) decoded;
+	}
+
+	static DecodeResult dropped(DropReason reason) {
+		return new DecodeResult.Dropped(reason);
+	}
+
+	/** Decodes one rumor, or returns {@code null} if it is skipped. */
+	static Rumor rumor(Object rumor) {
+		return only(decodeValid(array(SENDER, "LEAVE", null, array(rumor))), Message::rumors);
+	}
+
+	/**
+	 * Decodes one entry of a SYNC message, or returns {@code null} if it is skipped.
+	 */
+	static Rumor entry(Object entry) {
+		return only(decodeValid(array(SENDER, "SYNC_ACK", array(entry), array())),
+				(message) -> ((Message.SyncAck) message).entries());
+	}
+
+	private static Rumor only(DecodeResult.Success decoded, Function<Message, List<Rumor>> list) {
+		List<Rumor> rumors = list.apply(decoded.message());
+		assertThat(rumors.size() + decoded.skipped()).isEqualTo(1);
+		return rumors.isEmpty() ? null : rumors.get(0);
+	}
+
+}

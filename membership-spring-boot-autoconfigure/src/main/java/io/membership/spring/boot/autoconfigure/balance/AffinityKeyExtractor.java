@@ -1,0 +1,105 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.http.HttpHeaders;
+
+/**
+ * Extracts the affinity key of a request from an attribute, a header or a cookie. The
+ * result does not depend on which HTTP client sends the request. Thread-safe.
+ */
+final class AffinityKeyExtractor {
+
+	/** The syntax of header and cookie names (RFC 9110, 5.6.2). */
+	private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+	private final @Nullable String attribute;
+
+	private final @Nullable String header;
+
+	private final @Nullable Pattern cookiePattern;
+
+	private final @Nullable String cookie;
+
+	AffinityKeyExtractor(MembershipDiscoveryProperties.Affinity properties) {
+		this.attribute = text(properties.getAttribute());
+		this.header = requireValidName("header", text(properties.getHeader()));
+		this.cookie = requireValidName("cookie", text(properties.getCookie()));
+		this.cookiePattern = (this.cookie != null)
+				? Pattern.compile("(?:^|;) *+" + Pattern.quote(this.cookie) + "=\"?([^;\"]*)") : null;
+	}
+
+	private static @Nullable String requireValidName(String kind, @Nullable String name) {
+		if (name != null && !TOKEN.matcher(name).matches()) {
+			throw new InvalidMembershipPropertyException("membership.discovery.affinity." + kind, name,
+					"It is not a valid " + kind + " name.", "Specify the name of one " + kind + ", without its value.");
+		}
+		return name;
+	}
+
+	boolean isEnabled() {
+		return this.attribute != null || this.header != null || this.cookie != null;
+	}
+
+	/**
+	 * Returns the key, or {@code null} if the request has none. Must be called on the
+	 * thread that sends the request.
+	 */
+	@Nullable String extract(@Nullable Request<?> request) {
+		RequestData requestData = (request != null && request.getContext() instanceof RequestDataContext context)
+				? context.getClientRequest() : null;
+		if (requestData == null) {
+			return null;
+		}
+		String key = attribute(requestData);
+		key = (key != null) ? key : header(requestData);
+		return (key != null) ? key : cookie(requestData);
+	}
+
+	private @Nullable String attribute(RequestData requestData) {
+		if (this.attribute == null) {
+			return null;
+		}
+		Object value = (requestData.getAttributes() != null) ? requestData.getAttributes().get(this.attribute) : null;
+		return text((value != null) ? value : RequestAttributesPropagator.get(this.attribute));
+	}
+
+	private @Nullable String header(RequestData requestData) {
+		return (this.header != null && requestData.getHeaders() != null)
+				? text(requestData.getHeaders().getFirst(this.header)) : null;
+	}
+
+	/**
+	 * Parses the {@code Cookie} header before using Spring Cloud's cookie map. Spring
+	 * Cloud treats several cookies on one line as a single cookie for blocking clients,
+	 * and it reads no cookies for OpenFeign.
+	 */
+	private @Nullable String cookie(RequestData requestData) {
+		if (this.cookie == null || this.cookiePattern == null) {
+			return null;
+		}
+		if (requestData.getHeaders() != null) {
+			for (String line : requestData.getHeaders().getOrEmpty(HttpHeaders.COOKIE)) {
+				Matcher found = this.cookiePattern.matcher(line);
+				if (found.find()) {
+					return text(found.group(1));
+				}
+			}
+		}
+		return (requestData.getCookies() != null) ? text(requestData.getCookies().getFirst(this.cookie)) : null;
+	}
+
+	private static @Nullable String text(@Nullable Object value) {
+		String text = (value != null) ? value.toString().strip() : "";
+		return text.isEmpty() ? null : text;
+	}
+
+}

@@ -1,0 +1,76 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+import io.membership.Ownership;
+import io.membership.message.Hash64;
+import io.membership.ownership.RendezvousHashing;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstance;
+
+/**
+ * Maps an affinity key to an instance by rendezvous hashing. It uses the same hash as an
+ * {@link Ownership} that is named after the service. The hash does not depend on the
+ * caller, so all callers choose the same instance. While an instance is ejected, each of
+ * its keys goes to the instance with the next highest score. Immutable.
+ */
+final class AffinityKeyRouter {
+
+	private final long serviceHash;
+
+	private final long[] instanceHashes;
+
+	private final int[] weights;
+
+	AffinityKeyRouter(String service, List<WeightedInstance> candidates) {
+		// Callers may use different letter case for the service ID
+		String name = (candidates.get(0).instance() instanceof MembershipServiceInstance memberInstance)
+				? memberInstance.getServiceId() : service.toLowerCase(Locale.ROOT);
+		this.serviceHash = Hash64.of(name);
+		this.instanceHashes = candidates.stream()
+			.mapToLong((candidate) -> Hash64.of(WeightedInstance.name(candidate.instance())))
+			.toArray();
+		int[] ownershipWeights = candidates.stream()
+			.map(WeightedInstance::member)
+			.mapToInt((member) -> (member != null) ? RendezvousHashing.weight(member, this.serviceHash) : 0)
+			.toArray();
+		this.weights = (IntStream.of(ownershipWeights).sum() > 0) ? ownershipWeights : metadataWeights(candidates);
+	}
+
+	/**
+	 * Scales large weights down, because each unit of weight costs one hash computation.
+	 */
+	private static int[] metadataWeights(List<WeightedInstance> candidates) {
+		int[] unscaled = candidates.stream()
+			.map(WeightedInstance::instance)
+			.mapToInt(WeightedInstance::metadataWeight)
+			.toArray();
+		double scale = Math.min(1, (double) Ownership.MAX_WEIGHT / IntStream.of(unscaled).max().orElseThrow());
+		return IntStream.of(unscaled).map((weight) -> (int) Math.max(1, Math.round(weight * scale))).toArray();
+	}
+
+	/** Returns the index of the instance that owns the key. */
+	int ownerIndex(String key) {
+		long hash = RendezvousHashing.keyHash(this.serviceHash, key);
+		int owner = 0;
+		long highestScore = 0;
+		for (int i = 0; i < this.instanceHashes.length; i++) {
+			// A constant weight lets the JIT compiler remove the inner loop, which costs
+			// more than the hash
+			long score = (this.weights[i] == 1) ? RendezvousHashing.score(this.instanceHashes[i], 1, hash)
+					: RendezvousHashing.score(this.instanceHashes[i], this.weights[i], hash);
+			if (Long.compareUnsigned(score, highestScore) > 0) {
+				highestScore = score;
+				owner = i;
+			}
+		}
+		return owner;
+	}
+
+	/** Returns the fraction of all keys that an instance owns. */
+	double share(int index) {
+		return (double) this.weights[index] / IntStream.of(this.weights).sum();
+	}
+
+}

@@ -1,0 +1,199 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+import io.membership.InvalidPayloadException;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.Subscription;
+import io.membership.message.Hash64;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks, per zone, how many instances of this application call each service. Each
+ * instance lists the services that it recently called in its payload.
+ * <p>
+ * Other applications are not counted because they call at different rates. If each
+ * application loads all instances evenly, the total load is even too. The same holds for
+ * callers that publish no list and use round robin. Thread-safe.
+ */
+final class CallerZoneTracker implements MembershipListener, AutoCloseable {
+
+	/**
+	 * Key of the payload entry, which lists the format version, the application name, the
+	 * zone and the hashed service IDs.
+	 */
+	static final String PAYLOAD_KEY = "discovery-calls";
+
+	private static final Long VERSION = 1L;
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.balance.Callers");
+
+	/**
+	 * A service is removed from the payload entry after a whole period without calls.
+	 */
+	private static final Duration PERIOD = Duration.ofMinutes(1);
+
+	private final Membership membership;
+
+	private final String application;
+
+	private final String zone;
+
+	private final Function<Duration, Executor> delayedExecutor;
+
+	private final Subscription subscription;
+
+	private final Map<MemberUri, CallerEntry> otherCallers = new ConcurrentHashMap<>();
+
+	/**
+	 * The hashed IDs of the recently called services, mapped to whether they were called
+	 * in the current period.
+	 */
+	private final Map<Long, Boolean> recentlyCalled = new ConcurrentSkipListMap<>();
+
+	/** The hashed service IDs that did not fit in the payload. */
+	private volatile Set<Long> unpublished = Set.of();
+
+	private List<Long> published = List.of();
+
+	CallerZoneTracker(Membership membership, String application, String zone,
+			Function<Duration, Executor> delayedExecutor) {
+		this.membership = membership;
+		this.application = application;
+		this.zone = zone.toLowerCase(Locale.ROOT);
+		this.delayedExecutor = delayedExecutor;
+		this.subscription = membership.subscribe(this);
+		membership.members().keySet().forEach(this::updateCaller);
+		delayedExecutor.apply(PERIOD).execute(this::endPeriod);
+	}
+
+	String zone() {
+		return this.zone;
+	}
+
+	/**
+	 * Returns a 16-bit hash of a service ID. The hash is short because a gateway lists
+	 * many services. A collision only causes an idle caller to be counted.
+	 */
+	static long serviceHash(String service) {
+		return Hash64.of(service.toLowerCase(Locale.ROOT)) >>> 48;
+	}
+
+	/**
+	 * Counts the callers of a service by zone, including this instance. Returns an empty
+	 * map if this instance could not publish that it calls the service. It must then
+	 * spread its calls over all zones, because the other callers do not count it.
+	 */
+	Map<String, Integer> countByZone(String service) {
+		Long serviceHash = serviceHash(service);
+		Map<String, Integer> counts = new TreeMap<>();
+		if (!this.unpublished.contains(serviceHash)) {
+			counts.put(this.zone, 1);
+			this.otherCallers.values()
+				.stream()
+				.filter((other) -> other.services().contains(serviceHash))
+				.forEach((other) -> counts.merge(other.zone(), 1, Integer::sum));
+		}
+		return counts;
+	}
+
+	/** Records that this application calls a service. Does not block. */
+	void recordCall(String service) {
+		if (this.recentlyCalled.put(serviceHash(service), true) == null) {
+			this.delayedExecutor.apply(Duration.ZERO).execute(this::publish);
+		}
+	}
+
+	private void endPeriod() {
+		this.delayedExecutor.apply(PERIOD).execute(this::endPeriod);
+		this.recentlyCalled.keySet()
+			.forEach((serviceHash) -> this.recentlyCalled.computeIfPresent(serviceHash,
+					(key, calledInPeriod) -> calledInPeriod ? false : null));
+		publish();
+	}
+
+	private synchronized void publish() {
+		List<Long> services = List.copyOf(this.recentlyCalled.keySet());
+		try {
+			this.membership.setPayload(PAYLOAD_KEY,
+					services.isEmpty() ? null : List.of(VERSION, this.application, this.zone, services));
+			this.published = services;
+		}
+		catch (InvalidPayloadException ex) {
+			if (this.unpublished.isEmpty()) {
+				logger.warn(
+						"Zone balancing is off for additional services, because their IDs do not fit in the payload."
+								+ " Shorten the payload, or raise 'membership.max-packet-size' on all members: {}",
+						ex.getMessage());
+			}
+		}
+		this.unpublished = services.stream()
+			.filter((serviceHash) -> !this.published.contains(serviceHash))
+			.collect(Collectors.toSet());
+	}
+
+	@Override
+	public boolean isPrompt() {
+		return true;
+	}
+
+	@Override
+	public void onEvent(MembershipEvent event) {
+		updateCaller(event.member().uri());
+		if (event.member().uri().equals(this.membership.myself().uri())) {
+			// When this node leaves, no events are published for the other members
+			this.otherCallers.keySet().forEach(this::updateCaller);
+		}
+	}
+
+	private void updateCaller(MemberUri uri) {
+		this.otherCallers.compute(uri,
+				(key, previous) -> this.membership.member(uri).map(this::parseEntry).orElse(null));
+	}
+
+	/**
+	 * Parses a member's payload entry. Suspected members are counted because they are
+	 * usually alive and still calling.
+	 */
+	private @Nullable CallerEntry parseEntry(Member member) {
+		boolean isCounted = (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)
+				&& !member.uri().equals(this.membership.myself().uri());
+		if (isCounted && member.payload().get(PAYLOAD_KEY) instanceof List<?> entry && entry.size() == 4
+				&& VERSION.equals(entry.get(0)) && this.application.equals(entry.get(1))
+				&& entry.get(2) instanceof String callerZone && entry.get(3) instanceof List<?> services) {
+			return new CallerEntry(callerZone, services);
+		}
+		return null;
+	}
+
+	@Override
+	public void close() {
+		this.subscription.close();
+	}
+
+	/**
+	 * The zone and the hashed service IDs that another instance of this application
+	 * publishes.
+	 */
+	private record CallerEntry(String zone, List<?> services) {
+	}
+
+}

@@ -1,0 +1,194 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * Chooses an instance of one service for each call, based on affinity keys, weights,
+ * warm-up and zones.
+ * <p>
+ * The load balancer caches its instance lists, but instance ages and callers keep
+ * changing. This class therefore recomputes the distribution for a list when the previous
+ * result is older than a short refresh interval. Thread-safe and non-blocking.
+ */
+final class LoadBalancingPolicy {
+
+	private static final long MAX_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/**
+	 * How many distributions are cached. Hints, API versions and retries produce
+	 * different instance lists for the same service.
+	 */
+	private static final int MAX_CACHED_DISTRIBUTIONS = 8;
+
+	private final String service;
+
+	private final Membership membership;
+
+	private final LongSupplier nanoTime;
+
+	private final InstanceWarmUp warmUp;
+
+	private final @Nullable CallerZoneTracker callerTracker;
+
+	private final long refreshIntervalNanos;
+
+	/**
+	 * Starts at a random value so that callers that start together begin with different
+	 * instances.
+	 */
+	private final AtomicLong callCounter = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+	private volatile List<Distribution> cachedDistributions = List.of();
+
+	LoadBalancingPolicy(String service, Membership membership, LongSupplier nanoTime, InstanceWarmUp warmUp,
+			@Nullable CallerZoneTracker callerTracker) {
+		this.service = service;
+		this.membership = membership;
+		this.nanoTime = nanoTime;
+		this.warmUp = warmUp;
+		this.callerTracker = callerTracker;
+		this.refreshIntervalNanos = Math.min(MAX_REFRESH_INTERVAL_NANOS, warmUp.stepNanos());
+	}
+
+	/**
+	 * Chooses an instance.
+	 * @param instances the candidates, at least one
+	 * @param key the affinity key of the call, or {@code null}
+	 * @return one of the candidates
+	 */
+	ServiceInstance choose(List<ServiceInstance> instances, @Nullable String key) {
+		Distribution distribution = distribution(instances);
+		int index = (key != null) ? distribution.affinity.ownerIndex(key)
+				: distribution.split.instanceIndex(this.callCounter.incrementAndGet());
+		return distribution.candidates.get(index).instance();
+	}
+
+	private Distribution distribution(List<ServiceInstance> instances) {
+		long now = this.nanoTime.getAsLong();
+		List<Distribution> cached = this.cachedDistributions;
+		for (int i = 0; i < cached.size(); i++) {
+			if (now - cached.get(i).createdNanos < this.refreshIntervalNanos && cached.get(i).matches(instances)) {
+				return cached.get(i);
+			}
+		}
+		if (this.callerTracker != null) {
+			this.callerTracker.recordCall(this.service);
+		}
+		Distribution fresh = new Distribution(instances, now);
+		this.cachedDistributions = Stream
+			.concat(Stream.of(fresh),
+					cached.stream().filter((other) -> now - other.createdNanos < this.refreshIntervalNanos))
+			.limit(MAX_CACHED_DISTRIBUTIONS)
+			.toList();
+		return fresh;
+	}
+
+	/**
+	 * Returns each instance's current share of calls, with the reason. This does not
+	 * count as a call to the service.
+	 */
+	List<TrafficShareReporter.InstanceShare> explain(List<ServiceInstance> instances, boolean withKeys) {
+		if (instances.isEmpty()) {
+			return List.of();
+		}
+		Distribution distribution = new Distribution(instances, 0);
+		return IntStream.range(0, distribution.candidates.size())
+			.mapToObj((i) -> distribution.explain(i, withKeys))
+			.toList();
+	}
+
+	/**
+	 * The distribution of calls over one instance list, computed at one point in time.
+	 */
+	private final class Distribution {
+
+		private final long createdNanos;
+
+		private final Object[] sourceList;
+
+		private final List<WeightedInstance> candidates;
+
+		private final double[] warmUpFactors;
+
+		private final String localZone;
+
+		private final Map<String, Integer> callersByZone;
+
+		private final WeightedTrafficSplit split;
+
+		private final AffinityKeyRouter affinity;
+
+		Distribution(List<ServiceInstance> instances, long createdNanos) {
+			CallerZoneTracker tracker = LoadBalancingPolicy.this.callerTracker;
+			this.createdNanos = createdNanos;
+			this.sourceList = instances.toArray();
+			this.candidates = WeightedInstance.of(instances, LoadBalancingPolicy.this.membership);
+			this.warmUpFactors = LoadBalancingPolicy.this.warmUp.factors(this.candidates);
+			this.localZone = (tracker != null) ? tracker.zone() : "";
+			this.callersByZone = (tracker != null) ? tracker.countByZone(LoadBalancingPolicy.this.service) : Map.of();
+			this.split = new WeightedTrafficSplit(this.candidates, this.warmUpFactors,
+					(targetShares) -> this.callersByZone.isEmpty() ? targetShares
+							: ZoneTrafficCalculator.distribute(this.localZone, this.callersByZone, targetShares));
+			this.affinity = new AffinityKeyRouter(LoadBalancingPolicy.this.service, this.candidates);
+		}
+
+		/**
+		 * Compares the elements by identity, because some suppliers copy their list for
+		 * each call and others modify it in place.
+		 */
+		boolean matches(List<ServiceInstance> instances) {
+			if (instances.size() != this.sourceList.length) {
+				return false;
+			}
+			for (int i = 0; i < this.sourceList.length; i++) {
+				if (instances.get(i) != this.sourceList[i]) {
+					return false;
+				}
+			}
+			return true;
+		}
+
+		TrafficShareReporter.InstanceShare explain(int index, boolean withKeys) {
+			WeightedInstance candidate = this.candidates.get(index);
+			List<String> reasons = new ArrayList<>();
+			if (this.warmUpFactors[index] < 1) {
+				reasons.add("warming up, at " + (int) (100 * this.warmUpFactors[index]) + " %");
+			}
+			if (this.candidates.stream().anyMatch((other) -> other.weight() != candidate.weight())) {
+				reasons.add("weight " + candidate.weight());
+			}
+			if (!this.callersByZone.isEmpty()) {
+				reasons.add(explain(candidate.zone()));
+			}
+			return new TrafficShareReporter.InstanceShare(WeightedInstance.name(candidate.instance()),
+					this.split.share(index), withKeys ? this.affinity.share(index) : null,
+					reasons.isEmpty() ? "full share" : String.join("; ", reasons));
+		}
+
+		private String explain(String zone) {
+			String zoneLabel = zone.isEmpty() ? "no zone" : "zone " + zone;
+			return String.format(Locale.ROOT, "%s%s: %d of %d callers, %d of %d instances",
+					zone.equals(this.localZone) ? "own " : "", zoneLabel, this.callersByZone.getOrDefault(zone, 0),
+					this.callersByZone.values().stream().mapToInt(Integer::intValue).sum(),
+					this.candidates.stream().filter((other) -> other.zone().equals(zone)).count(),
+					this.candidates.size());
+		}
+
+	}
+
+}

@@ -1,0 +1,69 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.io.IOException;
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+
+/**
+ * Passes the request attributes of a load-balanced {@code RestClient} or {@code
+ * RestTemplate} call to the load balancer. Spring Cloud drops these attributes, but it
+ * chooses the instance on the calling thread, so an interceptor can provide them in a
+ * thread-local.
+ */
+final class RequestAttributesPropagator implements BeanPostProcessor {
+
+	private static final ThreadLocal<Map<String, Object>> current = new ThreadLocal<>();
+
+	private final ListableBeanFactory beans;
+
+	RequestAttributesPropagator(ListableBeanFactory beans) {
+		this.beans = beans;
+	}
+
+	/** Returns an attribute of the request that the current thread is sending. */
+	static @Nullable Object get(String name) {
+		Map<String, Object> attributes = current.get();
+		return (attributes != null) ? attributes.get(name) : null;
+	}
+
+	@Override
+	@SuppressWarnings({ "deprecation", "removal" }) // applications still use RestTemplate
+	public Object postProcessAfterInitialization(Object bean, String name) {
+		if (bean instanceof RestClient.Builder builder && isLoadBalanced(name)) {
+			builder.requestInterceptors((interceptors) -> interceptors.add(0, RequestAttributesPropagator::intercept));
+		}
+		else if (bean instanceof RestTemplate template && isLoadBalanced(name)) {
+			template.getInterceptors().add(0, RequestAttributesPropagator::intercept);
+		}
+		return bean;
+	}
+
+	private boolean isLoadBalanced(String name) {
+		return this.beans.containsBeanDefinition(name)
+				&& this.beans.findAnnotationOnBean(name, LoadBalanced.class) != null;
+	}
+
+	private static ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution next)
+			throws IOException {
+		// Calls can be nested, for example when an interceptor fetches a token
+		Map<String, Object> outer = current.get();
+		current.set(request.getAttributes());
+		try {
+			return next.execute(request, body);
+		}
+		finally {
+			current.set(outer);
+		}
+	}
+
+}

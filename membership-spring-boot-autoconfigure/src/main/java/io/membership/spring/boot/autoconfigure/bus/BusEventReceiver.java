@@ -1,0 +1,112 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import io.membership.PublishedEvent;
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.cloud.bus.BusBridge;
+import org.springframework.cloud.bus.BusConsumer;
+import org.springframework.cloud.bus.BusProperties;
+import org.springframework.cloud.bus.ServiceMatcher;
+import org.springframework.cloud.bus.event.AckRemoteApplicationEvent;
+import org.springframework.cloud.bus.event.Destination;
+import org.springframework.cloud.bus.event.RemoteApplicationEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.messaging.support.GenericMessage;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Receives bus events from other members and passes them to Spring Cloud Bus.
+ */
+final class BusEventReceiver extends PublishedEventReceiver {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.bus.BusReceiver");
+
+	private final ClusterBusTransport transport;
+
+	private final MessageConverter converter;
+
+	private final ServiceMatcher matcher;
+
+	private final ContextHierarchyEventPublisher listeners;
+
+	private final RollingRefreshParticipant rollingRefresh;
+
+	private final SingletonSupplier<BusConsumer> consumer;
+
+	/**
+	 * Creates a receiver.
+	 * @param transport the source of the events
+	 * @param converter deserializes the events from JSON
+	 * @param matcher identifies this instance on the bus
+	 * @param context contains the bus consumer and the listeners
+	 */
+	BusEventReceiver(ClusterBusTransport transport, MessageConverter converter, ServiceMatcher matcher,
+			AbstractApplicationContext context) {
+		super("membership-bus", transport.node(), transport.tracing());
+		this.transport = transport;
+		this.converter = converter;
+		this.matcher = matcher;
+		this.rollingRefresh = new RollingRefreshParticipant(transport, matcher, context);
+		this.listeners = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
+				"A listener failed to handle a Spring Cloud Bus event", this.rollingRefresh::onListenerFailure);
+		this.consumer = SingletonSupplier.of(() -> consumer(context));
+	}
+
+	/**
+	 * Returns the consumer for received events. Spring Cloud's default consumer stops at
+	 * the first failing listener, so it is replaced with one that calls all listeners. An
+	 * application's own subclass is used as it is.
+	 */
+	private BusConsumer consumer(ApplicationContext context) {
+		BusConsumer configured = context.getBean(BusConsumer.class);
+		return (configured.getClass() != BusConsumer.class) ? configured
+				: new BusConsumer(this.listeners, this.matcher, context.getBeanProvider(BusBridge.class),
+						context.getBean(BusProperties.class), context.getBean(Destination.Factory.class));
+	}
+
+	@Override
+	protected boolean accepts(PublishedEvent event) {
+		if (this.rollingRefresh.requestedRefresh(event) == null && !event.name().equals(this.transport.eventName())) {
+			return false;
+		}
+		if (!this.transport.isProtected()) {
+			logger.debug("Ignored a bus event from {}. {}", event.origin(), ClusterBusTransport.UNPROTECTED_MESSAGE);
+			return false;
+		}
+		return true;
+	}
+
+	@Override
+	protected void receive(PublishedEvent event) {
+		Object refreshJson = this.rollingRefresh.requestedRefresh(event);
+		Object converted = this.converter.fromMessage(
+				new GenericMessage<>(String.valueOf((refreshJson != null) ? refreshJson : event.value())),
+				RemoteApplicationEvent.class);
+		if (converted instanceof RemoteApplicationEvent remote) {
+			if (this.matcher.isFromSelf(remote) && !(remote instanceof AckRemoteApplicationEvent)) {
+				logger.warn(
+						"Spring Cloud Bus ignores an event from {}, because both instances have the same"
+								+ " 'spring.cloud.bus.id' ({}). Give each instance a unique ID.",
+						event.origin(), this.matcher.getBusId());
+			}
+			if (refreshJson != null) {
+				this.rollingRefresh.perform(remote, this.consumer.obtain());
+			}
+			else if (!this.rollingRefresh.wasPerformed(remote)) {
+				this.consumer.obtain().accept(remote);
+			}
+		}
+	}
+
+	@Override
+	public String toString() {
+		return this.listeners.toString();
+	}
+
+}

@@ -1,0 +1,71 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import java.util.Set;
+
+import io.membership.Membership;
+import io.membership.MembershipCipher;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.cloud.bus.BusProperties;
+
+/**
+ * The cluster as a transport for Spring Cloud Bus. This class publishes bus events and
+ * decides whether the cluster is secure enough to carry them.
+ * <p>
+ * Bus events can reconfigure and stop instances, so non-members must not be able to send
+ * them. The node must therefore encrypt its packets and accept only authenticated ones.
+ */
+final class ClusterBusTransport {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.spring.boot.autoconfigure.bus.BusMesh");
+
+	static final String UNPROTECTED_MESSAGE = "Spring Cloud Bus does not use the cluster, because non-members could send"
+			+ " bus events. Configure all members to encrypt with aes-256-gcm and to accept no other cipher"
+			+ " ('membership.encryption'), or set '" + MembershipBusProperties.PREFIX + ".allow-unprotected' to true.";
+
+	private static final Set<MembershipCipher> AUTHENTICATED_CIPHERS = Set.of(MembershipCipher.AES_256_GCM);
+
+	private final Membership membership;
+
+	private final MembershipBusProperties properties;
+
+	private final ClusterTracing tracing;
+
+	private final String eventName;
+
+	ClusterBusTransport(Membership membership, MembershipBusProperties properties, BusProperties busProperties,
+			ClusterTracing tracing) {
+		this.membership = membership;
+		this.properties = properties;
+		this.tracing = tracing;
+		this.eventName = "membership.bus." + busProperties.getDestination();
+		if (!isProtected()) {
+			logger.warn(UNPROTECTED_MESSAGE);
+		}
+	}
+
+	/** Checked on every use, because keys and ciphers can change at runtime. */
+	boolean isProtected() {
+		return this.properties.isAllowUnprotected() || (this.membership.isEncrypted()
+				&& AUTHENTICATED_CIPHERS.equals(this.membership.encryption().accepted()));
+	}
+
+	Membership node() {
+		return this.membership;
+	}
+
+	ClusterTracing tracing() {
+		return this.tracing;
+	}
+
+	void publish(String name, Object value) {
+		this.tracing.publish(this.membership, name, value);
+	}
+
+	String eventName() {
+		return this.eventName;
+	}
+
+}

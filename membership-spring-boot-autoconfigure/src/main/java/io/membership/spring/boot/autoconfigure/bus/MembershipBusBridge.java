@@ -1,0 +1,122 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import java.nio.charset.StandardCharsets;
+
+import io.membership.EventRejectedException;
+import io.membership.InvalidPayloadException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.cloud.bus.BusBridge;
+import org.springframework.cloud.bus.BusConsumer;
+import org.springframework.cloud.bus.BusProperties;
+import org.springframework.cloud.bus.event.AckRemoteApplicationEvent;
+import org.springframework.cloud.bus.event.RefreshRemoteApplicationEvent;
+import org.springframework.cloud.bus.event.RemoteApplicationEvent;
+
+/**
+ * A {@link BusBridge} that sends Spring Cloud Bus events to all cluster members. If the
+ * application has no node, events stay local.
+ * <p>
+ * Acknowledgments are sent only when bus tracing is enabled, because every instance that
+ * receives an event would broadcast one.
+ */
+final class MembershipBusBridge implements BusBridge {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.bus.MeshBusBridge");
+
+	private final ObjectProvider<ClusterBusTransport> transportProvider;
+
+	private final ObjectProvider<RollingRefreshCoordinator> rollingRefresh;
+
+	private final ObjectProvider<BusConsumer> consumer;
+
+	private final JsonMapper jsonMapper;
+
+	private final BusProperties properties;
+
+	/**
+	 * Creates a bridge.
+	 * @param transportProvider the transport, available only if the application has a
+	 * node
+	 * @param rollingRefresh the coordinator, available only if rolling refresh is enabled
+	 * @param consumer receives this instance's own events, as it would from a broker
+	 * @param jsonMapper serializes the events
+	 * @param properties determine whether bus tracing is enabled
+	 */
+	MembershipBusBridge(ObjectProvider<ClusterBusTransport> transportProvider,
+			ObjectProvider<RollingRefreshCoordinator> rollingRefresh, ObjectProvider<BusConsumer> consumer,
+			JsonMapper jsonMapper, BusProperties properties) {
+		this.transportProvider = transportProvider;
+		this.rollingRefresh = rollingRefresh;
+		this.consumer = consumer;
+		this.jsonMapper = jsonMapper;
+		this.properties = properties;
+	}
+
+	@Override
+	public void send(RemoteApplicationEvent event) {
+		boolean isTraced = this.properties.getTrace().isEnabled();
+		if (event instanceof AckRemoteApplicationEvent ack) {
+			if (isTraced) {
+				this.transportProvider.ifAvailable((transport) -> sendAck(transport, ack));
+			}
+			return;
+		}
+		this.transportProvider.ifAvailable((transport) -> publish(transport, event));
+		if (isTraced) {
+			this.consumer.ifAvailable((localConsumer) -> localConsumer.accept(event));
+		}
+	}
+
+	private void sendAck(ClusterBusTransport transport, AckRemoteApplicationEvent ack) {
+		try {
+			publish(transport, ack);
+		}
+		catch (IllegalStateException | EventRejectedException ex) {
+			logger.debug("Failed to send the bus acknowledgment {}", ack, ex);
+		}
+	}
+
+	private void publish(ClusterBusTransport transport, RemoteApplicationEvent event) {
+		if (!transport.isProtected()) {
+			throw new BusDeliveryException(ClusterBusTransport.UNPROTECTED_MESSAGE, null);
+		}
+		String json = this.jsonMapper.writeValueAsString(event);
+		try {
+			RollingRefreshCoordinator coordinator = (event instanceof RefreshRemoteApplicationEvent)
+					? this.rollingRefresh.getIfAvailable() : null;
+			if (coordinator != null) {
+				coordinator.refreshAll(event.getId(), json);
+			}
+			else {
+				transport.publish(transport.eventName(), json);
+			}
+		}
+		catch (InvalidPayloadException ex) {
+			throw new BusDeliveryException("Cannot send " + event.getClass().getSimpleName()
+					+ " to other instances, because its JSON has " + json.getBytes(StandardCharsets.UTF_8).length
+					+ " bytes. Split it into several events, or change the configuration source and call busrefresh. "
+					+ ex.getMessage(), ex);
+		}
+	}
+
+	/**
+	 * Thrown when a bus event cannot be delivered through the cluster. The message
+	 * contains no secrets, so it can be returned to an HTTP client.
+	 */
+	static final class BusDeliveryException extends IllegalStateException {
+
+		private static final long serialVersionUID = 1L;
+
+		BusDeliveryException(String message, @Nullable Throwable cause) {
+			super(message, cause);
+		}
+
+	}
+
+}

@@ -1,0 +1,201 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.EventRejectedException;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.PublishedEvent;
+import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
+
+/**
+ * Coordinates a rolling refresh: asks the other members to refresh one at a time and
+ * stops at the first failure. The calling thread blocks until the refresh ends, so it
+ * learns the outcome.
+ * <p>
+ * Members advertise support for rolling refresh in their payload. Requests and results
+ * are published events, which are broadcast and can be lost. A request therefore names
+ * its target member, a result names its refresh, and the coordinator repeats the request
+ * until it gets a result. Thread-safe.
+ */
+final class RollingRefreshCoordinator extends PublishedEventReceiver {
+
+	/**
+	 * Key of the payload entry, which lists the format version and the bus's event name.
+	 */
+	static final String PAYLOAD_KEY = "bus-turns";
+
+	/**
+	 * Name of the request event, which contains the target member's URI and the JSON of
+	 * the refresh event.
+	 */
+	static final String REQUEST_EVENT = "membership.bus-turn";
+
+	/**
+	 * Name of the result event, which contains the refresh ID and the reason for the
+	 * failure, or an empty string for success.
+	 */
+	static final String RESULT_EVENT = "membership.bus-turn-taken";
+
+	private static final Long VERSION = 1L;
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.spring.boot.autoconfigure.bus.Turns");
+
+	private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+	private final ClusterBusTransport transport;
+
+	private final Duration timeout;
+
+	private final List<Object> participantEntry;
+
+	private volatile @Nullable PendingRequest pendingRequest;
+
+	RollingRefreshCoordinator(ClusterBusTransport transport, Duration timeout) {
+		super("membership-bus-turns", transport.node(), transport.tracing());
+		if (timeout.toSeconds() < 1 || timeout.compareTo(Duration.ofDays(1)) > 0) {
+			throw new InvalidMembershipPropertyException(MembershipBusProperties.PREFIX + ".turn-timeout", timeout,
+					"It must be between one second and one day.", "Add a unit, as in 60s, or remove the property.");
+		}
+		this.transport = transport;
+		this.timeout = timeout;
+		this.participantEntry = List.of(VERSION, transport.eventName());
+		transport.node().setPayload(PAYLOAD_KEY, this.participantEntry);
+	}
+
+	/**
+	 * Runs a rolling refresh. First refreshes each participating member, including
+	 * members that join in the meantime. Then broadcasts the event for the members that
+	 * do not participate.
+	 * @param id the ID of the refresh event
+	 * @param json the serialized refresh event
+	 * @throws MembershipBusBridge.BusDeliveryException if a member fails to refresh
+	 */
+	synchronized void refreshAll(String id, String json) {
+		Set<MemberUri> refreshed = new HashSet<>();
+		for (MemberUri nextMember = nextMember(refreshed); nextMember != null; nextMember = nextMember(refreshed)) {
+			String failure = requestRefresh(new PendingRequest(nextMember, id, new ArrayBlockingQueue<>(1)), json);
+			if (!failure.isEmpty()) {
+				throw new MembershipBusBridge.BusDeliveryException("The rolling refresh stopped at " + nextMember + ": "
+						+ failure + ". Other members refreshed so far: " + refreshed.size() + ".", null);
+			}
+			refreshed.add(nextMember);
+		}
+		logger.info("Rolling refresh completed: members={}", refreshed.size());
+		broadcastToNonParticipants(json);
+	}
+
+	/**
+	 * Broadcasts the refresh event. Retries are needed because the preceding requests may
+	 * have exhausted the event rate limit.
+	 */
+	private void broadcastToNonParticipants(String json) {
+		RetryPolicy retryPolicy = RetryPolicy.builder()
+			.includes(EventRejectedException.class)
+			.delay(RETRY_INTERVAL)
+			.maxRetries(this.timeout.dividedBy(RETRY_INTERVAL))
+			.build();
+		new RetryTemplate(retryPolicy).invoke(() -> this.transport.publish(this.transport.eventName(), json));
+	}
+
+	/**
+	 * Returns the next member to refresh. The order is fixed, so a repeated refresh stops
+	 * at the same failing member and does not break another one.
+	 */
+	private @Nullable MemberUri nextMember(Set<MemberUri> refreshed) {
+		MemberUri self = this.transport.node().myself().uri();
+		return this.transport.node()
+			.members()
+			.values()
+			.stream()
+			.filter((member) -> isAliveOrSuspect(member)
+					&& this.participantEntry.equals(member.payload().get(PAYLOAD_KEY)))
+			.map(Member::uri)
+			.filter((uri) -> !uri.equals(self) && !refreshed.contains(uri))
+			.min(Comparator.naturalOrder())
+			.orElse(null);
+	}
+
+	private String requestRefresh(PendingRequest request, String json) {
+		this.pendingRequest = request;
+		try {
+			for (long i = 0; i < this.timeout.dividedBy(RETRY_INTERVAL); i++) {
+				tryPublish(this.transport, REQUEST_EVENT, request.member().toString(), json);
+				String result = request.result().poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+				if (result != null) {
+					return result;
+				}
+				if (this.transport.node()
+					.member(request.member())
+					.filter(RollingRefreshCoordinator::isAliveOrSuspect)
+					.isEmpty()) {
+					return "the member left or was declared dead";
+				}
+			}
+			return "no response within " + this.timeout.toSeconds() + " s ('" + MembershipBusProperties.PREFIX
+					+ ".turn-timeout')";
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return "the call was interrupted";
+		}
+		finally {
+			this.pendingRequest = null;
+		}
+	}
+
+	/**
+	 * Publishes a request or a result. If the rate limit rejects it, the next repeated
+	 * request makes up for the loss.
+	 */
+	static void tryPublish(ClusterBusTransport transport, String name, String subject, String text) {
+		try {
+			transport.publish(name, List.of(subject, text));
+		}
+		catch (EventRejectedException ex) {
+			logger.debug("A rolling refresh message was rejected and will be sent again", ex);
+		}
+	}
+
+	private static boolean isAliveOrSuspect(Member member) {
+		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
+	}
+
+	@Override
+	protected boolean accepts(PublishedEvent event) {
+		return this.pendingRequest != null && event.name().equals(RESULT_EVENT);
+	}
+
+	@Override
+	protected void receive(PublishedEvent event) {
+		PendingRequest request = this.pendingRequest;
+		if (request != null && event.origin().equals(request.member()) && event.value() instanceof List<?> fields
+				&& fields.size() == 2 && request.id().equals(fields.get(0))
+				&& fields.get(1) instanceof String failure) {
+			request.result().offer(failure);
+		}
+	}
+
+	/**
+	 * A request that awaits its result: the target member, the refresh ID and the queue
+	 * that receives the result.
+	 */
+	private record PendingRequest(MemberUri member, String id, BlockingQueue<String> result) {
+	}
+
+}

@@ -1,0 +1,186 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NativeDetector;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Proxies every {@link CacheManager} so that it returns an
+ * {@link EvictionBroadcastingCache} for each cache in {@code membership.cache.evict}. The
+ * proxy is a subclass of the manager, so it can still be injected by its concrete type,
+ * such as {@code CaffeineCacheManager}.
+ */
+@SuppressWarnings("serial")
+final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor {
+
+	private static final String GET_CACHE = "getCache";
+
+	/** This method exists since Spring Framework 7.0.2. */
+	private static final String RESET_CACHES = "resetCaches";
+
+	private final List<String> names;
+
+	private final SingletonSupplier<CacheEvictionCoordinator> coordinator;
+
+	private final CovariantGetCacheInterceptor typedCacheInterceptor = new CovariantGetCacheInterceptor();
+
+	/**
+	 * Creates a post-processor.
+	 * @param names the names of the caches whose evictions are broadcast
+	 * @param beans provides the {@link CacheEvictionCoordinator} bean
+	 */
+	BroadcastingCacheManagerPostProcessor(List<String> names, BeanFactory beans) {
+		this.names = names;
+		this.coordinator = SingletonSupplier.of(() -> beans.getBean(CacheEvictionCoordinator.class));
+		this.advisor = new DefaultPointcutAdvisor(new CacheAccessPointcut(), (MethodInterceptor) this::intercept);
+	}
+
+	List<String> names() {
+		return this.names;
+	}
+
+	/**
+	 * Returns whether this post-processor has proxied a manager. A scoped proxy counts,
+	 * because its target is processed when it is created.
+	 */
+	static boolean isProxied(Object manager) {
+		return manager instanceof ScopedObject
+				|| (manager instanceof Advised advised && Stream.of(advised.getAdvisors())
+					.anyMatch((candidate) -> candidate instanceof PointcutAdvisor pointcutAdvisor
+							&& pointcutAdvisor.getPointcut() instanceof CacheAccessPointcut));
+	}
+
+	@Override
+	public Class<?> determineBeanType(Class<?> beanClass, String beanName) {
+		if (isEligible(beanClass)) {
+			this.typedCacheInterceptor.generateProxyClasses(beanClass);
+		}
+		return super.determineBeanType(beanClass, beanName);
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Object processed = super.postProcessAfterInitialization(bean, beanName);
+		if (processed instanceof Advised advised && this.advisor != null && advised.indexOf(this.advisor) >= 0) {
+			advised.addAdvisor(advised.indexOf(this.advisor),
+					new DefaultPointcutAdvisor(this.typedCacheInterceptor, this.typedCacheInterceptor));
+		}
+		return processed;
+	}
+
+	private @Nullable Object intercept(MethodInvocation invocation) throws Throwable {
+		CacheManager manager = (CacheManager) Objects.requireNonNull(invocation.getThis());
+		if (invocation.getMethod().getName().equals(GET_CACHE)) {
+			return decorate(manager, invocation.proceed());
+		}
+		List<String> resetNames = manager.getCacheNames().stream().filter(this.names::contains).toList();
+		Object result = invocation.proceed();
+		for (String name : resetNames) {
+			if (decorate(manager, manager.getCache(name)) instanceof Cache cache) {
+				cache.clear();
+			}
+		}
+		return result;
+	}
+
+	private @Nullable Object decorate(CacheManager manager, @Nullable Object cache) {
+		return (cache instanceof Cache plain && this.names.contains(plain.getName()))
+				? EvictionBroadcastingCache.of(manager, plain, this.coordinator.obtain()) : cache;
+	}
+
+	/**
+	 * Called both during AOT processing and at startup, so both use the same proxy class.
+	 */
+	@Override
+	protected void customizeProxyFactory(ProxyFactory factory) {
+		Class<?> type = Objects.requireNonNull(factory.getTargetClass());
+		if (type.isInterface() || Modifier.isFinal(type.getModifiers())) {
+			return;
+		}
+		// A native image contains no generated subclass for a bean that is declared only
+		// as CacheManager
+		if (NativeDetector.inNativeImage()
+				&& !ClassUtils.isPresent(type.getName() + "$$SpringCGLIB$$0", type.getClassLoader())) {
+			factory.setInterfaces(CacheManager.class);
+		}
+		else {
+			factory.setInterfaces();
+			factory.setProxyTargetClass(true);
+		}
+	}
+
+	/**
+	 * Applies the parent's cache post-processors to a child context that has no
+	 * auto-configuration.
+	 */
+	static final class ChildContextInitializer
+			implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+		@Override
+		public void initialize(ConfigurableApplicationContext context) {
+			if (context.getParent() != null) {
+				context.addBeanFactoryPostProcessor(ChildContextInitializer::inherit);
+			}
+		}
+
+		private static void inherit(ConfigurableListableBeanFactory beans) {
+			Class<BroadcastingCacheManagerPostProcessor> type = BroadcastingCacheManagerPostProcessor.class;
+			if (beans.getParentBeanFactory() instanceof ListableBeanFactory parent
+					&& beans.getBeanNamesForType(type, true, false).length == 0) {
+				BeanFactoryUtils.beansOfTypeIncludingAncestors(parent, type, true, false)
+					.values()
+					.stream()
+					.findFirst()
+					.ifPresent((inherited) -> {
+						beans.addBeanPostProcessor(new BroadcastingCacheManagerPostProcessor(inherited.names, beans));
+						beans.addBeanPostProcessor(
+								new OperationAwareCacheInterceptor.PostProcessor(inherited.names, beans));
+					});
+			}
+		}
+
+	}
+
+	/**
+	 * Matches {@code getCache}, and {@code resetCaches}, which clears the caches without
+	 * calling {@code getCache} on the proxy.
+	 */
+	private static final class CacheAccessPointcut extends StaticMethodMatcherPointcut {
+
+		CacheAccessPointcut() {
+			setClassFilter(CacheManager.class::isAssignableFrom);
+		}
+
+		@Override
+		public boolean matches(java.lang.reflect.Method method, Class<?> targetClass) {
+			return (method.getName().equals(GET_CACHE) && method.getParameterCount() == 1)
+					|| (method.getName().equals(RESET_CACHES) && method.getParameterCount() == 0);
+		}
+
+	}
+
+}

@@ -1,0 +1,132 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cache.Cache;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Decides when local cache changes are broadcast. Inside a transaction, the broadcast
+ * waits until the transaction ends and is skipped only after a definite rollback. If the
+ * outcome is unknown, the eviction is broadcast, because an unnecessary eviction is
+ * harmless.
+ */
+final class CacheEvictionCoordinator
+		implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>>, DisposableBean {
+
+	private final CacheEvictionPublisher publisher;
+
+	private final NonBlockingCacheEvictor evictor;
+
+	private final ThreadLocal<Boolean> broadcastSuppressed = new ThreadLocal<>();
+
+	private volatile boolean hasStarted;
+
+	CacheEvictionCoordinator(CacheEvictionPublisher publisher, NonBlockingCacheEvictor evictor) {
+		this.publisher = publisher;
+		this.evictor = evictor;
+	}
+
+	NonBlockingCacheEvictor evictor() {
+		return this.evictor;
+	}
+
+	/**
+	 * Marks the end of startup. This event follows all runners and all {@code
+	 * ApplicationReadyEvent} listeners, which may fill caches.
+	 */
+	@Override
+	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+			this.hasStarted = true;
+		}
+	}
+
+	/**
+	 * Returns whether the caller may be changing data: startup is complete, and the
+	 * caller is in a read-write transaction.
+	 */
+	boolean isCallerWriting() {
+		return this.hasStarted && CurrentTransaction.isWritable();
+	}
+
+	/**
+	 * Handles a replaced value. If the outcome of the commit is unknown, the new value is
+	 * evicted locally too.
+	 */
+	void onReplaced(Cache cache, EvictionTarget entry) {
+		CurrentTransaction.afterCommit(this, () -> broadcast(entry));
+		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry));
+	}
+
+	/**
+	 * Handles a local eviction. In a transaction, the eviction is repeated after the
+	 * commit, because other threads may cache the old value until then.
+	 */
+	void onEvicted(Cache cache, EvictionTarget entries) {
+		if (isBroadcastSuppressed()) {
+			return;
+		}
+		if (CurrentTransaction.exists()) {
+			Runnable eviction = () -> evictEverywhere(cache, entries);
+			CurrentTransaction.afterCommit(this, eviction);
+			CurrentTransaction.ifOutcomeUnknown(eviction);
+		}
+		else {
+			broadcast(entries);
+		}
+	}
+
+	private void evictEverywhere(Cache cache, EvictionTarget entries) {
+		evictLocally(cache, entries);
+		broadcast(entries);
+	}
+
+	/**
+	 * Evicts without broadcasting. Uses {@code evict} because {@code evictIfPresent}
+	 * waits for a running load in an asynchronous cache.
+	 */
+	void evictLocally(Cache cache, EvictionTarget entries) {
+		this.evictor.evict(entries, (affected) -> {
+			Object key = affected.key();
+			runWithoutBroadcast((key != null) ? () -> cache.evict(key) : cache::invalidate);
+		});
+	}
+
+	private void broadcast(EvictionTarget entries) {
+		Object key = entries.key();
+		this.publisher.add(entries.cache(),
+				(key != null) ? (staleKeys) -> staleKeys.add(CacheKeyCodec.encode(key)) : StaleCacheKeys::markAllStale);
+	}
+
+	boolean isBroadcastSuppressed() {
+		return this.broadcastSuppressed.get() != null;
+	}
+
+	/**
+	 * Runs a cache change with broadcasting suppressed on this thread. This is needed
+	 * because the target cache may wrap another broadcasting cache.
+	 */
+	void runWithoutBroadcast(Runnable change) {
+		boolean wasSuppressed = isBroadcastSuppressed();
+		this.broadcastSuppressed.set(true);
+		try {
+			change.run();
+		}
+		finally {
+			if (!wasSuppressed) {
+				this.broadcastSuppressed.remove();
+			}
+		}
+	}
+
+	@Override
+	public void destroy() {
+		this.evictor.close();
+	}
+
+}

@@ -1,0 +1,109 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.membership.Membership;
+import io.membership.PublishedEvent;
+import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+
+/**
+ * Receives eviction events from other instances and applies them to the local caches,
+ * without broadcasting them again.
+ */
+final class CacheEvictionReceiver extends PublishedEventReceiver {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.cache.RemoteEvictions");
+
+	private final ClusteredCacheRegistry registry;
+
+	private final CacheEvictionCoordinator coordinator;
+
+	private final BeanFactory beans;
+
+	/**
+	 * Creates a receiver.
+	 * @param registry the caches that take part in cluster-wide eviction
+	 * @param coordinator performs the local evictions
+	 * @param beans provides the meters
+	 */
+	CacheEvictionReceiver(Membership membership, ClusteredCacheRegistry registry, CacheEvictionCoordinator coordinator,
+			BeanFactory beans, ClusterTracing tracing) {
+		super("membership-cache", membership, tracing);
+		this.registry = registry;
+		this.coordinator = coordinator;
+		this.beans = beans;
+	}
+
+	@Override
+	protected boolean accepts(PublishedEvent event) {
+		return event.name().equals(CacheEvictionPublisher.EVENT) && event.value() instanceof Map<?, ?> caches
+				&& caches.keySet()
+					.stream()
+					.anyMatch((name) -> name instanceof String text && this.registry.contains(text));
+	}
+
+	@Override
+	protected void receive(PublishedEvent event) {
+		if (event.value() instanceof Map<?, ?> caches) {
+			caches.forEach((name, keys) -> {
+				if (name instanceof String text && this.registry.contains(text)) {
+					logger.debug("Applying an eviction from another instance: cache={} keys={} origin={}", text, keys,
+							event.origin());
+					evict(text, keys);
+				}
+			});
+		}
+	}
+
+	private void evict(String name, @Nullable Object keys) {
+		CacheEvictionPublisher.EVENT_COUNTER.increment(this.beans, name, "received");
+		List<Object> staleKeys = decodeKeys(keys);
+		for (CacheManager manager : this.registry.managers()) {
+			try {
+				Cache cache = manager.getCacheNames().contains(name) ? manager.getCache(name) : null;
+				if (cache != null) {
+					evict(EvictionBroadcastingCache.of(manager, cache, this.coordinator), staleKeys);
+				}
+			}
+			catch (Throwable ex) {
+				Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(manager), manager);
+				this.coordinator.evictor().reportFailure(new EvictionTarget(target, name, null), ex);
+			}
+		}
+	}
+
+	private static void evict(EvictionBroadcastingCache cache, List<Object> keys) {
+		if (keys.isEmpty()) {
+			cache.evictLocally(null);
+		}
+		keys.forEach(cache::evictLocally);
+	}
+
+	/**
+	 * Decodes the keys. If a key cannot be decoded, for example because a later version
+	 * sent it, returns an empty list, which clears the cache.
+	 */
+	private static List<Object> decodeKeys(@Nullable Object keys) {
+		try {
+			return (keys instanceof List<?> list) ? list.stream().map(CacheKeyCodec::decode).toList() : List.of();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Clearing the whole cache, because one of these keys cannot be decoded: {}", keys, ex);
+			return List.of();
+		}
+	}
+
+}

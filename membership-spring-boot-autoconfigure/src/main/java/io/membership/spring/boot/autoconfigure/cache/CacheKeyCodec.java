@@ -1,0 +1,86 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.lang.reflect.Field;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Encodes cache keys for the network and decodes them. A decoded key must equal the
+ * original, and {@code 1} does not equal {@code 1L}, so each key is encoded as a type
+ * letter followed by its text. Keys of unsupported types cannot be encoded.
+ */
+final class CacheKeyCodec {
+
+	/**
+	 * The field of {@link SimpleKey} that holds the method arguments, which has no
+	 * accessor.
+	 */
+	static final Field SIMPLE_KEY_PARAMS = elements();
+
+	private static final Map<Class<?>, Character> TYPE_LETTERS = Map.of(String.class, 's', Integer.class, 'i',
+			Long.class, 'l', Boolean.class, 'b', UUID.class, 'u', LocalDate.class, 'd');
+
+	private static final Map<Character, Function<String, Object>> PARSERS = Map.of('s', (text) -> text, 'i',
+			Integer::valueOf, 'l', Long::valueOf, 'b', Boolean::valueOf, 'u', UUID::fromString, 'd', LocalDate::parse);
+
+	private CacheKeyCodec() {
+	}
+
+	private static Field elements() {
+		Field field = ReflectionUtils.findField(SimpleKey.class, null, Object[].class);
+		if (field == null) {
+			throw new IllegalStateException("Cannot find the Object[] field of SimpleKey");
+		}
+		ReflectionUtils.makeAccessible(field);
+		return field;
+	}
+
+	/** Encodes a key, or returns {@code null} if its type is not supported. */
+	static @Nullable Object encode(Object key) {
+		if (key.getClass() == SimpleKey.class) {
+			return encodeAll((Object[]) ReflectionUtils.getField(SIMPLE_KEY_PARAMS, key));
+		}
+		Character letter = TYPE_LETTERS.get(key.getClass());
+		return (letter != null) ? letter + key.toString() : null;
+	}
+
+	private static @Nullable List<Object> encodeAll(@Nullable Object @Nullable [] elements) {
+		List<Object> values = new ArrayList<>();
+		if (elements != null) {
+			for (Object element : elements) {
+				Object value = (element != null) ? encode(element) : null;
+				if (value == null) {
+					return null;
+				}
+				values.add(value);
+			}
+		}
+		return values;
+	}
+
+	/**
+	 * Decodes a key.
+	 * @throws RuntimeException if the value is malformed or has an unknown type letter
+	 */
+	static Object decode(@Nullable Object value) {
+		if (value instanceof List<?> elements) {
+			return new SimpleKey(elements.stream().map(CacheKeyCodec::decode).toArray());
+		}
+		String text = String.valueOf(value);
+		Function<String, Object> parser = PARSERS.get(text.charAt(0));
+		if (parser == null) {
+			throw new IllegalArgumentException("Unknown type of cache key: " + text);
+		}
+		return parser.apply(text.substring(1));
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyTracker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.BeansException;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Knows the caches listed in {@code membership.cache.evict} and finds their cache
+ * managers in all contexts of the application. It logs one warning for each cache or
+ * manager that cannot take part in cluster-wide eviction. Thread-safe.
+ */
+final class ClusteredCacheRegistry implements ApplicationListener<ContextRefreshedEvent> {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.cache.ListedCaches");
+
+	private final AbstractApplicationContext context;
+
+	private final CacheEvictionCoordinator coordinator;
+
+	private final Set<String> names = new CopyOnWriteArraySet<>();
+
+	/**
+	 * Managers that cache annotations use and that still have to be checked, because they
+	 * may not be beans.
+	 */
+	private final Queue<CacheManager> uncheckedManagers = new ConcurrentLinkedQueue<>();
+
+	private final Set<String> completedChecks = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean isStarted;
+
+	ClusteredCacheRegistry(AbstractApplicationContext context, CacheEvictionCoordinator coordinator) {
+		this.context = context;
+		this.coordinator = coordinator;
+		addNames();
+	}
+
+	private void addNames() {
+		beans(BroadcastingCacheManagerPostProcessor.class, false)
+			.forEach((processor) -> this.names.addAll(processor.names()));
+	}
+
+	boolean contains(String name) {
+		return this.names.contains(name);
+	}
+
+	List<CacheManager> managers() {
+		return beans(CacheManager.class, true);
+	}
+
+	/**
+	 * Returns the beans of a type from all active contexts, including beans that are not
+	 * autowire candidates.
+	 */
+	private <T> List<T> beans(Class<T> type, boolean allowEagerInit) {
+		List<T> beans = new ArrayList<>();
+		for (AbstractApplicationContext treeContext : ContextHierarchyTracker.of(this.context).contexts()) {
+			for (String name : treeContext.isActive() ? treeContext.getBeanNamesForType(type, false, allowEagerInit)
+					: new String[0]) {
+				try {
+					beans.add(treeContext.getBean(name, type));
+				}
+				catch (BeansException | IllegalStateException ex) {
+					logger.debug("Skipping the bean '{}' for cache eviction, because it cannot be created", name, ex);
+				}
+			}
+		}
+		return beans;
+	}
+
+	/**
+	 * Decorates a listed cache that an annotation uses, regardless of which resolver
+	 * provided it.
+	 */
+	EvictionBroadcastingCache decorate(CacheResolver resolver, Cache cache) {
+		if (!(cache instanceof EvictionBroadcastingCache) && this.isStarted) {
+			runIgnoringFailure(() -> checkReceivesEvictions(cache));
+		}
+		return EvictionBroadcastingCache.of(resolver, cache, this.coordinator);
+	}
+
+	void checkLater(CacheManager manager) {
+		this.uncheckedManagers.add(manager);
+	}
+
+	@Override
+	public void onApplicationEvent(ContextRefreshedEvent event) {
+		if (this.isStarted || event.getApplicationContext() == this.context) {
+			this.isStarted = true;
+			addNames();
+			runIgnoringFailure(this::check);
+		}
+	}
+
+	private static void runIgnoringFailure(Runnable check) {
+		try {
+			check.run();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Cannot check the caches of a cache manager", ex);
+		}
+	}
+
+	private void check() {
+		for (CacheManager manager = this.uncheckedManagers.poll(); manager != null; manager = this.uncheckedManagers
+			.poll()) {
+			this.names.stream().map(manager::getCache).filter(Objects::nonNull).forEach(this::checkReceivesEvictions);
+		}
+		List<CacheManager> managers = managers();
+		this.names.forEach((name) -> checkExists(name, managers));
+		managers.forEach(this::checkProxied);
+	}
+
+	private void checkExists(String name, List<CacheManager> managers) {
+		if (!this.completedChecks.add("exists " + name)) {
+			return;
+		}
+		List<String> existing = managers.stream()
+			.flatMap((manager) -> manager.getCacheNames().stream())
+			.sorted()
+			.toList();
+		// Most managers create caches on demand, and a manager without any caches is
+		// assumed to do so
+		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
+				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
+			logger
+				.warn("No CacheManager bean has the cache '{}' listed in 'membership.cache.evict'. Existing caches: {}."
+						+ " Unless a child context provides the cache, instances will keep stale values. Correct the name,"
+						+ " or add @EnableCaching and declare the cache's manager as a bean.", name, existing);
+		}
+	}
+
+	private void checkProxied(CacheManager manager) {
+		String type = ClassUtils.getUserClass(manager).getName();
+		if (!BroadcastingCacheManagerPostProcessor.isProxied(manager)
+				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
+				&& this.completedChecks.add("announces " + type)) {
+			logger.warn("Evictions from the cache manager {} may not reach other instances, because it was not"
+					+ " post-processed. To use it with 'membership.cache.evict', define it in a context with"
+					+ " auto-configuration, and make sure that no BeanPostProcessor depends on it.", type);
+		}
+	}
+
+	/**
+	 * Warns if remote evictions cannot reach a cache. They reach it if a manager bean has
+	 * a cache with the same native cache.
+	 */
+	private void checkReceivesEvictions(Cache cache) {
+		String name = cache.getName();
+		if (this.completedChecks.add("reached " + name)
+				&& managers().stream().noneMatch((manager) -> manages(manager, cache))) {
+			this.completedChecks.add("exists " + name);
+			logger.warn("The cache '{}' listed in 'membership.cache.evict' does not receive evictions from other"
+					+ " instances, because its CacheManager is not a bean. Add @Bean to the method that creates the manager.",
+					name);
+		}
+	}
+
+	private static boolean manages(CacheManager manager, Cache cache) {
+		Cache managed = manager.getCacheNames().contains(cache.getName()) ? manager.getCache(cache.getName()) : null;
+		return managed != null && managed.getNativeCache() == cache.getNativeCache();
+	}
+
+}

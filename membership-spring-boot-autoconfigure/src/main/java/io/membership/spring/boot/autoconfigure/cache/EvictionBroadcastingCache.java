@@ -1,0 +1,271 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import com.github.benmanes.caffeine.cache.Policy;
+import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.Eviction;
+import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CachePutOperation;
+import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.cache.support.NullValue;
+import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A {@link Cache} decorator that broadcasts evictions and replaced values, so that other
+ * instances evict their stale entries.
+ * <p>
+ * A {@link #put} either stores a loaded value, which is not broadcast, or replaces a
+ * value, which is. If the call comes from a cache annotation, the annotation decides.
+ * Otherwise a put is a replacement if it overwrites a different value, or if it runs in a
+ * read-write transaction without a preceding miss on the key.
+ */
+final class EvictionBroadcastingCache implements Cache {
+
+	private static final boolean CAFFEINE_PRESENT = ClassUtils.isPresent("com.github.benmanes.caffeine.cache.Cache",
+			EvictionBroadcastingCache.class.getClassLoader());
+
+	/**
+	 * How many stack frames to inspect: enough for this class, a few decorators and their
+	 * caller.
+	 */
+	private static final int MAX_STACK_FRAMES = 16;
+
+	/**
+	 * Limits the remembered misses, because a caller that keeps this object may look up
+	 * many keys without ever storing them.
+	 */
+	private static final int MAX_REMEMBERED_MISSES = 1000;
+
+	private final Object manager;
+
+	private final Cache target;
+
+	private final CacheEvictionCoordinator coordinator;
+
+	private final @Nullable CacheOperation operation;
+
+	private final Set<Object> missedKeys = ConcurrentHashMap.newKeySet(1);
+
+	private volatile boolean wasRead;
+
+	private EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator,
+			@Nullable CacheOperation operation) {
+		this.manager = manager;
+		this.target = target;
+		this.coordinator = coordinator;
+		this.operation = operation;
+	}
+
+	/** Decorates a manager's cache, unless it is already decorated. */
+	static EvictionBroadcastingCache of(Object manager, Cache cache, CacheEvictionCoordinator coordinator) {
+		return (cache instanceof EvictionBroadcastingCache decorated) ? decorated
+				: new EvictionBroadcastingCache(manager, cache, coordinator, null);
+	}
+
+	/** Returns a copy of this decorator for use by one annotated cache operation. */
+	EvictionBroadcastingCache forOperation(CacheOperation cacheOperation) {
+		return new EvictionBroadcastingCache(this.manager, this.target, this.coordinator, cacheOperation);
+	}
+
+	Cache target() {
+		return this.target;
+	}
+
+	/**
+	 * Evicts a key, or all entries if the key is {@code null}, without broadcasting and
+	 * without waiting for a slow load.
+	 */
+	void evictLocally(@Nullable Object key) {
+		this.coordinator.evictLocally(this.target, entries(key));
+	}
+
+	private EvictionTarget entries(@Nullable Object key) {
+		return new EvictionTarget(this.manager, getName(), key);
+	}
+
+	@Override
+	public String getName() {
+		return this.target.getName();
+	}
+
+	@Override
+	public Object getNativeCache() {
+		return this.target.getNativeCache();
+	}
+
+	private @Nullable Eviction pendingEviction(Object key) {
+		if (!this.wasRead) {
+			this.wasRead = true;
+		}
+		return this.coordinator.evictor().findOverdue(entries(key));
+	}
+
+	private <T> @Nullable T recordLookup(Object key, @Nullable T value) {
+		if (value == null && this.operation == null && this.coordinator.isCallerWriting()) {
+			if (this.missedKeys.size() >= MAX_REMEMBERED_MISSES) {
+				this.missedKeys.clear();
+			}
+			this.missedKeys.add(key);
+		}
+		return value;
+	}
+
+	@Override
+	public @Nullable ValueWrapper get(Object key) {
+		return recordLookup(key, (pendingEviction(key) != null) ? null : this.target.get(key));
+	}
+
+	@Override
+	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+		return recordLookup(key, (pendingEviction(key) != null) ? null : this.target.get(key, type));
+	}
+
+	@Override
+	public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
+		Eviction overdue = pendingEviction(key);
+		return (overdue != null) ? overdue.load(key, valueLoader) : this.target.get(key, valueLoader);
+	}
+
+	@Override
+	public @Nullable CompletableFuture<?> retrieve(Object key) {
+		return recordLookup(key, (pendingEviction(key) != null) ? null : this.target.retrieve(key));
+	}
+
+	@Override
+	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
+		return (pendingEviction(key) != null) ? valueLoader.get() : this.target.retrieve(key, valueLoader);
+	}
+
+	@Override
+	public void put(Object key, @Nullable Object value) {
+		if (this.operation instanceof CacheableOperation && pendingEviction(key) != null) {
+			// The pending eviction would hide the value, and the put would block on the
+			// same slow load
+			return;
+		}
+		boolean isReplacement = !this.coordinator.isBroadcastSuppressed() && isReplacement(key, value);
+		try {
+			this.coordinator.runWithoutBroadcast(() -> this.target.put(key, value));
+		}
+		finally {
+			if (isReplacement) {
+				this.coordinator.onReplaced(this.target, entries(key));
+			}
+		}
+	}
+
+	private boolean isReplacement(Object key, @Nullable Object value) {
+		return (this.operation != null) ? this.operation instanceof CachePutOperation
+				: (this.coordinator.isCallerWriting() && !this.missedKeys.remove(key)) || isPutOfAnotherAspect()
+						|| overwrites(key, value);
+	}
+
+	/**
+	 * Detects a {@code @CachePut} that does not go through
+	 * {@link OperationAwareCacheInterceptor}, for example with AspectJ. Such aspects do
+	 * not reveal their annotation, but a {@code @Cacheable} would have read the cache
+	 * before the put.
+	 */
+	private boolean isPutOfAnotherAspect() {
+		return !this.wasRead && StackWalker.getInstance()
+			.walk((frames) -> frames.limit(MAX_STACK_FRAMES)
+				.anyMatch((frame) -> frame.getClassName().equals(AbstractCacheInvoker.class.getName())
+						&& frame.getMethodName().equals("doPut")));
+	}
+
+	private boolean overwrites(Object key, @Nullable Object value) {
+		try {
+			ValueWrapper previous = CAFFEINE_PRESENT ? CaffeineQuietReader.get(this.target, key) : this.target.get(key);
+			return previous != null && !isCertainlyUnchanged(previous.get(), value);
+		}
+		catch (RuntimeException ex) {
+			// An entry that cannot be read is treated as a different value
+			return true;
+		}
+	}
+
+	/**
+	 * Trusts {@code equals} only for simple values and records. Entities may be equal by
+	 * ID alone, and the cached object itself may have been modified in place.
+	 */
+	private static boolean isCertainlyUnchanged(@Nullable Object previous, @Nullable Object value) {
+		return Objects.equals(previous, value) && (value == null || ClassUtils.isSimpleValueType(value.getClass())
+				|| (value.getClass().isRecord() && previous != value));
+	}
+
+	/** Never replaces a value, so nothing is broadcast. */
+	@Override
+	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+		return this.target.putIfAbsent(key, value);
+	}
+
+	@Override
+	public void evict(Object key) {
+		evictAndBroadcast(key, () -> {
+			this.target.evict(key);
+			return true;
+		});
+	}
+
+	@Override
+	public boolean evictIfPresent(Object key) {
+		return evictAndBroadcast(key, () -> this.target.evictIfPresent(key));
+	}
+
+	@Override
+	public void clear() {
+		evictAndBroadcast(null, () -> {
+			this.target.clear();
+			return true;
+		});
+	}
+
+	@Override
+	public boolean invalidate() {
+		return evictAndBroadcast(null, this.target::invalidate);
+	}
+
+	/**
+	 * Evicts locally and then broadcasts, even if the local eviction fails. An earlier
+	 * broadcast could make other instances reload the stale value from a shared cache
+	 * level.
+	 */
+	private boolean evictAndBroadcast(@Nullable Object key, BooleanSupplier eviction) {
+		try {
+			return eviction.getAsBoolean();
+		}
+		finally {
+			this.coordinator.onEvicted(this.target, entries(key));
+		}
+	}
+
+	/** Reads a Caffeine cache without triggering a load or recording a miss. */
+	private static final class CaffeineQuietReader {
+
+		private CaffeineQuietReader() {
+		}
+
+		@SuppressWarnings("unchecked") // Spring's caches accept keys of any type
+		static @Nullable ValueWrapper get(Cache cache, Object key) {
+			if (!(cache.getNativeCache() instanceof com.github.benmanes.caffeine.cache.Cache<?, ?> caffeine)) {
+				return cache.get(key);
+			}
+			Object stored = ((Policy<Object, ?>) caffeine.policy()).getIfPresentQuietly(key);
+			return (stored != null) ? new SimpleValueWrapper((stored instanceof NullValue) ? null : stored) : null;
+		}
+
+	}
+
+}

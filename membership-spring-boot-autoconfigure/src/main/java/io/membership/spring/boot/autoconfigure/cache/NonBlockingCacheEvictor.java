@@ -1,0 +1,254 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.cache.Cache;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Evicts cache entries with a bounded wait, for callers that must not block: the receiver
+ * of remote evictions and committing transactions.
+ * <p>
+ * In most caches, an eviction waits for a running load of the same key, and that load may
+ * hang. Each eviction therefore runs on a separate thread. If it does not finish in time,
+ * it becomes overdue, and its entries are hidden from readers until it finishes. A
+ * failing eviction does not affect other evictions. Thread-safe.
+ */
+final class NonBlockingCacheEvictor {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.cache.Evictor");
+
+	/** How long the caller waits before an eviction becomes overdue. */
+	private static final Duration CALLER_TIMEOUT = Duration.ofMillis(100);
+
+	/** How long an eviction may be overdue before a warning is logged. */
+	private static final Duration SLOW_EVICTION_THRESHOLD = Duration.ofSeconds(5);
+
+	/**
+	 * The maximum number of overdue evictions per cache, each of which holds a thread.
+	 * Beyond this limit, the whole cache is cleared, which takes one more thread.
+	 */
+	static final int MAX_OVERDUE = 8;
+
+	private final ExecutorService executor;
+
+	private final Function<Duration, Executor> delayedExecutor;
+
+	private final ClusterTracing tracing;
+
+	private final Map<EvictionTarget, Eviction> running = new HashMap<>();
+
+	private final Map<EvictionTarget, Eviction> overdue = new ConcurrentHashMap<>();
+
+	/** The caches whose last eviction failed and has been logged. */
+	private final Set<EvictionTarget> failingCaches = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * Creates an evictor, which starts threads on demand.
+	 * @param delayedExecutor returns an executor that runs tasks after the given delay
+	 */
+	NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterTracing tracing) {
+		CustomizableThreadFactory factory = new CustomizableThreadFactory("membership-cache-");
+		factory.setDaemon(true);
+		// After shutdown, a committing transaction runs its eviction on its own thread
+		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, SLOW_EVICTION_THRESHOLD.toSeconds(),
+				TimeUnit.SECONDS, new SynchronousQueue<>(), factory, (task, pool) -> task.run());
+		this.delayedExecutor = delayedExecutor;
+		this.tracing = tracing;
+	}
+
+	/**
+	 * Evicts entries and returns once they are removed or hidden.
+	 * @param removal removes the entries passed to it, which may be the whole cache
+	 */
+	void evict(EvictionTarget entries, Consumer<EvictionTarget> removal) {
+		Eviction eviction;
+		boolean isNew;
+		synchronized (this) {
+			EvictionTarget affected = (this.running.containsKey(entries) || isBelowOverdueLimit(entries.all()))
+					? entries : entries.all();
+			isNew = !this.running.containsKey(affected);
+			eviction = this.running.computeIfAbsent(affected, Eviction::new);
+			eviction.pendingRemoval = removal;
+			// Later readers must not share a load that started before this eviction
+			eviction.loads.clear();
+			if (this.overdue.containsKey(affected)) {
+				return;
+			}
+		}
+		if (isNew) {
+			start(eviction);
+		}
+		if (!eviction.await()) {
+			markOverdue(eviction);
+		}
+	}
+
+	private boolean isBelowOverdueLimit(EvictionTarget cache) {
+		return this.overdue.keySet().stream().map(EvictionTarget::all).filter(cache::equals).count() < MAX_OVERDUE;
+	}
+
+	private void start(Eviction eviction) {
+		try {
+			this.executor.execute(this.tracing.propagateContext(eviction));
+		}
+		catch (OutOfMemoryError ex) {
+			// No thread can be created, so evict on the calling thread
+			eviction.run();
+		}
+	}
+
+	private synchronized void markOverdue(Eviction eviction) {
+		if (eviction.done.getCount() > 0 && this.overdue.putIfAbsent(eviction.entries, eviction) == null) {
+			this.delayedExecutor.apply(SLOW_EVICTION_THRESHOLD).execute(eviction::warnIfStillBlocked);
+		}
+	}
+
+	/**
+	 * Returns the overdue eviction that covers an entry, or {@code null} if there is
+	 * none.
+	 */
+	@Nullable Eviction findOverdue(EvictionTarget entry) {
+		if (this.overdue.isEmpty()) {
+			return null;
+		}
+		Eviction wholeCache = this.overdue.get(entry.all());
+		return (wholeCache != null) ? wholeCache : this.overdue.get(entry);
+	}
+
+	/** Logs a failed eviction, only once per cache until an eviction succeeds again. */
+	void reportFailure(EvictionTarget entries, Throwable failure) {
+		this.tracing.recordError(failure);
+		if (this.failingCaches.add(entries.all())) {
+			logger.error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
+					entries.cache(), ClassUtils.getUserClass(entries.manager()).getName(), failure);
+		}
+	}
+
+	void close() {
+		this.executor.shutdown();
+	}
+
+	/**
+	 * Identifies one cache entry, or all entries of a cache if the key is {@code null}.
+	 * The cache is identified by name, because a manager may return a new object for the
+	 * same cache on each call.
+	 */
+	record EvictionTarget(Object manager, String cache, @Nullable Object key) {
+
+		EvictionTarget all() {
+			return new EvictionTarget(this.manager, this.cache, null);
+		}
+
+	}
+
+	/**
+	 * A running eviction. It repeats the removal if the same entries are evicted again
+	 * while it runs.
+	 */
+	final class Eviction implements Runnable {
+
+		private final EvictionTarget entries;
+
+		private final CountDownLatch done = new CountDownLatch(1);
+
+		private final Map<Object, FutureTask<?>> loads = new ConcurrentHashMap<>();
+
+		private @Nullable Consumer<EvictionTarget> pendingRemoval;
+
+		private Eviction(EvictionTarget entries) {
+			this.entries = entries;
+		}
+
+		@Override
+		public void run() {
+			for (Consumer<EvictionTarget> removal = takePendingRemoval(); removal != null; removal = takePendingRemoval()) {
+				try {
+					removal.accept(this.entries);
+					NonBlockingCacheEvictor.this.failingCaches.remove(this.entries.all());
+				}
+				catch (Throwable ex) {
+					reportFailure(this.entries, ex);
+				}
+			}
+		}
+
+		private @Nullable Consumer<EvictionTarget> takePendingRemoval() {
+			synchronized (NonBlockingCacheEvictor.this) {
+				Consumer<EvictionTarget> taken = this.pendingRemoval;
+				this.pendingRemoval = null;
+				if (taken == null) {
+					NonBlockingCacheEvictor.this.running.remove(this.entries);
+					NonBlockingCacheEvictor.this.overdue.remove(this.entries);
+					this.done.countDown();
+				}
+				return taken;
+			}
+		}
+
+		private boolean await() {
+			try {
+				return this.done.await(CALLER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				return false;
+			}
+		}
+
+		private void warnIfStillBlocked() {
+			if (this.done.getCount() > 0) {
+				logger.warn(
+						"A cache eviction is blocked, probably by a hanging load. Until it finishes, {}"
+								+ " bypasses the cache. Give the load a timeout: cache={}",
+						(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());
+			}
+		}
+
+		/**
+		 * Loads a hidden value, bypassing the cache. Concurrent callers share one load.
+		 */
+		@SuppressWarnings("unchecked") // a cache cannot check its value types
+		<T> @Nullable T load(Object key, Callable<T> loader) {
+			FutureTask<?> load = this.loads.computeIfAbsent(key, (missingKey) -> new FutureTask<>(loader));
+			try {
+				load.run();
+				return (T) load.get();
+			}
+			catch (ExecutionException ex) {
+				throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new Cache.ValueRetrievalException(key, loader, ex);
+			}
+			finally {
+				this.loads.remove(key, load);
+			}
+		}
+
+	}
+
+}

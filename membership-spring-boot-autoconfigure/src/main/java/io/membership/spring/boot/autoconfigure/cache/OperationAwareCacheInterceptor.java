@@ -1,0 +1,86 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.SimpleCacheResolver;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * A {@link CacheInterceptor} that passes the current cache operation to each
+ * {@link EvictionBroadcastingCache}. The cache cannot infer the operation, because
+ * {@code @Cacheable} and {@code @CachePut} both call {@code put}, on any thread and any
+ * number of times.
+ */
+@SuppressWarnings("serial")
+final class OperationAwareCacheInterceptor extends CacheInterceptor {
+
+	private final List<String> names;
+
+	private final SingletonSupplier<ClusteredCacheRegistry> registry;
+
+	private OperationAwareCacheInterceptor(CacheInterceptor original, List<String> names, BeanFactory beans) {
+		this.names = names;
+		this.registry = SingletonSupplier.of(() -> beans.getBean(ClusteredCacheRegistry.class));
+		configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
+		setCacheOperationSource(original.getCacheOperationSource());
+		setBeanFactory(beans);
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		super.afterSingletonsInstantiated();
+		ClusteredCacheRegistry caches = this.registry.obtain();
+		if (getCacheResolver() instanceof SimpleCacheResolver resolver
+				&& !BroadcastingCacheManagerPostProcessor.isProxied(resolver.getCacheManager())) {
+			caches.checkLater(resolver.getCacheManager());
+		}
+	}
+
+	@Override
+	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
+			CacheResolver resolver) {
+		List<Cache> caches = new ArrayList<>(super.getCaches(context, resolver));
+		caches.replaceAll((cache) -> this.names.contains(cache.getName())
+				? this.registry.obtain().decorate(resolver, cache).forOperation(context.getOperation()) : cache);
+		return caches;
+	}
+
+	/**
+	 * Replaces Spring's interceptor. It is {@link PriorityOrdered} because Spring creates
+	 * that interceptor before most post-processors.
+	 */
+	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
+
+		private final List<String> names;
+
+		private final BeanFactory beans;
+
+		PostProcessor(List<String> names, BeanFactory beans) {
+			this.names = names;
+			this.beans = beans;
+		}
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String beanName) {
+			return (bean.getClass() == CacheInterceptor.class)
+					? new OperationAwareCacheInterceptor((CacheInterceptor) bean, this.names, this.beans) : bean;
+		}
+
+		@Override
+		public int getOrder() {
+			return LOWEST_PRECEDENCE;
+		}
+
+	}
+
+}

@@ -1,0 +1,162 @@
+package io.membership.spring.boot.autoconfigure.dashboard;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.ViewDifference;
+import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
+import io.membership.spring.boot.exclusive.WorkStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the dashboard's read-only queries (locks, member list differences, owners and
+ * call shares) and returns the results as JSON.
+ */
+final class DashboardQueryHandler {
+
+	private static final int MAX_DIFFERENCES = 100;
+
+	private final Membership membership;
+
+	private final Iterable<ExclusiveWork> exclusive;
+
+	private final @Nullable TrafficShareReporter shares;
+
+	DashboardQueryHandler(Membership membership, Iterable<ExclusiveWork> exclusive,
+			@Nullable TrafficShareReporter shares) {
+		this.membership = membership;
+		this.exclusive = exclusive;
+		this.shares = shares;
+	}
+
+	/**
+	 * Describes each lock and its jobs, without a database query. The page polls this
+	 * instead of receiving runs from the feed, so the traffic does not depend on how
+	 * often jobs run.
+	 */
+	String exclusive() {
+		JsonWriter json = new JsonWriter();
+		return json
+			.object(() -> json.array("works",
+					() -> this.exclusive.forEach((work) -> work.status().forEach((one) -> addLock(json, one)))))
+			.toString();
+	}
+
+	private static void addLock(JsonWriter json, WorkStatus status) {
+		json.object(() -> {
+			json.field("work", status.work());
+			json.field("holder", status.holder());
+			json.field("epoch", status.epoch());
+			json.field("since", millis(status.since()));
+			json.field("reason", status.reason());
+			json.field("next", status.next());
+			json.field("waiting", status.waiting());
+			json.array("jobs", () -> status.jobs().forEach((job) -> addJob(json, job)));
+		});
+	}
+
+	private static void addJob(JsonWriter json, JobStatus job) {
+		json.object(() -> {
+			json.field("name", job.name());
+			json.field("schedule", job.schedule());
+			json.field("due", millis(job.due()));
+			json.field("overdue", job.overdue());
+			json.field("interrupted", job.interrupted());
+			json.field("requested", job.requested());
+			JobRun run = job.lastRun();
+			if (run != null) {
+				json.object("lastRun", () -> addRun(json, run));
+			}
+		});
+	}
+
+	private static void addRun(JsonWriter json, JobRun run) {
+		json.field("outcome", run.outcome());
+		json.field("reason", run.reason());
+		json.field("attempt", run.attempt());
+		json.field("holder", run.holder());
+		json.field("start", millis(run.start()));
+		json.field("end", millis(run.end()));
+	}
+
+	private static @Nullable Long millis(@Nullable Instant time) {
+		return (time != null) ? time.toEpochMilli() : null;
+	}
+
+	/**
+	 * Compares this node's member list with the list of another member.
+	 * @param member the URI of the other member
+	 */
+	CompletableFuture<String> differences(@Nullable String member) {
+		MemberUri uri = (member != null) ? MemberUri.tryParse(member) : null;
+		CompletableFuture<Optional<List<ViewDifference>>> answer = (uri != null) ? this.membership.compareWith(uri)
+				: CompletableFuture.completedFuture(Optional.empty());
+		return answer.thenApply(DashboardQueryHandler::describe);
+	}
+
+	private static String describe(Optional<List<ViewDifference>> answer) {
+		List<ViewDifference> all = answer.orElse(List.of());
+		JsonWriter json = new JsonWriter();
+		return json.object(() -> {
+			json.field("answered", answer.isPresent());
+			json.field("count", all.size());
+			json.array("differences", () -> all.stream().limit(MAX_DIFFERENCES).forEach((one) -> add(json, one)));
+		}).toString();
+	}
+
+	private static void add(JsonWriter json, ViewDifference difference) {
+		json.object(() -> {
+			json.field("uri", difference.uri().toString());
+			json.field("here", DashboardStateSerializer.name(difference.here()));
+			json.field("there", DashboardStateSerializer.name(difference.there()));
+			json.field("incarnationHere", difference.incarnationHere());
+			json.field("incarnationThere", difference.incarnationThere());
+		});
+	}
+
+	/**
+	 * Looks up the current owner of a job or key.
+	 * @param work the job name
+	 * @param key the key, or {@code null} for the owner of the whole job
+	 */
+	String owner(@Nullable String work, @Nullable String key) {
+		Optional<MemberUri> owner = (work != null)
+				? this.membership.owner(work, Objects.requireNonNullElse(key, Ownership.WHOLE)) : Optional.empty();
+		JsonWriter json = new JsonWriter();
+		return json.object(() -> json.field("owner", owner.map(MemberUri::toString).orElse(null))).toString();
+	}
+
+	/**
+	 * Returns each instance's share of the calls to a service. Uses the first service if
+	 * the requested one is unknown.
+	 */
+	CompletableFuture<String> callShares(@Nullable String requestedService) {
+		if (this.shares == null || !this.shares.isEnabled()) {
+			return CompletableFuture.completedFuture("{}");
+		}
+		List<String> services = this.shares.services();
+		String service = (requestedService != null && services.contains(requestedService)) ? requestedService
+				: services.stream().findFirst().orElse("");
+		JsonWriter json = new JsonWriter();
+		return this.shares.sharesOf(service).thenApply((portions) -> json.object(() -> {
+			json.array("services", () -> services.forEach(json::value));
+			json.field("service", service);
+			json.array("instances", () -> portions.forEach((one) -> json.object(() -> {
+				json.field("instance", one.instance());
+				json.field("calls", one.calls());
+				json.field("keys", one.keys());
+				json.field("reason", one.reason());
+			})));
+		}).toString());
+	}
+
+}

@@ -1,0 +1,55 @@
+package io.membership.spring.boot.autoconfigure.dashboard;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The read position of one dashboard client: returns the client's initial frame, then the
+ * frames of the shared {@link SseFrameBuffer}. Not thread-safe.
+ */
+final class FrameCursor {
+
+	private final SseFrameBuffer log;
+
+	private byte @Nullable [] initialFrame;
+
+	private long number;
+
+	private long lastReadNanos = System.nanoTime();
+
+	FrameCursor(SseFrameBuffer log, long number, byte[] initialFrame) {
+		this.log = log;
+		this.number = number;
+		this.initialFrame = initialFrame;
+	}
+
+	/** Returns the next frame to write, or {@code null} if no frame is available. */
+	byte @Nullable [] next() {
+		byte[] next = this.initialFrame;
+		if (next != null) {
+			this.initialFrame = null;
+		}
+		else {
+			next = this.log.after(this.number);
+			this.number += (next != null) ? 1 : 0;
+		}
+		if (next != null) {
+			this.lastReadNanos = System.nanoTime();
+		}
+		return next;
+	}
+
+	/** Returns whether the log has evicted frames that the client has not read. */
+	boolean hasMissedFrames() {
+		return !this.log.canResumeFrom(this.number);
+	}
+
+	/**
+	 * Returns the nanoseconds since the client last read a frame, or 0 if the client is
+	 * up to date.
+	 */
+	long stalledNanos() {
+		boolean upToDate = this.initialFrame == null && this.number == this.log.lastNumber();
+		return upToDate ? 0 : System.nanoTime() - this.lastReadNanos;
+	}
+
+}

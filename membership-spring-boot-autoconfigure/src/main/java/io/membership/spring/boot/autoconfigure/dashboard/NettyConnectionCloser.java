@@ -1,0 +1,60 @@
+package io.membership.spring.boot.autoconfigure.dashboard;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import reactor.netty.Connection;
+import reactor.netty.http.server.HttpServerResponse;
+
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
+
+/**
+ * Closes Reactor Netty connections whose client does not read the end of the response.
+ * Reactor Netty would otherwise wait indefinitely and block a graceful shutdown.
+ */
+final class NettyConnectionCloser {
+
+	private static final long CLOSE_TIMEOUT_SECONDS = 1;
+
+	private NettyConnectionCloser() {
+	}
+
+	/**
+	 * Closes the connection unless the client reads the rest of the completed response
+	 * within the timeout.
+	 */
+	static void closeAfterTimeout(ServerHttpResponse response) {
+		Object server = ServerHttpResponseDecorator.getNativeResponse(response);
+		if (server.getClass().getName().startsWith("reactor.netty.")) {
+			Netty.closeAfterTimeout(server);
+		}
+	}
+
+	/**
+	 * Isolates the Reactor Netty types, so that they are loaded only if Reactor Netty is
+	 * in use.
+	 */
+	private static final class Netty {
+
+		static void closeAfterTimeout(Object response) {
+			((HttpServerResponse) response).withConnection((connection) -> {
+				Future<?> unused = connection.channel()
+					.eventLoop()
+					.schedule(() -> closeUnlessEnded(connection), CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+			});
+		}
+
+		/**
+		 * Leaves the connection open if the response has ended, because keep-alive may
+		 * have reused it for another request.
+		 */
+		private static void closeUnlessEnded(Connection connection) {
+			if (!connection.isDisposed()) {
+				Future<?> unused = connection.channel().close();
+			}
+		}
+
+	}
+
+}

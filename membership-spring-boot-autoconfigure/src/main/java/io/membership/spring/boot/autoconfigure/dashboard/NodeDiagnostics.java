@@ -1,0 +1,40 @@
+package io.membership.spring.boot.autoconfigure.dashboard;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipState;
+import io.membership.Stranger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Diagnostics that show how reliable this node's member list is.
+ *
+ * @param agreeing the number of other members with the same member list
+ * @param differing the members with a different member list
+ * @param duplicateUri whether another process uses this node's URI
+ * @param unansweredFor how long this node has received no response, or {@code null} if it
+ * is not isolated
+ * @param strangers the non-members whose packets this node drops
+ * @param byTcp the members that this node reaches over TCP
+ */
+record NodeDiagnostics(int agreeing, List<MemberUri> differing, boolean duplicateUri, @Nullable Duration unansweredFor,
+		List<Stranger> strangers, List<MemberUri> byTcp) {
+
+	static NodeDiagnostics of(Membership membership) {
+		Map<MemberUri, Boolean> agreement = membership.agreement();
+		List<MemberUri> differing = agreement.entrySet()
+			.stream()
+			.filter((entry) -> !entry.getValue())
+			.map(Map.Entry::getKey)
+			.sorted()
+			.toList();
+		MembershipState state = membership.state();
+		return new NodeDiagnostics(agreement.size() - differing.size(), differing, state.duplicateUri(),
+				state.unansweredFor(), membership.strangers(), List.copyOf(membership.reachedByTcp()));
+	}
+
+}

@@ -1,0 +1,97 @@
+package io.membership.spring.boot.autoconfigure.event;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Consumer;
+
+import io.membership.spring.boot.event.RemoteEvent;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.core.Ordered;
+
+/**
+ * Sends cluster events to the other instances if they are published in an ancestor of the
+ * node's context.
+ * <p>
+ * Spring propagates every event up to the root context, where this listener is
+ * registered, but does not reveal where the event was published. Events that have already
+ * passed through a node's context are therefore remembered and skipped. That state is
+ * static, because several nodes can share one root context.
+ */
+final class AncestorContextEventForwarder implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
+
+	/**
+	 * Payloads that were already sent. The references are weak because an event never
+	 * reaches the root if a listener throws.
+	 */
+	private static final ThreadLocal<List<WeakReference<Object>>> sentPayloads = ThreadLocal
+		.withInitial(ArrayList::new);
+
+	private static final Set<ApplicationEvent> handledEvents = Collections
+		.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+	private final Consumer<PayloadApplicationEvent<?>> sender;
+
+	private @Nullable ConfigurableApplicationContext root;
+
+	AncestorContextEventForwarder(ApplicationContext context, Consumer<PayloadApplicationEvent<?>> sender) {
+		this.sender = sender;
+		for (ApplicationContext next = context
+			.getParent(); next instanceof ConfigurableApplicationContext ancestor; next = ancestor.getParent()) {
+			this.root = ancestor;
+		}
+	}
+
+	void start() {
+		if (this.root != null) {
+			this.root.addApplicationListener(this);
+		}
+	}
+
+	void stop() {
+		if (this.root != null) {
+			this.root.removeApplicationListener(this);
+		}
+	}
+
+	/**
+	 * Records that an event was already sent to the cluster, so that it is skipped when
+	 * it reaches the root context.
+	 */
+	void markAsSent(Object payload) {
+		if (this.root != null) {
+			sentPayloads.get().removeIf((reference) -> reference.refersTo(null));
+			sentPayloads.get().add(new WeakReference<>(payload));
+		}
+	}
+
+	@Override
+	public void onApplicationEvent(PayloadApplicationEvent<?> event) {
+		Object payload = event.getPayload();
+		if (!(event instanceof RemoteEvent) && ClusterEventTypeRegistry.annotation(payload.getClass()) != null
+				&& handledEvents.add(event)
+				&& !sentPayloads.get().removeIf((reference) -> reference.refersTo(payload))) {
+			this.sender.accept(event);
+		}
+	}
+
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+}

@@ -1,0 +1,140 @@
+package io.membership.spring.boot.autoconfigure.event;
+
+import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyTracker;
+import io.membership.spring.boot.event.RemoteEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.ApplicationListenerMethodAdapter;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Warns at startup about event listeners that will never receive events from other
+ * instances: listeners for event types that were not scanned, and transactional listeners
+ * without fallback execution.
+ */
+final class ClusterEventListenerValidator implements ApplicationListener<ContextRefreshedEvent> {
+
+	/**
+	 * Called reflectively because it is not public in every version of Spring Framework.
+	 */
+	static final Method GET_TARGET_METHOD = Objects
+		.requireNonNull(ReflectionUtils.findMethod(ApplicationListenerMethodAdapter.class, "getTargetMethod"));
+
+	private static final String TRANSACTIONAL_LISTENER = "org.springframework.transaction.event.TransactionalEventListener";
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.event.DeafListeners");
+
+	private final AbstractApplicationContext context;
+
+	private final ClusterEventTypeRegistry types;
+
+	private final Set<ApplicationContext> checkedContexts = Collections.newSetFromMap(new WeakHashMap<>());
+
+	ClusterEventListenerValidator(AbstractApplicationContext context, ClusterEventTypeRegistry types) {
+		this.context = context;
+		this.types = types;
+		ReflectionUtils.makeAccessible(GET_TARGET_METHOD);
+	}
+
+	/**
+	 * Checks the contexts that have started. Nothing is checked before the node's own
+	 * context is refreshed, because a child context may start before all listeners are
+	 * registered.
+	 */
+	@Override
+	public synchronized void onApplicationEvent(ContextRefreshedEvent event) {
+		if (event.getApplicationContext() != this.context && this.checkedContexts.isEmpty()) {
+			return;
+		}
+		List<AbstractApplicationContext> started = ContextHierarchyTracker.of(this.context)
+			.contexts()
+			.stream()
+			.filter((other) -> other.isActive() && this.checkedContexts.add(other))
+			.toList();
+		started.forEach(this.types::registerTypesOf);
+		for (AbstractApplicationContext other : started) {
+			for (ApplicationListener<?> listener : ContextHierarchyTracker.listeners(other)) {
+				check(listener, other);
+			}
+		}
+	}
+
+	private void check(ApplicationListener<?> listener, ApplicationContext owner) {
+		if (listener instanceof ApplicationListenerMethodAdapter adapter
+				&& ReflectionUtils.invokeMethod(GET_TARGET_METHOD, adapter) instanceof Method method) {
+			MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+			annotations.get(EventListener.class).getValue("classes", Class[].class).ifPresent((classes) -> {
+				for (Class<?> type : classes) {
+					checkTypeIsScanned(ResolvableType.forClass(type), owner);
+				}
+			});
+			if (method.getParameterCount() > 0) {
+				checkTypeIsScanned(ResolvableType.forMethodParameter(method, 0), owner);
+			}
+			MergedAnnotation<?> transactional = annotations.get(TRANSACTIONAL_LISTENER);
+			if (transactional.isPresent() && !transactional.getBoolean("fallbackExecution")
+					&& !transactional.getValue("phase").orElseThrow().toString().equals("AFTER_ROLLBACK")) {
+				checkTransactional(adapter);
+			}
+		}
+		else {
+			checkTypeIsScanned(ResolvableType.forClass(ApplicationListener.class, listener.getClass()).getGeneric(),
+					owner);
+		}
+	}
+
+	private void checkTypeIsScanned(ResolvableType listenedType, ApplicationContext owner) {
+		Class<?> type = listenedType.as(PayloadApplicationEvent.class).getGeneric().resolve(listenedType.toClass());
+		if (ClusterEventTypeRegistry.annotation(type) != null) {
+			this.types.name(type, owner);
+		}
+	}
+
+	/**
+	 * Warns about a transactional listener that Spring skips for remote events. This
+	 * library does not call it anyway, because an after-commit action often must run once
+	 * and not on every instance. Listeners for {@code Object} are not reported, because
+	 * they are not specific to cluster events.
+	 */
+	private void checkTransactional(ApplicationListenerMethodAdapter listener) {
+		List<String> missed = this.types.all()
+			.stream()
+			.filter((type) -> listener.supportsEventType(ResolvableType.forClassWithGenerics(RemoteEvent.class, type)))
+			.map(Class::getSimpleName)
+			.sorted()
+			.toList();
+		if (!missed.isEmpty() && !listener.supportsEventType(ResolvableType.forClass(Object.class))) {
+			logger
+				.warn("{} does not receive {} from other instances, because remote events arrive outside a transaction."
+						+ " Use @TransactionalEventListener(fallbackExecution = true). To replace @ApplicationModuleListener,"
+						+ " also add @Async and @Transactional(propagation = REQUIRES_NEW).", listener.getListenerId(),
+						missed);
+		}
+	}
+
+	/** Runs synchronously, so that an invalid event name fails the startup. */
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+}

@@ -1,0 +1,103 @@
+package io.membership.spring.boot.autoconfigure.event;
+
+import java.util.Map;
+
+import io.membership.Membership;
+import io.membership.PublishedEvent;
+import io.membership.spring.boot.autoconfigure.PayloadMapper;
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.event.ClusterEvent;
+import io.membership.spring.boot.event.RemoteEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.support.AbstractApplicationContext;
+
+/**
+ * Receives {@link ClusterEvent}s from other instances and publishes them locally as
+ * {@link RemoteEvent}s.
+ */
+final class ClusterEventReceiver extends PublishedEventReceiver {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.event.EventReceiver");
+
+	private final ObjectProvider<PayloadMapper> mapper;
+
+	private final AbstractApplicationContext context;
+
+	private final ClusterEventTypeRegistry types;
+
+	private final ClusterTracing tracing;
+
+	private final ContextHierarchyEventPublisher listeners;
+
+	ClusterEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
+			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterTracing tracing) {
+		super("membership-cluster-events", membership, tracing);
+		this.mapper = mapper;
+		this.context = context;
+		this.types = types;
+		this.tracing = tracing;
+		this.listeners = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
+				"A listener failed to handle an event from another instance", tracing::recordError);
+	}
+
+	@Override
+	protected boolean accepts(PublishedEvent event) {
+		ClusterEventName name = ClusterEventName.parse(event.name());
+		if (ClusterEventName.isReserved(event.name()) || !name.isAddressedTo(this.context.getEnvironment())) {
+			return false;
+		}
+		if (this.mapper.getIfAvailable() == null || this.types.get(name.name()) == null) {
+			logger.debug("Ignored an event that has no matching @ClusterEvent type: name={} origin={}", event.name(),
+					event.origin());
+			// Use a fixed tag, because remote senders control the names and could create
+			// unlimited meters
+			count("unknown", "unknown");
+			return false;
+		}
+		return true;
+	}
+
+	@Override
+	protected void receive(PublishedEvent event) {
+		String name = ClusterEventName.parse(event.name()).name();
+		Class<?> type = this.types.get(name);
+		Object payload = (type != null) ? deserialize(this.mapper.getObject(), event, type) : null;
+		if (payload != null) {
+			count(name, "heard");
+			this.listeners.publishEvent(new RemoteEvent<>(this.context, payload, event.origin()));
+		}
+	}
+
+	private @Nullable Object deserialize(PayloadMapper payloadMapper, PublishedEvent event, Class<?> type) {
+		Object value = event.value();
+		try {
+			return payloadMapper.read((value != null) ? value : Map.of(), type);
+		}
+		catch (RuntimeException ex) {
+			this.tracing.recordError(ex);
+			logger.warn(
+					"Cannot deserialize an event from another instance. Check that both instances use compatible"
+							+ " event classes: name={} origin={} type={}",
+					event.name(), event.origin(), type.getName(), ex);
+			count(ClusterEventName.parse(event.name()).name(), "unreadable");
+			return null;
+		}
+	}
+
+	@Override
+	public String toString() {
+		return this.listeners.toString();
+	}
+
+	private void count(String name, String outcome) {
+		ClusterEventSender.EVENT_COUNTER.increment(this.context.getBeanFactory(), name, outcome);
+	}
+
+}

@@ -1,0 +1,206 @@
+package io.membership.spring.boot.autoconfigure.event;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.membership.InvalidPayloadException;
+import io.membership.Membership;
+import io.membership.MembershipException;
+import io.membership.spring.boot.autoconfigure.PayloadMapper;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.event.ClusterEvent;
+import io.membership.spring.boot.event.RemoteEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.GenericApplicationListener;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Sends each locally published {@link ClusterEvent} to the other instances.
+ * <p>
+ * This listener runs before all others, so a rejected event has no local effect either.
+ * Spring may create it as soon as any event is published, so it resolves the node lazily.
+ */
+final class ClusterEventSender implements GenericApplicationListener, InitializingBean, DisposableBean {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.event.EventSender");
+
+	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cluster.events",
+			"Cluster events sent to or received from other instances", "event", "outcome");
+
+	private final ObjectProvider<Membership> membership;
+
+	private final ObjectProvider<PayloadMapper> mapper;
+
+	private final AbstractApplicationContext context;
+
+	private final ClusterEventTypeRegistry types;
+
+	private final ClusterTracing tracing;
+
+	private final AncestorContextEventForwarder ancestorForwarder;
+
+	ClusterEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
+			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterTracing tracing) {
+		this.membership = membership;
+		this.mapper = mapper;
+		this.context = context;
+		this.types = types;
+		this.tracing = tracing;
+		this.ancestorForwarder = new AncestorContextEventForwarder(context,
+				(event) -> serializeAndSend(event.getSource(), event.getPayload()));
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.ancestorForwarder.start();
+	}
+
+	@Override
+	public void destroy() {
+		this.ancestorForwarder.stop();
+	}
+
+	/**
+	 * Accepts events whose payload type is unresolvable. Their payload is checked when
+	 * they arrive.
+	 */
+	@Override
+	public boolean supportsEventType(ResolvableType eventType) {
+		Class<?> type = eventType.toClass();
+		if (PayloadApplicationEvent.class.isAssignableFrom(type)) {
+			type = eventType.as(PayloadApplicationEvent.class).getGeneric().resolve();
+		}
+		return type == null || ClusterEventTypeRegistry.annotation(type) != null;
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationEvent event) {
+		Object payload = (event instanceof PayloadApplicationEvent<?> wrapper) ? wrapper.getPayload() : event;
+		if (ClusterEventTypeRegistry.annotation(payload.getClass()) != null && !(event instanceof RemoteEvent)) {
+			serializeAndSend(event.getSource(), payload);
+			this.ancestorForwarder.markAsSent(payload);
+		}
+	}
+
+	private void serializeAndSend(Object source, Object payload) {
+		ClusterEventName name = this.types.name(payload.getClass(), this.context);
+		send(source, name, serialize(payload));
+	}
+
+	private Object serialize(Object payload) {
+		PayloadMapper payloadMapper = this.mapper.getIfAvailable();
+		if (payloadMapper == null) {
+			throw new IllegalStateException("@ClusterEvent requires Jackson. Add"
+					+ " org.springframework.boot:spring-boot-starter-jackson, and define only one JsonMapper bean.");
+		}
+		Object value = payloadMapper.toValue(payload);
+		if (value instanceof Map<?, ?> map && map.isEmpty() && !payload.getClass().isRecord()) {
+			ReflectionUtils.doWithFields(payload.getClass(), (field) -> {
+				if (isSilentlyOmitted(field) && field.trySetAccessible() && field.get(payload) != null) {
+					throw new IllegalStateException("Jackson writes the @ClusterEvent " + payload.getClass().getName()
+							+ " as {}, so other instances would not receive its field '" + field.getName()
+							+ "'. Make it a record, or add public getters.");
+				}
+			});
+		}
+		return value;
+	}
+
+	/**
+	 * Returns whether Jackson omits a field unintentionally: the field is not public, not
+	 * transient, and has no getter or Jackson annotation.
+	 */
+	private static boolean isSilentlyOmitted(Field field) {
+		String property = StringUtils.capitalize(field.getName());
+		return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT | Modifier.PUBLIC)) == 0
+				&& !field.isSynthetic()
+				&& Stream.of(field.getAnnotations())
+					.noneMatch((annotation) -> annotation.annotationType().getName().contains(".jackson."))
+				&& Stream.of("get", "is")
+					.noneMatch((prefix) -> ClassUtils.hasMethod(field.getDeclaringClass(), prefix + property));
+	}
+
+	private void send(Object source, ClusterEventName name, Object value) {
+		Membership node = this.membership.getObject();
+		if (CurrentTransaction.existsFor(source)) {
+			node.checkPublishable(name.toString(), value);
+			CurrentTransaction.afterCommit(source,
+					this.tracing.propagateContext(() -> publishCommitted(node, name, value)));
+			CurrentTransaction.ifOutcomeUnknown(() -> discard(name));
+		}
+		else {
+			publish(node, name, value);
+		}
+	}
+
+	/**
+	 * Drops an event whose commit has an unknown outcome. Unlike a cache eviction, an
+	 * event is harmful if the change that it reports did not happen.
+	 */
+	private void discard(ClusterEventName name) {
+		count(name, "refused");
+		logger.warn("An event was not sent to other instances, because the commit of its transaction failed."
+				+ " The database may still have committed the transaction: {}", name);
+	}
+
+	/** Publishes after the commit, when a failure can only be logged. */
+	private void publishCommitted(Membership node, ClusterEventName name, Object value) {
+		try {
+			publish(node, name, value);
+		}
+		catch (MembershipException | InvalidPayloadException ex) {
+			logger.error("Failed to send an event to other instances after its transaction committed: {}", name, ex);
+		}
+	}
+
+	/**
+	 * Publishes the event. If the node is not running, as during startup and shutdown,
+	 * the event stays local instead of failing.
+	 */
+	private void publish(Membership node, ClusterEventName name, Object value) {
+		try {
+			this.tracing.publish(node, name.toString(), value);
+			count(name, "told");
+		}
+		catch (MembershipException | InvalidPayloadException ex) {
+			count(name, "refused");
+			if (ex instanceof InvalidPayloadException || node.state().running()) {
+				throw ex;
+			}
+			logger.info("An event was delivered only locally, because the node is not running: {}", name);
+		}
+	}
+
+	private void count(ClusterEventName name, String outcome) {
+		EVENT_COUNTER.increment(this.context.getBeanFactory(), name.name(), outcome);
+	}
+
+	/** Runs synchronously, because the transaction is bound to the publishing thread. */
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+	@Override
+	public int getOrder() {
+		return Ordered.HIGHEST_PRECEDENCE;
+	}
+
+}

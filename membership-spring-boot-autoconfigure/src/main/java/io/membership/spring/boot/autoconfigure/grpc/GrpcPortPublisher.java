@@ -1,0 +1,62 @@
+package io.membership.spring.boot.autoconfigure.grpc;
+
+import java.util.Map;
+import java.util.Objects;
+
+import io.membership.InvalidPayloadException;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationListener;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
+
+/**
+ * Publishes the gRPC server's port in the instance metadata, unless the application has
+ * set that entry itself. With this entry, a gRPC server needs neither a web server nor
+ * {@code membership.discovery.port}.
+ * <p>
+ * The feature is opt-in because the entry takes space in the payload, and because callers
+ * would prefer it to a mapped port set with {@code membership.discovery.port}.
+ */
+final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEvent> {
+
+	/** The metadata key that other gRPC libraries for Spring Cloud use. */
+	static final String METADATA_KEY = "gRPC_port";
+
+	static final String PROPERTY = "membership.discovery.register-grpc-port";
+
+	private final MembershipServiceRegistry registry;
+
+	private final MembershipRegistration registration;
+
+	private volatile @Nullable String publishedPort;
+
+	GrpcPortPublisher(MembershipServiceRegistry registry, MembershipRegistration registration) {
+		this.registry = registry;
+		this.registration = registration;
+	}
+
+	@Override
+	public void onApplicationEvent(GrpcServerStartedEvent event) {
+		Map<String, String> metadata = this.registration.getMetadata();
+		// In-process servers and servers on Unix domain sockets have no port
+		if (event.getPort() <= 0 || !Objects.equals(metadata.get(METADATA_KEY), this.publishedPort)) {
+			return;
+		}
+		this.publishedPort = String.valueOf(event.getPort());
+		metadata.put(METADATA_KEY, this.publishedPort);
+		try {
+			if (!"UNKNOWN".equals(this.registry.<String>getStatus(this.registration))) {
+				this.registry.register(this.registration);
+			}
+		}
+		catch (InvalidPayloadException ex) {
+			metadata.put(METADATA_KEY, null);
+			throw new InvalidMembershipPropertyException(PROPERTY, true, String.valueOf(ex.getMessage()),
+					"Shorten the payload, or raise 'membership.max-packet-size' on all members.");
+		}
+	}
+
+}

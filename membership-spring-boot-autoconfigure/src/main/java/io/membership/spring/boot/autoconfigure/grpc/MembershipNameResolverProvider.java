@@ -1,0 +1,112 @@
+package io.membership.spring.boot.autoconfigure.grpc;
+
+import java.net.URI;
+import java.util.Objects;
+
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
+import io.membership.Membership;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.env.Environment;
+import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+
+/**
+ * Registers the {@code membership} target scheme with gRPC. All applications in a JVM
+ * share gRPC's resolver registry, so this class also tags each channel with the
+ * application that owns it.
+ *
+ * @param <T> the type of the channel builder
+ */
+final class MembershipNameResolverProvider<T extends ManagedChannelBuilder<T>> extends NameResolverProvider
+		implements GrpcChannelBuilderCustomizer<T>, InitializingBean, DisposableBean {
+
+	private static final String SCHEME = "membership";
+
+	private static final NameResolver.Args.Key<MembershipNameResolverProvider<?>> OWNER_KEY = NameResolver.Args.Key
+		.create(SCHEME);
+
+	private final Membership membership;
+
+	private final boolean includeSuspects;
+
+	private final Environment environment;
+
+	MembershipNameResolverProvider(Membership membership, boolean includeSuspects, Environment environment) {
+		this.membership = membership;
+		this.includeSuspects = includeSuspects;
+		this.environment = environment;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		NameResolverRegistry.getDefaultRegistry().register(this);
+	}
+
+	@Override
+	public void destroy() {
+		NameResolverRegistry.getDefaultRegistry().deregister(this);
+	}
+
+	/**
+	 * Enables round robin, because gRPC's default policy sends all calls to the first
+	 * server.
+	 */
+	@Override
+	public void customize(String channel, T builder) {
+		String target = Binder.get(this.environment)
+			.bind(ConfigurationPropertyName.adapt("spring.grpc.client.channel." + channel + ".target", '.'),
+					Bindable.of(String.class))
+			.orElseGet(() -> this.environment.resolvePlaceholders(channel));
+		if (target.startsWith(SCHEME + ":/")) {
+			builder.setNameResolverArg(OWNER_KEY, this).defaultLoadBalancingPolicy("round_robin");
+		}
+	}
+
+	@Override
+	public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+		if (!SCHEME.equals(target.getScheme())) {
+			return null;
+		}
+		if (target.isOpaque()) {
+			// A target such as membership:9090 refers to a host named "membership"
+			NameResolverRegistry registry = NameResolverRegistry.getDefaultRegistry();
+			return registry.asFactory()
+				.newNameResolver(URI.create(registry.getDefaultScheme() + ":///" + target), args);
+		}
+		String service = StringUtils.trimLeadingCharacter(target.getSchemeSpecificPart(), '/');
+		Assert.hasText(service,
+				() -> "The gRPC target " + target + " has no service ID. Use the form membership:///orders.");
+		MembershipNameResolverProvider<?> owner = Objects.requireNonNullElse(args.getArg(OWNER_KEY), this);
+		return new MembershipNameResolver(service, owner.membership, owner.includeSuspects, args);
+	}
+
+	@Override
+	public String getDefaultScheme() {
+		return SCHEME;
+	}
+
+	@Override
+	protected boolean isAvailable() {
+		return true;
+	}
+
+	/**
+	 * Returns the lowest priority, so that this provider is not used for targets without
+	 * a scheme.
+	 */
+	@Override
+	protected int priority() {
+		return 0;
+	}
+
+}

@@ -1,0 +1,311 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.MembershipObserver;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.ApplicationEventMulticaster;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.ResolvableType;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ErrorHandler;
+import org.springframework.util.StringUtils;
+
+/**
+ * Publishes events to the listeners of all {@linkplain ContextHierarchyTracker
+ * application contexts that share a node}. Events are published one at a time, and each
+ * listener receives an event once. A listener that throws does not prevent delivery to
+ * the other listeners. A context that starts later first receives a replay of the current
+ * state.
+ * <p>
+ * This class is thread-safe, and {@link #toString()} names the listener that is currently
+ * running.
+ */
+public final class ContextHierarchyEventPublisher implements MembershipListener, ApplicationEventPublisher {
+
+	private final AbstractApplicationContext context;
+
+	private final ContextHierarchyTracker hierarchy;
+
+	private final ErrorHandler errorHandler;
+
+	private final Map<AbstractApplicationContext, ContextMulticaster> multicasters = new LinkedHashMap<>();
+
+	/**
+	 * The events to replay to contexts that start later, keyed by member URI or by event
+	 * class.
+	 */
+	private final Map<Object, Object> replayEvents = Collections.synchronizedMap(new LinkedHashMap<>());
+
+	private final Runnable replayTask;
+
+	private volatile @Nullable ApplicationListener<?> currentListener;
+
+	/**
+	 * Creates a publisher.
+	 * @param context the context that contains the node
+	 * @param errorHandler the handler for exceptions that listeners throw
+	 */
+	public ContextHierarchyEventPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
+		// Replay on a new thread, so that a starting context never waits for a listener
+		this(context, errorHandler,
+				(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-context-events").start());
+	}
+
+	/**
+	 * Creates a publisher that replays the state on the given executor.
+	 * @param context the context that contains the node
+	 * @param errorHandler the handler for exceptions that listeners throw
+	 * @param replayExecutor the executor that replays the current state to contexts that
+	 * start later
+	 */
+	public ContextHierarchyEventPublisher(AbstractApplicationContext context, ErrorHandler errorHandler,
+			Executor replayExecutor) {
+		this.replayTask = () -> replayExecutor.execute(this::replayState);
+		this.context = context;
+		this.hierarchy = ContextHierarchyTracker.of(context);
+		this.errorHandler = errorHandler;
+	}
+
+	/** Returns a publisher that logs and counts the exceptions that listeners throw. */
+	public static ContextHierarchyEventPublisher withErrorLogging(AbstractApplicationContext context, Logger logger,
+			String message) {
+		return withErrorLogging(context, logger, message, (failure) -> {
+		});
+	}
+
+	/**
+	 * Returns a publisher that logs and counts the exceptions that listeners throw, and
+	 * also passes them to an additional handler.
+	 */
+	public static ContextHierarchyEventPublisher withErrorLogging(AbstractApplicationContext context, Logger logger,
+			String message, ErrorHandler additionalHandler) {
+		return new ContextHierarchyEventPublisher(context, (failure) -> {
+			additionalHandler.handleError(failure);
+			logger.error(message, failure);
+			if (context.isActive()) {
+				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);
+			}
+		});
+	}
+
+	/**
+	 * Publishes a membership event and records the member's state for replay. The
+	 * replayed event has no previous status, because every member is new to a context
+	 * that starts later.
+	 */
+	@Override
+	public synchronized void onEvent(MembershipEvent event) {
+		this.hierarchy.onDescendantStarted(this.replayTask);
+		replayState();
+		MemberUri uri = event.member().uri();
+		if (event instanceof MemberRemovedEvent) {
+			this.replayEvents.remove(uri);
+		}
+		else {
+			MembershipEvent cause = (!(event instanceof MemberStatusChangedEvent)
+					&& this.replayEvents.get(uri) instanceof MembershipEvent earlier) ? earlier : event;
+			this.replayEvents.put(uri, new MemberStatusChangedEvent(event.member(), null, cause.evidence()));
+		}
+		deliverToAll(event);
+	}
+
+	@Override
+	public synchronized void publishEvent(Object event) {
+		replayState();
+		deliverToAll(event);
+	}
+
+	/**
+	 * Publishes an event that describes the current state, and keeps it for replay to
+	 * contexts that start later.
+	 * @param event the event, which replaces an earlier event of the same class
+	 */
+	public synchronized void publishState(Object event) {
+		this.hierarchy.onDescendantStarted(this.replayTask);
+		replayState();
+		this.replayEvents.put(event.getClass(), event);
+		deliverToAll(event);
+	}
+
+	/**
+	 * Detaches a descendant context that is closing, and returns a publisher for its
+	 * final events.
+	 * @param closing the descendant context
+	 * @return a publisher that reaches only the listeners that no remaining context has
+	 */
+	public synchronized ApplicationEventPublisher detach(AbstractApplicationContext closing) {
+		this.multicasters.remove(closing);
+		ContextMulticaster multicaster = new ContextMulticaster(closing);
+		List<AbstractApplicationContext> remainingContexts = List.copyOf(this.multicasters.keySet());
+		return (event) -> {
+			Set<Object> notified = newIdentitySet();
+			remainingContexts.forEach((other) -> notified.addAll(ContextHierarchyTracker.listeners(other)));
+			multicaster.deliver(event, notified);
+		};
+	}
+
+	/**
+	 * Discards the recorded state, so that it is not replayed to contexts that start
+	 * later.
+	 */
+	public void clearState() {
+		this.replayEvents.clear();
+	}
+
+	private void deliverToAll(Object event) {
+		Set<Object> notified = newIdentitySet();
+		List.copyOf(this.multicasters.values()).forEach((multicaster) -> multicaster.deliver(event, notified));
+	}
+
+	/**
+	 * Drops closed contexts, and replays the current state to contexts that have started
+	 * since the last call.
+	 */
+	private synchronized void replayState() {
+		List<AbstractApplicationContext> contexts = this.hierarchy.contexts();
+		this.multicasters.keySet().retainAll(contexts);
+		for (AbstractApplicationContext other : contexts) {
+			if (!this.multicasters.containsKey(other)) {
+				replayState(other);
+			}
+		}
+	}
+
+	private void replayState(AbstractApplicationContext newContext) {
+		Set<Object> existingListeners = newIdentitySet();
+		this.multicasters.keySet()
+			.forEach((other) -> existingListeners.addAll(ContextHierarchyTracker.listeners(other)));
+		ContextMulticaster multicaster = new ContextMulticaster(newContext);
+		this.multicasters.put(newContext, multicaster);
+		for (Object event : this.replayEvents.values().toArray()) {
+			Set<Object> notified = newIdentitySet();
+			notified.addAll(existingListeners);
+			multicaster.deliver(event, notified);
+		}
+	}
+
+	private static Set<Object> newIdentitySet() {
+		return Collections.newSetFromMap(new IdentityHashMap<>());
+	}
+
+	@Override
+	public String toString() {
+		ApplicationListener<?> listener = this.currentListener;
+		if (listener == null) {
+			return "listeners of " + this.context.getId();
+		}
+		String id = (listener instanceof SmartApplicationListener smart) ? smart.getListenerId() : "";
+		return StringUtils.hasText(id) ? id : ClassUtils.getUserClass(listener).getName();
+	}
+
+	/**
+	 * Delivers events to the listeners of one context. The context's own multicaster
+	 * stops at the first exception, and giving it an error handler would affect every
+	 * application event. The same listeners are therefore registered with this second
+	 * multicaster.
+	 */
+	private final class ContextMulticaster extends SimpleApplicationEventMulticaster {
+
+		private final AbstractApplicationContext owner;
+
+		private @Nullable List<ApplicationListener<?>> registeredListeners;
+
+		ContextMulticaster(AbstractApplicationContext owner) {
+			this.owner = owner;
+			setErrorHandler(ContextHierarchyEventPublisher.this.errorHandler);
+		}
+
+		/**
+		 * Delivers an event to the listeners of this context.
+		 * @param notified the listeners that have already received the event, because one
+		 * listener may be registered in several contexts
+		 */
+		void deliver(Object event, Set<Object> notified) {
+			try {
+				if (this.owner.isActive()) {
+					multicast((event instanceof ApplicationEvent published) ? published
+							: new PayloadApplicationEvent<>(this.owner, event), notified);
+				}
+			}
+			catch (Throwable ex) {
+				ContextHierarchyEventPublisher.this.errorHandler.handleError(ex);
+			}
+			finally {
+				ContextHierarchyEventPublisher.this.currentListener = null;
+			}
+		}
+
+		private void multicast(ApplicationEvent event, Set<Object> notified) {
+			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
+			if (this.owner.containsBeanDefinition(name) && !canBypass(this.owner.getBean(name), event)) {
+				// The default multicaster has no bean definition, so the application
+				// defined this multicaster
+				this.owner.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
+				return;
+			}
+			for (ApplicationListener<?> listener : listeners(event)) {
+				// An earlier listener may have closed the context and destroyed this
+				// listener's bean
+				if (this.owner.isActive() && notified.add(listener)) {
+					ContextHierarchyEventPublisher.this.currentListener = listener;
+					invokeListener(listener, event);
+				}
+			}
+		}
+
+		/**
+		 * Returns whether the application's multicaster can be bypassed. Spring
+		 * Modulith's multicaster accepts no error handler, and it differs from the
+		 * default multicaster only if a listener is transactional.
+		 */
+		private boolean canBypass(Object multicaster, ApplicationEvent event) {
+			return multicaster.getClass().getSimpleName().equals("PersistentApplicationEventMulticaster")
+					&& listeners(event).stream()
+						.noneMatch((listener) -> listener instanceof TransactionalApplicationListener);
+		}
+
+		private Collection<ApplicationListener<?>> listeners(ApplicationEvent event) {
+			syncListeners();
+			return getApplicationListeners(event, ResolvableType.forInstance(event));
+		}
+
+		private void syncListeners() {
+			List<ApplicationListener<?>> current = ContextHierarchyTracker.listeners(this.owner);
+			if (current.equals(this.registeredListeners)) {
+				return;
+			}
+			setBeanFactory(this.owner.getBeanFactory());
+			removeAllListeners();
+			current.forEach(this::addApplicationListener);
+			// Add the listeners that are created on demand: lazy beans and prototypes
+			for (String name : this.owner.getBeanNamesForType(ApplicationListener.class, true, false)) {
+				addApplicationListenerBean(name);
+			}
+			this.registeredListeners = current;
+		}
+
+	}
+
+}

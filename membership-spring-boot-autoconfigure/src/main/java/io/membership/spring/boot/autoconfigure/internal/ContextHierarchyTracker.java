@@ -1,0 +1,129 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+import io.membership.Membership;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.Ordered;
+
+/**
+ * Tracks the application contexts that share one node: the context that contains the
+ * node, its ancestors, and its started descendants that have no node of their own. A
+ * Spring context has no references to its children, so this class discovers them through
+ * the events that they propagate to their parent. Thread-safe.
+ */
+public final class ContextHierarchyTracker implements ApplicationListener<ApplicationContextEvent>, Ordered {
+
+	private final AbstractApplicationContext context;
+
+	private final Set<AbstractApplicationContext> descendants = new CopyOnWriteArraySet<>();
+
+	private final Set<Runnable> onDescendantStarted = new CopyOnWriteArraySet<>();
+
+	private ContextHierarchyTracker(AbstractApplicationContext context) {
+		this.context = context;
+	}
+
+	/**
+	 * Returns the tracker of a context, creating it on the first call. The tracker knows
+	 * only the descendants that start after that call.
+	 */
+	public static synchronized ContextHierarchyTracker of(AbstractApplicationContext context) {
+		for (ApplicationListener<?> listener : listeners(context)) {
+			if (listener instanceof ContextHierarchyTracker tree && tree.context == context) {
+				return tree;
+			}
+		}
+		ContextHierarchyTracker tree = new ContextHierarchyTracker(context);
+		context.addApplicationListener(tree);
+		return tree;
+	}
+
+	/**
+	 * Returns a copy of a context's listeners. The context exposes its listener set
+	 * without a lock, so the copy is retried if another thread modifies the set.
+	 */
+	public static List<ApplicationListener<?>> listeners(AbstractApplicationContext context) {
+		while (true) {
+			try {
+				List<ApplicationListener<?>> copy = new ArrayList<>();
+				for (ApplicationListener<?> listener : context.getApplicationListeners()) {
+					copy.add(listener);
+				}
+				return copy;
+			}
+			catch (ConcurrentModificationException ex) {
+				Thread.onSpinWait();
+			}
+		}
+	}
+
+	public List<AbstractApplicationContext> contexts() {
+		List<AbstractApplicationContext> all = new ArrayList<>();
+		for (ApplicationContext next = this.context; next instanceof AbstractApplicationContext ancestor; next = ancestor
+			.getParent()) {
+			all.add(ancestor);
+		}
+		all.addAll(this.descendants);
+		return all;
+	}
+
+	/**
+	 * Registers a callback that runs whenever a descendant has started, on the thread
+	 * that starts the descendant.
+	 */
+	void onDescendantStarted(Runnable task) {
+		this.onDescendantStarted.add(task);
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationContextEvent event) {
+		if (!(event.getApplicationContext() instanceof AbstractApplicationContext other) || other == this.context) {
+			return;
+		}
+		if (event instanceof ContextClosedEvent) {
+			this.descendants.remove(other);
+		}
+		else if (event instanceof ContextRefreshedEvent && sharesNode(other) && this.descendants.add(other)) {
+			this.onDescendantStarted.forEach(Runnable::run);
+		}
+	}
+
+	private boolean sharesNode(@Nullable ApplicationContext other) {
+		if (!(other instanceof ConfigurableApplicationContext running) || !running.isActive()) {
+			return false;
+		}
+		// Compare bean factories, because in tests the parent may be a proxy of the
+		// context
+		return running.getBeanFactory() == this.context.getBeanFactory()
+				|| (running.getBeanNamesForType(Membership.class, true, false).length == 0
+						&& sharesNode(running.getParent()));
+	}
+
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+	/**
+	 * Runs first, because other listeners of the same event may query
+	 * {@link #contexts()}.
+	 */
+	@Override
+	public int getOrder() {
+		return Ordered.HIGHEST_PRECEDENCE;
+	}
+
+}

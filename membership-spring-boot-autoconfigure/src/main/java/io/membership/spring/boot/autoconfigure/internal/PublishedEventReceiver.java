@@ -1,0 +1,87 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import io.membership.Membership;
+import io.membership.PublishedEvent;
+import io.membership.PublishedEventListener;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanClassLoaderAware;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Base class for beans that receive the events that other members publish. Each receiver
+ * has a dedicated thread, so a slow receiver does not delay other receivers.
+ */
+public abstract class PublishedEventReceiver
+		implements PublishedEventListener, BeanClassLoaderAware, InitializingBean, DisposableBean {
+
+	private final String threadName;
+
+	private final Membership membership;
+
+	private final ClusterTracing tracing;
+
+	private volatile @Nullable ClassLoader classLoader;
+
+	protected PublishedEventReceiver(String threadName, Membership membership, ClusterTracing tracing) {
+		this.threadName = threadName;
+		this.membership = membership;
+		this.tracing = tracing;
+	}
+
+	/**
+	 * Returns whether this receiver handles the event. Accept only names that the
+	 * application knows, because the name becomes an observation tag.
+	 */
+	protected abstract boolean accepts(PublishedEvent event);
+
+	/** Handles an accepted event. The method runs within the publisher's trace. */
+	protected abstract void receive(PublishedEvent event);
+
+	/**
+	 * Stores the class loader that becomes the context class loader during delivery, so
+	 * that listeners can load application classes.
+	 */
+	@Override
+	public void setBeanClassLoader(ClassLoader classLoader) {
+		this.classLoader = classLoader;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.membership.addPublishedEventListener(this);
+	}
+
+	@Override
+	public String threadName() {
+		return this.threadName;
+	}
+
+	@Override
+	public void onPublished(PublishedEvent event) {
+		ClassLoader previousClassLoader = ClassUtils.overrideThreadContextClassLoader(this.classLoader);
+		try {
+			if (accepts(event)) {
+				this.tracing.process(event, this::receive);
+			}
+		}
+		finally {
+			if (previousClassLoader != null) {
+				Thread.currentThread().setContextClassLoader(previousClassLoader);
+			}
+		}
+	}
+
+	/**
+	 * Removes the receiver without waiting for a running delivery, because that delivery
+	 * may be the caller that is closing the application.
+	 */
+	@Override
+	public void destroy() {
+		this.membership.removePublishedEventListener(this);
+	}
+
+}

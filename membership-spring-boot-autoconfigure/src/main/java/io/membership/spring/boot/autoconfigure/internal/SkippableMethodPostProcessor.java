@@ -1,0 +1,134 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Base class for bean post-processors that proxy methods with an annotation such as
+ * {@code OwnerOnly} or {@code Exclusive}, so that a call can be skipped on instances that
+ * are not responsible for the job.
+ *
+ * @param <A> the annotation type
+ */
+@SuppressWarnings("serial")
+public abstract class SkippableMethodPostProcessor<A extends Annotation>
+		extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+
+	private final Class<A> type;
+
+	private final Function<A, String> nameExtractor;
+
+	private @Nullable ConfigurableBeanFactory placeholderResolver;
+
+	protected SkippableMethodPostProcessor(Class<A> type, Function<A, String> nameExtractor) {
+		this.type = type;
+		this.nameExtractor = nameExtractor;
+	}
+
+	protected final void setInterceptor(MethodInterceptor interceptor) {
+		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, this.type, true), interceptor);
+		// Run before the advice for transactions and asynchronous execution
+		setBeforeExistingAdvisors(true);
+		// Run before the post-processor for @Scheduled, which must see the proxy
+		setOrder(Ordered.LOWEST_PRECEDENCE - 1);
+	}
+
+	/** Called once for each annotated method of a newly initialized bean. */
+	protected abstract void onAnnotatedMethod(Method method, Object proxy, String beanName);
+
+	@Override
+	public void setBeanFactory(BeanFactory beanFactory) {
+		super.setBeanFactory(beanFactory);
+		this.placeholderResolver = (beanFactory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Class<?> target = AopUtils.getTargetClass(bean);
+		Set<Method> methods = isEligible(target) ? findAnnotatedMethods(target, this.type) : Set.of();
+		methods.forEach(this::validate);
+		Object proxy = super.postProcessAfterInitialization(bean, beanName);
+		methods.forEach((method) -> onAnnotatedMethod(method, proxy, beanName));
+		return proxy;
+	}
+
+	/** Returns the names of the beans that have a method with the given annotation. */
+	public static List<String> beanNamesWithAnnotatedMethods(ApplicationContext context,
+			Class<? extends Annotation> annotation) {
+		return Stream.of(context.getBeanDefinitionNames()).filter((name) -> {
+			Class<?> type = context.getType(name, false);
+			return type != null && !type.getName().startsWith("org.springframework.")
+					&& !findAnnotatedMethods(type, annotation).isEmpty();
+		}).toList();
+	}
+
+	private static Set<Method> findAnnotatedMethods(Class<?> target, Class<? extends Annotation> annotation) {
+		return MethodIntrospector.selectMethods(target,
+				(ReflectionUtils.MethodFilter) (method) -> AnnotatedElementUtils.hasAnnotation(method, annotation));
+	}
+
+	/** Returns the implementation of the invoked method in the target class. */
+	public static Method method(MethodInvocation invocation) {
+		Object target = invocation.getThis();
+		return AopUtils.getMostSpecificMethod(invocation.getMethod(), (target != null) ? target.getClass() : null);
+	}
+
+	protected final A annotation(Method method) {
+		return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, this.type));
+	}
+
+	/**
+	 * Rejects a method that the proxy cannot intercept, which would run on every
+	 * instance, and a method whose calls cannot be skipped.
+	 */
+	private void validate(Method method) {
+		String reason = Modifier.isFinal(method.getModifiers()) ? "is final" : Modifier.isPrivate(method
+			.getModifiers()) ? "is private" : Modifier.isStatic(method.getModifiers())
+					? "is static"
+					: (method.getReturnType().isPrimitive() && method.getReturnType() != void.class)
+							? "returns a primitive, so a skipped call would have no value to return"
+							: KotlinDetector.isSuspendingFunction(method) ? "is a Kotlin suspending function" : null;
+		if (reason != null) {
+			throw new IllegalStateException("@" + this.type.getSimpleName() + " has no effect on " + method
+					+ ", because it " + reason + ". Use an overridable method that returns void.");
+		}
+	}
+
+	/**
+	 * Returns the name that the method's annotation declares, with placeholders resolved.
+	 */
+	protected final String name(Method method) {
+		String name = this.nameExtractor.apply(annotation(method));
+		String resolved = (this.placeholderResolver != null) ? this.placeholderResolver.resolveEmbeddedValue(name)
+				: name;
+		if (resolved == null || resolved.isBlank()) {
+			throw new IllegalStateException(
+					"@" + this.type.getSimpleName() + " on " + method + " needs a name that is not blank");
+		}
+		return resolved;
+	}
+
+}

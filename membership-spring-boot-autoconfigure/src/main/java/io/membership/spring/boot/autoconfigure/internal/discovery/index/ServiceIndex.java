@@ -1,0 +1,111 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.index;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * An in-memory index of service instances by service ID. Readers never block and always
+ * see a consistent snapshot. Thread-safe.
+ */
+public final class ServiceIndex {
+
+	private final Map<MemberUri, ServiceInstance> instances = new HashMap<>();
+
+	/** The same instances, grouped by service ID and sorted by member URI. */
+	private final Map<String, SortedMap<MemberUri, ServiceInstance>> byService = new HashMap<>();
+
+	/**
+	 * The immutable snapshot for readers. Instances are sorted so that round robin keeps
+	 * a stable order across changes.
+	 */
+	private volatile Snapshot snapshot = new Snapshot(Map.of());
+
+	/** Returns the sorted IDs of all services that have an instance. */
+	List<String> services() {
+		return List.copyOf(this.snapshot.services().keySet());
+	}
+
+	/**
+	 * Returns the sorted instances of a service. If no ID matches exactly, the ID is
+	 * matched case-insensitively.
+	 */
+	public List<ServiceInstance> instances(String service) {
+		Snapshot current = this.snapshot;
+		List<ServiceInstance> instances = current.services().get(service);
+		return (instances != null) ? instances : current.ignoringCase().getOrDefault(service, List.of());
+	}
+
+	/**
+	 * Adds, replaces or removes the instance of one member.
+	 * @param uri the member
+	 * @param instance the member's instance, or {@code null} to remove it
+	 * @return the IDs of the services that changed
+	 */
+	public synchronized Set<String> update(MemberUri uri, @Nullable ServiceInstance instance) {
+		return updateAll(Collections.singletonMap(uri, instance));
+	}
+
+	/**
+	 * Replaces the contents of the index.
+	 * @param newInstances the instances by member
+	 * @return the IDs of the services that changed
+	 */
+	synchronized Set<String> replaceAll(Map<MemberUri, ? extends ServiceInstance> newInstances) {
+		Map<MemberUri, @Nullable ServiceInstance> changes = new HashMap<>(newInstances);
+		this.instances.keySet().forEach((uri) -> changes.putIfAbsent(uri, null));
+		return updateAll(changes);
+	}
+
+	private Set<String> updateAll(Map<MemberUri, ? extends @Nullable ServiceInstance> changes) {
+		Set<String> changed = new TreeSet<>();
+		changes.forEach((uri, instance) -> {
+			ServiceInstance previous = (instance != null) ? this.instances.put(uri, instance)
+					: this.instances.remove(uri);
+			if (previous != null && !previous.equals(instance)) {
+				group(previous.getServiceId()).remove(uri);
+				changed.add(previous.getServiceId());
+			}
+			if (instance != null && !instance.equals(previous)) {
+				group(instance.getServiceId()).put(uri, instance);
+				changed.add(instance.getServiceId());
+			}
+		});
+		if (!changed.isEmpty()) {
+			Map<String, List<ServiceInstance>> updated = new TreeMap<>(this.snapshot.services());
+			changed.forEach((service) -> updated.put(service, List.copyOf(group(service).values())));
+			updated.values().removeIf(List::isEmpty);
+			this.byService.values().removeIf(Map::isEmpty);
+			this.snapshot = new Snapshot(updated);
+		}
+		return changed;
+	}
+
+	private SortedMap<MemberUri, ServiceInstance> group(String service) {
+		return this.byService.computeIfAbsent(service, (id) -> new TreeMap<>());
+	}
+
+	/** The instances by service ID, with an exact and a case-insensitive map. */
+	private record Snapshot(Map<String, List<ServiceInstance>> services,
+			Map<String, List<ServiceInstance>> ignoringCase) {
+
+		Snapshot(Map<String, List<ServiceInstance>> services) {
+			this(services, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
+			services.forEach((service, instances) -> this.ignoringCase.merge(service, instances,
+					(first, second) -> Stream.concat(first.stream(), second.stream()).toList()));
+		}
+
+	}
+
+}

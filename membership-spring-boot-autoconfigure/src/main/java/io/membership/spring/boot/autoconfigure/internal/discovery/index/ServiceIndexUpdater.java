@@ -1,0 +1,174 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.index;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.Subscription;
+import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * Keeps the {@link ServiceIndex} in sync with the member list and notifies the
+ * {@link ServiceChangeListener}s. The index is updated before the application's own
+ * membership listeners run, so those listeners see the new state and cannot delay the
+ * update.
+ * <p>
+ * Each update reads the current member list instead of the event's data, so delayed or
+ * merged events do no harm. When the node is about to leave, the index is frozen so that
+ * requests still in progress can find other services.
+ */
+public final class ServiceIndexUpdater extends NodeAdjacentLifecycle
+		implements MembershipListener, InitializingBean, DisposableBean {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.discovery.ServiceIndexUpdater");
+
+	private final Membership membership;
+
+	private final ServiceInstanceFactory instanceFactory;
+
+	private final ServiceIndex index;
+
+	private final boolean includeSuspects;
+
+	private final List<ServiceChangeListener> listeners;
+
+	private @Nullable Subscription subscription;
+
+	private boolean frozen;
+
+	private long version;
+
+	/**
+	 * Creates an updater.
+	 * @param membership provides the member list
+	 * @param instanceFactory creates the instance of a member
+	 * @param index the index to update
+	 * @param includeSuspects whether to index suspected members
+	 * @param membershipPhase the lifecycle phase of the node
+	 * @param listeners the listeners to notify, in order
+	 */
+	public ServiceIndexUpdater(Membership membership, ServiceInstanceFactory instanceFactory, ServiceIndex index,
+			boolean includeSuspects, int membershipPhase, List<ServiceChangeListener> listeners) {
+		super(phaseAfter(membershipPhase));
+		this.membership = membership;
+		this.instanceFactory = instanceFactory;
+		this.index = index;
+		this.includeSuspects = includeSuspects;
+		this.listeners = List.copyOf(listeners);
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.subscription = this.membership.subscribe(this);
+	}
+
+	@Override
+	public void destroy() {
+		if (this.subscription != null) {
+			this.subscription.close();
+		}
+	}
+
+	@Override
+	public boolean isPrompt() {
+		return true;
+	}
+
+	@Override
+	public void onEvent(MembershipEvent event) {
+		MemberUri uri = event.member().uri();
+		// When this node leaves or rejoins, no events are published for the other members
+		boolean isLocalMember = uri.equals(this.membership.myself().uri());
+		Change change;
+		synchronized (this) {
+			if (this.frozen) {
+				return;
+			}
+			change = recordChange(isLocalMember ? rebuildIndex()
+					: this.index.update(uri, instance(this.membership.member(uri).orElse(null))));
+		}
+		notifyListeners(change);
+	}
+
+	@Override
+	public void start() {
+		Change change;
+		synchronized (this) {
+			this.frozen = false;
+			change = recordChange(rebuildIndex());
+		}
+		setRunning(true);
+		notifyListeners(change);
+	}
+
+	@Override
+	public synchronized void stop() {
+		this.frozen = true;
+		setRunning(false);
+	}
+
+	private Set<String> rebuildIndex() {
+		Map<MemberUri, ServiceInstance> instances = new HashMap<>();
+		this.membership.members().values().forEach((member) -> {
+			ServiceInstance instance = instance(member);
+			if (instance != null) {
+				instances.put(member.uri(), instance);
+			}
+		});
+		return this.index.replaceAll(instances);
+	}
+
+	/**
+	 * Returns the instance to index for a member, or {@code null} if the member must not
+	 * be called.
+	 */
+	private @Nullable ServiceInstance instance(@Nullable Member member) {
+		return (member != null && isIndexed(member.status())) ? this.instanceFactory.create(member) : null;
+	}
+
+	private boolean isIndexed(MemberStatus status) {
+		return status == MemberStatus.ALIVE || (status == MemberStatus.SUSPECT && this.includeSuspects);
+	}
+
+	private Change recordChange(Set<String> services) {
+		if (!services.isEmpty()) {
+			this.version++;
+		}
+		return new Change(services, this.version);
+	}
+
+	private void notifyListeners(Change change) {
+		if (change.services().isEmpty()) {
+			return;
+		}
+		for (ServiceChangeListener listener : this.listeners) {
+			try {
+				listener.servicesChanged(change.services(), change.version());
+			}
+			catch (RuntimeException ex) {
+				logger.warn("A listener failed to process a change of the services {}", change.services(), ex);
+			}
+		}
+	}
+
+	/** The IDs of the changed services and the version of the change. */
+	private record Change(Set<String> services, long version) {
+
+	}
+
+}

@@ -1,0 +1,163 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.index;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Looks up service instances for the discovery clients. Lookups normally read the
+ * {@link ServiceIndex}, which is incomplete during startup. Before the node starts, a
+ * lookup that finds nothing therefore queries the seeds. Shortly after the node starts,
+ * it waits for the node to learn about the other members. Thread-safe.
+ */
+public final class ServiceLookup extends NodeAdjacentLifecycle
+		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.discovery.ServiceLookup");
+
+	/** How long after the node starts its member list may still be incomplete. */
+	private static final Duration JOIN_GRACE_PERIOD = Duration.ofSeconds(2);
+
+	private final ServiceIndex index;
+
+	private final ServiceInstanceFactory instanceFactory;
+
+	private final Supplier<BootstrapMemberLookup> seedLookupFactory;
+
+	/**
+	 * The instances that the seeds reported. Its lock allows one seed query at a time.
+	 */
+	private final ServiceIndex seedResults = new ServiceIndex();
+
+	/**
+	 * The time left for seed queries. All lookups share this budget, so many missing
+	 * services delay startup no longer than one.
+	 */
+	private Duration remainingSeedTime = Duration.ofSeconds(3);
+
+	private volatile boolean startingUp;
+
+	private volatile long joinDeadlineNanos;
+
+	/**
+	 * Creates a lookup.
+	 * @param seedLookupFactory creates a client that queries the seeds
+	 * @param isRealPlatform whether the node uses the real network and clock; lookups
+	 * never wait in a simulation
+	 * @param membershipPhase the lifecycle phase of the node
+	 */
+	public ServiceLookup(ServiceIndex index, ServiceInstanceFactory instanceFactory,
+			Supplier<BootstrapMemberLookup> seedLookupFactory, boolean isRealPlatform, int membershipPhase) {
+		super(phaseAfter(membershipPhase));
+		this.index = index;
+		this.instanceFactory = instanceFactory;
+		this.seedLookupFactory = seedLookupFactory;
+		this.startingUp = isRealPlatform;
+	}
+
+	public List<ServiceInstance> instances(String service) {
+		return find((known) -> known.instances(service));
+	}
+
+	public List<String> services() {
+		return find(ServiceIndex::services);
+	}
+
+	/**
+	 * Returns whether a lookup may block. Lookups never block on the node's own threads.
+	 */
+	public boolean mayBlock() {
+		return this.startingUp && (!isRunning() || System.nanoTime() - this.joinDeadlineNanos < 0)
+				&& !Thread.currentThread().getName().startsWith("membership-");
+	}
+
+	private <T> List<T> find(Function<ServiceIndex, List<T>> query) {
+		List<T> known = query.apply(this.index);
+		if (!known.isEmpty() || !mayBlock()) {
+			return known;
+		}
+		return isRunning() ? awaitIndex(query) : findThroughSeeds(query);
+	}
+
+	private <T> List<T> findThroughSeeds(Function<ServiceIndex, List<T>> query) {
+		synchronized (this.seedResults) {
+			if (query.apply(this.seedResults).isEmpty() && this.remainingSeedTime.toMillis() > 0) {
+				querySeeds(() -> !query.apply(this.seedResults).isEmpty());
+			}
+			return query.apply(this.seedResults);
+		}
+	}
+
+	private void querySeeds(BooleanSupplier isFound) {
+		BootstrapMemberLookup seedLookup = this.seedLookupFactory.get();
+		if (!seedLookup.isPossible()) {
+			this.remainingSeedTime = Duration.ZERO;
+			logger.warn("A service lookup found nothing because the node has not started yet. Set 'membership.seeds'"
+					+ " to allow lookups during startup, or make the call in an ApplicationRunner.");
+			return;
+		}
+		long startNanos = System.nanoTime();
+		seedLookup.find((member) -> {
+			this.seedResults.update(member.uri(),
+					(member.status() == MemberStatus.ALIVE) ? this.instanceFactory.create(member) : null);
+			return isFound.getAsBoolean();
+		}, this.remainingSeedTime);
+		this.remainingSeedTime = this.remainingSeedTime.minusNanos(System.nanoTime() - startNanos);
+	}
+
+	private synchronized <T> List<T> awaitIndex(Function<ServiceIndex, List<T>> query) {
+		try {
+			while (query.apply(this.index).isEmpty() && mayBlock()) {
+				TimeUnit.NANOSECONDS.timedWait(this, this.joinDeadlineNanos - System.nanoTime());
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return query.apply(this.index);
+	}
+
+	@Override
+	public synchronized void servicesChanged(Set<String> services, long version) {
+		notifyAll();
+	}
+
+	/**
+	 * Disables waiting once the application is ready, so incoming requests never block.
+	 */
+	@Override
+	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && isRunning()) {
+			this.startingUp = false;
+		}
+	}
+
+	@Override
+	public void start() {
+		this.joinDeadlineNanos = System.nanoTime() + JOIN_GRACE_PERIOD.toNanos();
+		setRunning(true);
+	}
+
+	@Override
+	public void stop() {
+		this.startingUp = false;
+		setRunning(false);
+	}
+
+}

@@ -1,0 +1,49 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
+
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
+import java.util.Locale;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the exception of a failed call means that no connection was
+ * established.
+ */
+final class ConnectFailureClassifier {
+
+	private ConnectFailureClassifier() {
+	}
+
+	/**
+	 * Returns whether a call failed to connect. This method checks the exception and its
+	 * direct cause, because some clients wrap exceptions once. Deeper causes are ignored
+	 * because they usually belong to a different call, such as a token request.
+	 * @param error the exception that ended the call
+	 * @return whether the connection to the instance failed
+	 */
+	static boolean isConnectFailure(@Nullable Throwable error) {
+		return error != null && (isConnectException(error) || isConnectException(error.getCause()));
+	}
+
+	private static boolean isConnectException(@Nullable Throwable error) {
+		return error instanceof ConnectException || error instanceof NoRouteToHostException
+				|| error instanceof UnknownHostException || error instanceof HttpConnectTimeoutException
+				|| (error instanceof SocketTimeoutException && startsWithIgnoreCase(error.getMessage(), "connect"))
+				|| (error instanceof SocketException
+						&& startsWithIgnoreCase(error.getMessage(), "network is unreachable"));
+	}
+
+	/**
+	 * Matches the message where the exception type is ambiguous. Clients use one type for
+	 * both connect and read timeouts, and the JDK uses one type for most socket errors.
+	 */
+	private static boolean startsWithIgnoreCase(@Nullable String message, String prefix) {
+		return message != null && message.toLowerCase(Locale.ROOT).startsWith(prefix);
+	}
+
+}

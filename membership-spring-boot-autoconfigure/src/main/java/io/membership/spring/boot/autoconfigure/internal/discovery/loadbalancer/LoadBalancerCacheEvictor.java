@@ -1,0 +1,92 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceChangeListener;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+
+/**
+ * Evicts changed services from the caches of Spring Cloud LoadBalancer. Otherwise the
+ * load balancer would keep calling removed instances until its cache entries expire.
+ * <p>
+ * A load balancer may read the instances just before a change and cache them just after
+ * the eviction, so each eviction is repeated after a short delay. Disabling the caches
+ * would be simpler, but other discovery clients may need them.
+ * <p>
+ * This class would be unnecessary if the load balancer listened to {@code
+ * HeartbeatEvent}.
+ */
+public final class LoadBalancerCacheEvictor implements ServiceChangeListener {
+
+	/**
+	 * Delays after which an eviction is repeated. The longer delay covers threads that
+	 * stall between reading and caching.
+	 */
+	static final List<Duration> REPEAT_DELAYS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
+
+	private final ListableBeanFactory beanFactory;
+
+	private final Function<Duration, Executor> delayedExecutor;
+
+	/**
+	 * Creates an evictor.
+	 * @param beanFactory contains the cache managers
+	 * @param delayedExecutor returns an executor that runs tasks after the given delay
+	 */
+	public LoadBalancerCacheEvictor(ListableBeanFactory beanFactory, Function<Duration, Executor> delayedExecutor) {
+		this.beanFactory = beanFactory;
+		this.delayedExecutor = delayedExecutor;
+	}
+
+	@Override
+	public void servicesChanged(Set<String> services, long version) {
+		evict(services, REPEAT_DELAYS);
+	}
+
+	/**
+	 * Evicts a service after one of its instances was ejected or restored.
+	 * @param service the service ID
+	 * @param ejectionTime the duration of the ejection, after which the service is
+	 * evicted again
+	 */
+	void evict(String service, Duration ejectionTime) {
+		evict(Set.of(service),
+				Stream.concat(REPEAT_DELAYS.stream(), Stream.of(ejectionTime, ejectionTime.plus(REPEAT_DELAYS.get(0))))
+					.toList());
+	}
+
+	private void evict(Set<String> services, List<Duration> repeatDelays) {
+		// The load balancer's cache managers are not autowire candidates, so they cannot
+		// be injected
+		List<LoadBalancerCacheManager> managers = List
+			.copyOf(this.beanFactory.getBeansOfType(LoadBalancerCacheManager.class).values());
+		if (managers.isEmpty()) {
+			return;
+		}
+		ServiceIdCaseVariants variants = new ServiceIdCaseVariants(this.beanFactory);
+		evict(managers, variants.expand(services));
+		repeatDelays.forEach(
+				(delay) -> this.delayedExecutor.apply(delay).execute(() -> evict(managers, variants.expand(services))));
+	}
+
+	private static void evict(List<LoadBalancerCacheManager> managers, Set<String> services) {
+		for (CacheManager manager : managers) {
+			for (String name : manager.getCacheNames()) {
+				Cache cache = manager.getCache(name);
+				if (cache != null) {
+					services.forEach(cache::evictIfPresent);
+				}
+			}
+		}
+	}
+
+}

@@ -1,0 +1,113 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.CompletionContext;
+import org.springframework.cloud.client.loadbalancer.CompletionContext.Status;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.Response;
+
+/**
+ * Detects unreachable instances from the outcome of load-balanced calls. After a
+ * connection failure, this class ejects the instance temporarily and asks the failure
+ * detector to probe its member immediately.
+ */
+public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.discovery.PassiveHealthCheck");
+
+	private final Membership membership;
+
+	private final InstanceMemberResolver memberResolver;
+
+	private final ServiceIndex index;
+
+	private final EjectedInstances ejected;
+
+	private final LoadBalancerCacheEvictor cacheEvictor;
+
+	public PassiveHealthCheck(Membership membership, InstanceMemberResolver memberResolver, ServiceIndex index,
+			EjectedInstances ejected, LoadBalancerCacheEvictor cacheEvictor) {
+		this.membership = membership;
+		this.memberResolver = memberResolver;
+		this.index = index;
+		this.ejected = ejected;
+		this.cacheEvictor = cacheEvictor;
+	}
+
+	@Override
+	public void onStart(Request<Object> request) {
+		// No instance has been chosen yet
+	}
+
+	@Override
+	public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
+		calledInstances(response)
+			.forEach((instance) -> evictIfEjected(instance, this.ejected.recordCallStart(instance)));
+	}
+
+	@Override
+	public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
+		if (call.status() == Status.SUCCESS) {
+			calledInstances(call.getLoadBalancerResponse()).forEach(this::onSuccess);
+		}
+		else if (call.status() == Status.FAILED && ConnectFailureClassifier.isConnectFailure(call.getThrowable())) {
+			calledInstances(call.getLoadBalancerResponse())
+				.forEach((instance) -> onConnectFailure(instance, call.getThrowable()));
+		}
+	}
+
+	private void onSuccess(ServiceInstance instance) {
+		if (this.ejected.recordSuccess(instance)) {
+			logger.info("Restored {} to load balancing after a successful call", instance);
+			this.cacheEvictor.evict(instance.getServiceId(), Duration.ZERO);
+		}
+	}
+
+	private void onConnectFailure(ServiceInstance instance, @Nullable Throwable error) {
+		this.membership.doubt(Objects.requireNonNull(this.memberResolver.resolve(instance)));
+		Duration ejectionTime = this.ejected.recordFailure(instance);
+		if (ejectionTime != null) {
+			logger.info("Temporarily ejected {} from load balancing after a connection failure: {}", instance,
+					String.valueOf(error));
+			evictIfEjected(instance, ejectionTime);
+		}
+	}
+
+	private void evictIfEjected(ServiceInstance instance, @Nullable Duration ejectionTime) {
+		if (ejectionTime != null) {
+			this.cacheEvictor.evict(instance.getServiceId(), ejectionTime);
+		}
+	}
+
+	/**
+	 * Returns the indexed instances that match the called instance. Some clients wrap the
+	 * instance, and another registry may list it too, so unknown types are matched by
+	 * host and port.
+	 */
+	private Stream<ServiceInstance> calledInstances(@Nullable Response<ServiceInstance> response) {
+		ServiceInstance called = (response != null) ? response.getServer() : null;
+		if (called == null) {
+			return Stream.empty();
+		}
+		if (this.memberResolver.resolve(called) != null) {
+			return Stream.of(called);
+		}
+		return this.index.instances(called.getServiceId())
+			.stream()
+			.filter((instance) -> instance.getPort() == called.getPort()
+					&& instance.getHost().equals(called.getHost()));
+	}
+
+}

@@ -1,0 +1,58 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+import io.membership.Member;
+import io.membership.MemberUri;
+import io.membership.Membership;
+
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * Filters out the service instances that this application probably cannot reach. The
+ * first filter removes instances that were ejected after a connection failure. The second
+ * removes instances whose members respond only to indirect probes.
+ * <p>
+ * A filter is skipped if it would remove every instance. Instances from other registries
+ * are always kept.
+ */
+public final class ReachableInstanceFilter {
+
+	private final Membership membership;
+
+	private final InstanceMemberResolver memberResolver;
+
+	private final EjectedInstances ejected;
+
+	public ReachableInstanceFilter(Membership membership, InstanceMemberResolver memberResolver,
+			EjectedInstances ejected) {
+		this.membership = membership;
+		this.memberResolver = memberResolver;
+		this.ejected = ejected;
+	}
+
+	/**
+	 * Returns the instances that the load balancer should use.
+	 * @param instances all instances of a service
+	 * @return the reachable instances; empty only if {@code instances} is empty
+	 */
+	List<ServiceInstance> filter(List<ServiceInstance> instances) {
+		return excludeUnlessAll(this::isOnlyIndirectlyReachable, excludeUnlessAll(this.ejected::isEjected, instances));
+	}
+
+	private boolean isOnlyIndirectlyReachable(ServiceInstance instance) {
+		MemberUri uri = Objects.requireNonNull(this.memberResolver.resolve(instance));
+		return this.membership.member(uri).map(Member::via).isPresent();
+	}
+
+	private List<ServiceInstance> excludeUnlessAll(Predicate<ServiceInstance> excluded,
+			List<ServiceInstance> instances) {
+		List<ServiceInstance> remaining = instances.stream()
+			.filter((instance) -> this.memberResolver.resolve(instance) == null || !excluded.test(instance))
+			.toList();
+		return remaining.isEmpty() ? instances : remaining;
+	}
+
+}

@@ -1,0 +1,40 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+
+/**
+ * Finds the case variants of service IDs that the application has used with the load
+ * balancer. The load balancer keeps a separate cache entry for each variant.
+ */
+final class ServiceIdCaseVariants {
+
+	private final List<LoadBalancerClientFactory> factories;
+
+	/**
+	 * Resolves the load balancer's factories immediately, because the bean factory may be
+	 * closed by the time they are needed.
+	 */
+	ServiceIdCaseVariants(ListableBeanFactory beanFactory) {
+		this.factories = beanFactory.getBeanProvider(LoadBalancerClientFactory.class).stream().toList();
+	}
+
+	/**
+	 * Adds the known case variants to a set of service IDs.
+	 * @param services the IDs as registered in the cluster
+	 * @return the given IDs and all used IDs that differ from them only in case
+	 */
+	Set<String> expand(Set<String> services) {
+		Set<String> ignoringCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+		ignoringCase.addAll(services);
+		Set<String> variants = new TreeSet<>(services);
+		this.factories.forEach(
+				(factory) -> factory.getContextNames().stream().filter(ignoringCase::contains).forEach(variants::add));
+		return variants;
+	}
+
+}

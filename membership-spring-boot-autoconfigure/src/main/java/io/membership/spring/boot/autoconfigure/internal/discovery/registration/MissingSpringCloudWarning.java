@@ -1,0 +1,34 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.registration;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs one warning if other members register services while this web application cannot,
+ * because it lacks Spring Cloud.
+ */
+public final class MissingSpringCloudWarning implements MembershipListener {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.discovery.UnofferedServiceWarning");
+
+	private final AtomicBoolean logged = new AtomicBoolean();
+
+	@Override
+	public void onEvent(MembershipEvent event) {
+		if (event.member().payload().containsKey(ServiceDescription.PAYLOAD_KEY)
+				&& this.logged.compareAndSet(false, true)) {
+			logger.warn(
+					"Member {} is registered as a service, but this web application is not, because Spring Cloud is missing. "
+							+ "Add org.springframework.cloud:spring-cloud-commons to make it discoverable, "
+							+ "or set 'membership.discovery.register' to false.",
+					event.member().uri());
+		}
+	}
+
+}

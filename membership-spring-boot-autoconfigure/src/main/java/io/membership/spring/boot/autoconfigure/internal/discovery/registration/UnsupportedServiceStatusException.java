@@ -1,0 +1,21 @@
+package io.membership.spring.boot.autoconfigure.internal.discovery.registration;
+
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
+
+/**
+ * Thrown when an operator requests a service status other than {@code UP} or {@code
+ * OUT_OF_SERVICE}. The HTTP endpoint responds with 400. If Spring Web is absent, the JVM
+ * ignores the annotation.
+ */
+@ResponseStatus(HttpStatus.BAD_REQUEST)
+public final class UnsupportedServiceStatusException extends IllegalArgumentException {
+
+	private static final long serialVersionUID = 1L;
+
+	public UnsupportedServiceStatusException(String status) {
+		super("Status '" + status
+				+ "' is neither OUT_OF_SERVICE nor UP. Only the application can change its readiness.");
+	}
+
+}

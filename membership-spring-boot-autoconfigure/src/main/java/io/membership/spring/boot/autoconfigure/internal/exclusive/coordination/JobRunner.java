@@ -1,0 +1,190 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.coordination;
+
+import java.time.Duration;
+
+import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.CatchUpScheduler;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobCall;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.RunRecorder;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.exclusive.Lease;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs or skips one call of an exclusive job, on the caller's thread. Thread-safe.
+ */
+public final class JobRunner {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.JobRunner");
+
+	private final LeaseCoordinator coordinator;
+
+	private final RunRecorder recorder;
+
+	private final CatchUpScheduler catchUps;
+
+	private final DatabaseClock clock;
+
+	private final ClusterTracing tracing;
+
+	private final Duration lease;
+
+	JobRunner(LeaseCoordinator coordinator, RunRecorder recorder, CatchUpScheduler catchUps, DatabaseClock clock,
+			ClusterTracing tracing, Duration lease) {
+		this.coordinator = coordinator;
+		this.recorder = recorder;
+		this.catchUps = catchUps;
+		this.clock = clock;
+		this.tracing = tracing;
+		this.lease = lease;
+	}
+
+	/**
+	 * Runs the job's code if this instance holds the lock and the call is due.
+	 * @param call {@code null} for a run that is not recorded
+	 * @return whether the code ran
+	 */
+	public <X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall call, Body<X> body) throws X {
+		Lease outer = CurrentLease.get(Lease.class);
+		if (outer != null) {
+			this.coordinator.claim(lock);
+		}
+		// Only the first call of a scheduled method's invocation waits for a lock
+		// handover; its later calls are skipped without waiting
+		if (call == null || !call.job().isLaterCall(call) || lock.isHeld()) {
+			this.coordinator.requestLock(lock, (call != null) ? call.job() : null);
+		}
+		boolean isScheduled = call != null && call.job().schedule() != null;
+		ExclusiveRun run = lock.beginRun(
+				isScheduled ? this.coordinator::acceptsScheduledRuns : this.coordinator::acceptsRuns,
+				(held) -> prepare(call, held));
+		if (run != null && recordStart(lock, call, run)) {
+			perform(lock, call, run, body);
+			return true;
+		}
+		if (call != null) {
+			skip(lock, call);
+		}
+		if (outer != null) {
+			lock.counter(RunRecorder.MISSED).increment();
+			logger.warn(
+					"A call within another exclusive job was skipped, because its lock is not available: name={} outer={}."
+							+ " Use the same lock name for both.",
+					lock.name(), outer.work());
+		}
+		return false;
+	}
+
+	private @Nullable ExclusiveRun prepare(@Nullable JobCall call, HeldLease held) {
+		ExclusiveJob.PendingRun start = (call != null) ? call.job().start(call, held, this.coordinator.uri()) : null;
+		return (call != null && start == null) ? null
+				: new ExclusiveRun(held, this.coordinator.fence(), start,
+						call != null && call.job().definition().hasCronRow(),
+						() -> this.coordinator.shouldStopRuns(held.lockName()));
+	}
+
+	private boolean recordStart(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run) {
+		ExclusiveJob.PendingRun start = run.start();
+		boolean isRecorded = false;
+		try {
+			isRecorded = call == null || start == null || this.recorder.start(lock, call, start, run.heldLease());
+			return isRecorded;
+		}
+		finally {
+			if (!isRecorded) {
+				lock.endRun();
+			}
+		}
+	}
+
+	private <X extends Throwable> void perform(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run,
+			Body<X> body) throws X {
+		Throwable failure = null;
+		try {
+			CurrentLease.set(run);
+			lock.setExecuting(true);
+			this.tracing.observeJob("exclusive", lock.name(), () -> body.run(run));
+			lock.onRunReturned(run.wasFenced());
+		}
+		catch (Throwable ex) {
+			failure = ex;
+			throw ex;
+		}
+		finally {
+			lock.setExecuting(false);
+			boolean isFinished = false;
+			try {
+				isFinished = finish(lock, call, run, run.end(failure));
+			}
+			finally {
+				lock.counter(run.heldLease().hasEnded() ? "lost" : "run").increment();
+				lock.endRun();
+				if (!isFinished || !this.coordinator.acceptsRuns()) {
+					this.coordinator.wake();
+				}
+				this.catchUps.submit(lock);
+			}
+		}
+	}
+
+	/**
+	 * Records the end of a run, and returns {@code false} if the heartbeat must follow
+	 * up.
+	 */
+	private boolean finish(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome end) {
+		if (end.equals(RunOutcome.NO_CONNECTION)) {
+			lock.backOff(this.lease);
+		}
+		ExclusiveJob.PendingRun start = run.start();
+		if (call == null || start == null) {
+			return !end.isInterrupted();
+		}
+		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
+		boolean isSaved = this.recorder.finish(lock, call.job(), record);
+		if (record.isRepeatable()) {
+			// End the epoch, because only the next epoch can tell whether an
+			// unacknowledged commit took effect
+			run.heldLease().end();
+		}
+		return isSaved;
+	}
+
+	private void skip(LocalLockState lock, JobCall call) {
+		ExclusiveJob job = call.job();
+		RunRecord earlier = job.skipped(call);
+		if (earlier != null) {
+			// A scheduled caller has made only some of its calls. Record the run as
+			// interrupted and committed, so that those calls are not repeated.
+			RunOutcome end = this.coordinator.acceptsScheduledRuns() ? RunOutcome.LEASE_LOST : RunOutcome.SHUTDOWN;
+			this.recorder.finish(lock, job, earlier.finish(end, this.clock.millis(), true));
+			this.coordinator.wake();
+		}
+		if (job.schedule() == null) {
+			lock.stallDetector().onUnscheduledCallSkipped();
+		}
+		if (this.coordinator.session().snapshot().isHeldUnrecorded(lock.name())) {
+			job.forgetUnverifiableTriggers();
+		}
+		if (!call.isCatchUp()) {
+			this.catchUps.submit(lock);
+		}
+	}
+
+	/** The code of a run. */
+	public interface Body<X extends Throwable> {
+
+		void run(ExclusiveRun run) throws X;
+
+	}
+
+}

@@ -1,0 +1,366 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.coordination;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import javax.sql.DataSource;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingCheck;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.CatchUpScheduler;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStateSynchronizer;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReport;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.OverdueJobMonitor;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.RunRecorder;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledHolderDetector;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunHistoryStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Coordinates the locks of this process between startup and shutdown. It creates the
+ * session and runs the heartbeat, which renews the session, acquires and releases locks,
+ * and schedules catch-ups. Thread-safe.
+ */
+public final class LeaseCoordinator {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.LeaseCoordinator");
+
+	/** How long startup, shutdown or the first call of a job waits for the database. */
+	private static final long TIMEOUT_MILLIS = 5000;
+
+	private final LeaseStorage storage;
+
+	private final RunHistoryStorage runs;
+
+	private final LeaseSession session;
+
+	private final FencingCheck fence;
+
+	private final JobRunner runner;
+
+	private final ClusterFailoverHints hints;
+
+	private final LeaseElection election;
+
+	private final RunRecorder recorder;
+
+	private final JobStateSynchronizer jobs;
+
+	private final OverdueJobMonitor monitor;
+
+	private final CatchUpScheduler catchUps;
+
+	private final Heartbeat heartbeat;
+
+	private final Collection<LocalLockState> locks;
+
+	private final @Nullable RecoveryListener recovery;
+
+	private final Duration lease;
+
+	private final CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
+
+	private final BooleanSupplier allowed;
+
+	private volatile String uri = "";
+
+	private volatile boolean shuttingDown;
+
+	private volatile boolean draining;
+
+	/**
+	 * Creates a coordinator, which does nothing until it is started.
+	 * @param allowed returns whether the application allows runs to begin
+	 */
+	public LeaseCoordinator(DataSource dataSource, @Nullable Membership node,
+			Supplier<ExclusiveSettings> currentSettings, LockRegistry registry, SchedulerAccessor scheduler,
+			@Nullable RecoveryListener recovery, BooleanSupplier allowed, MonotonicClock clock,
+			DatabaseClock databaseClock, ClusterTracing tracing) {
+		ExclusiveSettings settings = currentSettings.get();
+		this.locks = registry.locks();
+		this.recovery = recovery;
+		this.allowed = allowed;
+		this.lease = settings.lease();
+		this.heartbeat = new Heartbeat(clock);
+		this.storage = new LeaseStorage(dataSource, currentSettings);
+		this.runs = new RunHistoryStorage(this.storage, settings.historySize());
+		this.hints = new ClusterFailoverHints(node);
+		this.session = new LeaseSession(this.storage, this.hints, this.lease, clock, databaseClock,
+				() -> this.locks.stream().anyMatch(LocalLockState::isExecuting));
+		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
+		this.fence = new FencingCheck(this.storage, settings.commitTimeout(), this::awaitHeartbeat);
+		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock,
+				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
+		this.jobs = new JobStateSynchronizer(this.session, this.runs, this.recorder, registry, scheduler);
+		this.catchUps = new CatchUpScheduler(scheduler, this::acceptsScheduledRuns);
+		this.monitor = new OverdueJobMonitor(scheduler, this.catchUps, settings.overdueAfter());
+		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
+	}
+
+	/**
+	 * Starts the heartbeat. Startup fails if the database is unsuitable, but not if it is
+	 * down.
+	 */
+	public void start() {
+		this.hints.join((changed) -> {
+			if (this.session.snapshot().sessions().values().stream().anyMatch((other) -> other.uri().equals(changed))) {
+				wake();
+			}
+		});
+		this.heartbeat.start(this::runHeartbeat, this::endSession);
+		awaitHeartbeat();
+		if (this.session.failure() instanceof InvalidMembershipPropertyException refusal) {
+			close();
+			throw refusal;
+		}
+	}
+
+	private long runHeartbeat() {
+		boolean wasDraining = this.draining;
+		List<LocalLockState> all = List.copyOf(this.locks);
+		boolean wasIdle = !isRunningAny();
+		try {
+			SessionProfile profile = this.hints.profile(names(all, this::isOffered), wants(all),
+					(this.recovery != null) ? this.recovery.lockName() : null);
+			this.uri = profile.uri();
+			this.session.renew(profile);
+			saveEndedRuns();
+			long untilNext = this.election.elect(all);
+			this.jobs.synchronize(all);
+			for (LocalLockState lock : all) {
+				this.monitor.check(lock, this.session.snapshot(), this.runs.isAvailable());
+				this.catchUps.submit(lock);
+			}
+			if (this.recovery != null) {
+				this.recovery.onHeartbeat(this);
+			}
+			this.session.onHeartbeatSucceeded();
+			return untilNext;
+		}
+		catch (Throwable ex) {
+			// Retry at once after the first failure, to replace a broken connection
+			return this.session.onHeartbeatFailed(ex) ? 0 : Heartbeat.PERIOD_MILLIS / 2;
+		}
+		finally {
+			if (wasDraining) {
+				this.hints.withdraw();
+				if (wasIdle) {
+					this.drained.complete(null);
+				}
+			}
+		}
+	}
+
+	private void saveEndedRuns() throws SQLException {
+		boolean hasUnsaved = false;
+		for (LocalLockState lock : this.locks) {
+			hasUnsaved |= !lock.unsavedRuns().isEmpty();
+			this.recorder.flush(lock);
+		}
+		if (hasUnsaved) {
+			this.session.read();
+		}
+	}
+
+	private void endSession() {
+		try {
+			saveEndedRuns();
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.warn(
+					"The end of a run could not be recorded, so the next lock holder will report it as interrupted: {}",
+					LeaseSession.describe(ex));
+		}
+		this.session.close();
+	}
+
+	private static Set<String> names(List<LocalLockState> all, Predicate<LocalLockState> filter) {
+		return all.stream().filter(filter).map(LocalLockState::name).collect(Collectors.toSet());
+	}
+
+	private static Set<String> wants(List<LocalLockState> all) {
+		Set<String> wants = new HashSet<>(names(all, LocalLockState::isRequested));
+		names(all, LocalLockState::isClaimed).forEach((name) -> wants.add(LeaseSnapshot.claimEntry(name)));
+		return wants;
+	}
+
+	private boolean isOffered(LocalLockState lock) {
+		if (!acceptsRuns() || lock.hasRunWithoutLease()) {
+			// A run that has lost the lock may hang, and would block all further runs
+			// here
+			return false;
+		}
+		return !lock.isBackingOff() || this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
+			.stream()
+			.allMatch((other) -> other.id() == this.session.id());
+	}
+
+	private boolean isRunningAny() {
+		return this.locks.stream().anyMatch(LocalLockState::isRunning);
+	}
+
+	/** Returns the URI that the last heartbeat published. */
+	String uri() {
+		return this.uri;
+	}
+
+	/** Whether runs may begin. */
+	boolean acceptsRuns() {
+		return !this.draining && this.allowed.getAsBoolean();
+	}
+
+	/**
+	 * Whether scheduled runs may begin. A shutdown stops them earlier than direct calls.
+	 */
+	boolean acceptsScheduledRuns() {
+		return acceptsRuns() && !this.shuttingDown;
+	}
+
+	/**
+	 * Whether a run should stop for a shutdown. The run continues instead if the next
+	 * holder may lack the run history that is needed to resume it.
+	 */
+	boolean shouldStopRuns(String lockName) {
+		return this.shuttingDown && this.runs.isAvailable() && !this.session.snapshot().isOfferedUnrecorded(lockName);
+	}
+
+	/**
+	 * Claims an idle lock for a call nested in another run, and waits briefly for it.
+	 * Only the holder of the outer lock makes that call, so no other instance would run
+	 * it.
+	 */
+	void claim(LocalLockState lock) {
+		LeaseSnapshot snapshot = this.session.snapshot();
+		if (acceptsRuns() && this.session.problem() == null && this.runs.isAvailable() && !lock.isHeld()
+				&& !snapshot.isBusy(lock.name()) && !snapshot.isHeldUnrecorded(lock.name())) {
+			try {
+				lock.claim(StalledHolderDetector.TIMEOUT_MILLIS + SessionEndReason.STALE_MILLIS, this::wake);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+		}
+	}
+
+	/**
+	 * Requests a lock if this instance is the preferred holder, and waits for a heartbeat
+	 * if that may allow the call to run.
+	 */
+	void requestLock(LocalLockState lock, @Nullable ExclusiveJob job) {
+		if (!acceptsRuns() || this.session.problem() != null || (lock.isHeld() && isPrepared(lock, job))) {
+			return;
+		}
+		if (!lock.isProcessed() || lock.isHeld()) {
+			awaitHeartbeat();
+			return;
+		}
+		SessionRow first = this.election.preferred(lock.name(), this.session.snapshot());
+		if (first != null && first.id() == this.session.id()) {
+			lock.request();
+		}
+		if (lock.isRequested() || !this.session.isFresh()) {
+			this.heartbeat.awaitNext(Heartbeat.PERIOD_MILLIS);
+		}
+	}
+
+	private static boolean isPrepared(LocalLockState lock, @Nullable ExclusiveJob job) {
+		return lock.unsavedRuns().isEmpty() && (job == null || job.isUpToDate(lock.heldLease()));
+	}
+
+	public LeaseStorage storage() {
+		return this.storage;
+	}
+
+	public RunHistoryStorage runs() {
+		return this.runs;
+	}
+
+	public LeaseSession session() {
+		return this.session;
+	}
+
+	FencingCheck fence() {
+		return this.fence;
+	}
+
+	public JobRunner runner() {
+		return this.runner;
+	}
+
+	public LockStatusReport lockReport() {
+		return new LockStatusReport(this.session, this.hints, this.election, this.lease);
+	}
+
+	public JobStatusReport jobReport() {
+		return new JobStatusReport(this.session.snapshot(), this.locks, this.monitor::isOverdue);
+	}
+
+	public void wake() {
+		this.heartbeat.wake();
+	}
+
+	public void awaitHeartbeat() {
+		this.heartbeat.awaitNext(TIMEOUT_MILLIS);
+	}
+
+	/** Asks the runs in progress to stop. */
+	public void beginShutdown() {
+		this.shuttingDown = true;
+	}
+
+	/**
+	 * Stops new runs, and releases each lock when its run has ended.
+	 * @param callback called when all runs have ended
+	 */
+	public void drain(Runnable callback) {
+		beginShutdown();
+		this.draining = true;
+		wake();
+		if (!isRunningAny()) {
+			awaitHeartbeat();
+			this.drained.complete(null);
+		}
+		Future<?> unused = this.drained.thenRun(callback);
+	}
+
+	/** Ends the session. Runs that are still in progress can no longer commit. */
+	public void close() {
+		beginShutdown();
+		this.draining = true;
+		this.locks.forEach(LocalLockState::endLease);
+		this.heartbeat.stop(TIMEOUT_MILLIS);
+		this.hints.withdraw();
+		this.drained.complete(null);
+	}
+
+}

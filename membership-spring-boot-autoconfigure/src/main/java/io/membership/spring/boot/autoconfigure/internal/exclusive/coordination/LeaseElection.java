@@ -1,0 +1,236 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.coordination;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledHolderDetector;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Elects the holder of each lock. Runs on the heartbeat thread, and applies three rules:
+ * <ul>
+ * <li>Any process ends the session of a process that has stopped renewing it.</li>
+ * <li>The preferred candidate acquires a lock that no open session holds.</li>
+ * <li>A holder releases a lock that it no longer offers, or that another process
+ * requests.</li>
+ * </ul>
+ */
+public final class LeaseElection {
+
+	public static final String NEW = "new";
+
+	public static final String RELEASED = "released";
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Succession");
+
+	/** The time between heartbeats while a lock has no holder. */
+	private static final long VACANT_INTERVAL_MILLIS = 250;
+
+	private final LeaseStorage storage;
+
+	private final LeaseSession session;
+
+	private final ClusterFailoverHints hints;
+
+	private final Duration lease;
+
+	private final Set<String> blockedByCommit = ConcurrentHashMap.newKeySet();
+
+	private long untilNext;
+
+	LeaseElection(LeaseStorage storage, LeaseSession session, ClusterFailoverHints hints, Duration lease) {
+		this.storage = storage;
+		this.session = session;
+		this.hints = hints;
+		this.lease = lease;
+	}
+
+	/**
+	 * Applies the rules to the session's latest snapshot.
+	 * @return the milliseconds until the next heartbeat
+	 */
+	long elect(Collection<LocalLockState> locks) throws SQLException {
+		this.untilNext = Heartbeat.PERIOD_MILLIS;
+		boolean changed = false;
+		for (SessionRow other : this.session.snapshot().sessions().values()) {
+			changed |= other.id() != this.session.id() && endIfExpired(other, this.session.snapshot());
+		}
+		LeaseSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
+		changed = false;
+		for (LocalLockState lock : locks) {
+			changed |= acquireIfFree(lock, snapshot);
+		}
+		snapshot = changed ? this.session.read() : snapshot;
+		changed = false;
+		for (LocalLockState lock : locks) {
+			changed |= keepOrRelease(lock, snapshot);
+			lock.markProcessed();
+		}
+		if (changed) {
+			this.session.read();
+		}
+		return this.untilNext;
+	}
+
+	private boolean endIfExpired(SessionRow other, LeaseSnapshot snapshot) throws SQLException {
+		long age = snapshot.age(other);
+		if (other.ended() != null) {
+			// Keep the row for two leases, so that the next holder can report why the
+			// lock was free
+			if (other.profile().recoveryLock() == null && age > 2 * this.lease.toMillis()) {
+				this.storage.deleteSession(other.id());
+			}
+			return false;
+		}
+		SessionEndReason endReason = this.hints.endReason(other, snapshot);
+		long remaining = endReason.timeout(this.lease) - age;
+		if (remaining > 0) {
+			this.untilNext = Math.min(this.untilNext, remaining);
+			if (age > SessionEndReason.LATE_MILLIS && age < SessionEndReason.STALE_MILLIS) {
+				this.hints.requestProbe(other);
+			}
+			return false;
+		}
+		if (!this.session.isConnectionStable() && this.hints.isAlive(other)) {
+			// This process has only just reconnected. The database may have been down for
+			// all processes, so give the other one time to renew.
+			return false;
+		}
+		if (this.storage.endSession(other.id(), other.renewed(), endReason)) {
+			logger.info("Ended the session of a process that stopped renewing its lease: uri={} reason={} silent={}ms",
+					other.uri(), endReason, age);
+		}
+		return true;
+	}
+
+	private boolean acquireIfFree(LocalLockState lock, LeaseSnapshot snapshot) throws SQLException {
+		String lockName = lock.name();
+		SessionRow preferred = (snapshot.holder(lockName) == null) ? nextHolder(lockName, snapshot) : null;
+		if (preferred == null) {
+			this.blockedByCommit.remove(lockName);
+			return false;
+		}
+		LockRow row = snapshot.locks().get(lockName);
+		if (preferred.id() != this.session.id() || (row != null && checkRowLock(lockName))) {
+			this.untilNext = Math.min(this.untilNext, VACANT_INTERVAL_MILLIS);
+			return false;
+		}
+		if (row == null) {
+			this.storage.addLock(lockName);
+			row = new LockRow(0, 0, 0, NEW);
+		}
+		this.storage.acquire(lockName, row, this.session.id(), reason(row, snapshot));
+		return true;
+	}
+
+	private boolean checkRowLock(String lockName) throws SQLException {
+		boolean isLocked = this.storage.isRowLocked(lockName);
+		if (!isLocked) {
+			this.blockedByCommit.remove(lockName);
+		}
+		else if (this.blockedByCommit.add(lockName)) {
+			logger.info("Waiting to acquire a lock until its former holder finishes a commit: name={}", lockName);
+		}
+		return isLocked;
+	}
+
+	private static String reason(LockRow row, LeaseSnapshot snapshot) {
+		if (row.session() == 0) {
+			return (row.epoch() == 0) ? NEW : RELEASED;
+		}
+		SessionRow former = snapshot.sessions().get(row.session());
+		return (former != null && former.ended() != null) ? former.ended() : SessionEndReason.SILENT.toString();
+	}
+
+	/**
+	 * Derives the local lease from the lock's row, and releases the lock if required.
+	 * Only the row is reliable, because the response to a statement may have been lost.
+	 */
+	private boolean keepOrRelease(LocalLockState lock, LeaseSnapshot snapshot) throws SQLException {
+		String lockName = lock.name();
+		LockRow row = snapshot.locks().get(lockName);
+		SessionRow holder = snapshot.holder(lockName);
+		if (row == null || holder == null || holder.id() != this.session.id()) {
+			lock.endLease();
+			return false;
+		}
+		HeldLease heldLease = lock.heldLease();
+		if (heldLease == null || !heldLease.row().equals(row)) {
+			heldLease = new HeldLease(lockName, row, this.session);
+			lock.hold(heldLease);
+			lock.counter(row.reason()).increment();
+			logger.info("Acquired an exclusive lock: name={} epoch={} reason={}", lockName, row.epoch(), row.reason());
+		}
+		if (!holder.profile().offers().contains(lockName)) {
+			lock.endLeaseIfIdle();
+		}
+		else if (isHandoverRequested(lockName, holder, row, snapshot)) {
+			lock.handOver();
+		}
+		// Store the end of the last run before releasing, because the next holder decides
+		// from that record whether to retry
+		if (!heldLease.hasEnded() || !lock.unsavedRuns().isEmpty() || checkRowLock(lockName)) {
+			return false;
+		}
+		this.storage.release(lockName, row);
+		return true;
+	}
+
+	/**
+	 * Whether the holder should hand a lock over. The preferred candidate requests the
+	 * lock with any call. Any other process can claim it for a job that the holder is not
+	 * running, but a new holder first gets time to run that job.
+	 */
+	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row, LeaseSnapshot snapshot) {
+		SessionRow preferred = preferred(lockName, snapshot);
+		if (preferred != null && preferred.id() != holder.id() && preferred.profile().wants().contains(lockName)) {
+			return true;
+		}
+		return snapshot.now() - row.since() >= StalledHolderDetector.TIMEOUT_MILLIS
+				&& claimants(lockName, snapshot).anyMatch((other) -> other.id() != holder.id());
+	}
+
+	/**
+	 * Returns the first process that claims a free lock, or else the preferred candidate.
+	 */
+	private @Nullable SessionRow nextHolder(String lockName, LeaseSnapshot snapshot) {
+		return claimants(lockName, snapshot).findFirst().orElse(preferred(lockName, snapshot));
+	}
+
+	private Stream<SessionRow> claimants(String lockName, LeaseSnapshot snapshot) {
+		return this.hints.candidates(lockName, snapshot, this.session.id())
+			.stream()
+			.filter((other) -> other.profile().wants().contains(LeaseSnapshot.claimEntry(lockName)));
+	}
+
+	/** Returns the preferred candidate for a lock. Thread-safe. */
+	@Nullable SessionRow preferred(String lockName, LeaseSnapshot snapshot) {
+		return this.hints.candidates(lockName, snapshot, this.session.id()).stream().findFirst().orElse(null);
+	}
+
+	/**
+	 * Whether a former holder's commit is keeping this process from acquiring a lock.
+	 * Thread-safe.
+	 */
+	boolean isBlockedByCommit(String lockName) {
+		return this.blockedByCommit.contains(lockName);
+	}
+
+}

@@ -1,0 +1,52 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.fencing;
+
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
+
+/**
+ * Distinguishes an unavailable or broken database connection from a failure of the job
+ * itself. With lazy connections or JPA, any statement can fail for lack of a connection,
+ * wrapped in any exception.
+ */
+final class ConnectionFailureClassifier {
+
+	/**
+	 * The SQL states of connection failures: the standard class 08; PostgreSQL's
+	 * shutdown, termination, connection limit and idle timeout; and H2's closed or broken
+	 * connection.
+	 */
+	private static final Pattern SQL_STATES = Pattern.compile("08...|57P0[123]|53300|25P03|90067|90098|90121");
+
+	private ConnectionFailureClassifier() {
+	}
+
+	static boolean isCausedByConnection(Throwable failure) {
+		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+		for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+			if (cause instanceof CannotCreateTransactionException || cause instanceof CannotGetJdbcConnectionException
+					|| (cause instanceof SQLException ex && isConnectionFailure(ex))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * Pools share no exception type or SQL state for exhaustion, so this method looks for
+	 * {@code getConnection} in the stack trace. It also checks the message, because
+	 * HikariCP sets no SQL state when a connection that it has closed is used.
+	 */
+	private static boolean isConnectionFailure(SQLException ex) {
+		return SQL_STATES.matcher(String.valueOf(ex.getSQLState())).matches()
+				|| "Connection is closed".equals(ex.getMessage())
+				|| Stream.of(ex.getStackTrace()).anyMatch((frame) -> frame.getMethodName().equals("getConnection"));
+	}
+
+}

@@ -1,0 +1,202 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.fencing;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
+import io.membership.spring.boot.exclusive.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one run in progress: its lease, and whether it has committed or was
+ * interrupted. Any thread may call the methods of {@link Lease}. Only the run's own
+ * thread may call the other methods.
+ */
+public final class ExclusiveRun implements Lease {
+
+	private final HeldLease heldLease;
+
+	private final FencingCheck fence;
+
+	private final ExclusiveJob.@Nullable PendingRun start;
+
+	private final boolean hasCronRow;
+
+	private final BooleanSupplier shuttingDown;
+
+	private final @Nullable ExclusiveRun outer = onThisThread();
+
+	private final Instant began = Instant.now();
+
+	private boolean committed;
+
+	private boolean fenced;
+
+	private boolean refused;
+
+	private boolean lostConnection;
+
+	private volatile boolean ended;
+
+	/** The reason why {@link #isValid()} first returned {@code false}. */
+	private volatile @Nullable RunOutcome stopReason;
+
+	/**
+	 * Creates a run.
+	 * @param start {@code null} for a run of the recovery callbacks, which is not
+	 * recorded
+	 * @param shuttingDown returns whether the job should stop for a shutdown
+	 */
+	public ExclusiveRun(HeldLease heldLease, FencingCheck fence, ExclusiveJob.@Nullable PendingRun start,
+			boolean hasCronRow, BooleanSupplier shuttingDown) {
+		this.heldLease = heldLease;
+		this.fence = fence;
+		this.start = start;
+		this.hasCronRow = hasCronRow;
+		this.shuttingDown = shuttingDown;
+	}
+
+	private static @Nullable ExclusiveRun onThisThread() {
+		return CurrentLease.get(ExclusiveRun.class);
+	}
+
+	/** Returns the nested runs on the current thread, innermost first. */
+	public static List<ExclusiveRun> allOnThisThread() {
+		ExclusiveRun innermost = onThisThread();
+		return (innermost != null) ? Stream.iterate(innermost, Objects::nonNull, (run) -> run.outer).toList()
+				: List.of();
+	}
+
+	@Override
+	public String work() {
+		return this.heldLease.lockName();
+	}
+
+	@Override
+	public long epoch() {
+		return this.heldLease.epoch();
+	}
+
+	@Override
+	public Instant triggerTime() {
+		return (this.start != null) ? Instant.ofEpochMilli(this.start.run().trigger().time()) : this.began;
+	}
+
+	@Override
+	public int attempt() {
+		return (this.start != null) ? this.start.run().trigger().attempt() : 1;
+	}
+
+	@Override
+	public boolean isValid() {
+		if (this.stopReason == null && !this.ended) {
+			if (this.shuttingDown.getAsBoolean()) {
+				this.stopReason = RunOutcome.STOPPED_FOR_SHUTDOWN;
+			}
+			else if (!this.heldLease.canContinueRun()) {
+				this.stopReason = RunOutcome.STOPPED;
+			}
+		}
+		return this.stopReason == null && !this.ended;
+	}
+
+	public boolean wasAskedToStop() {
+		return this.stopReason != null;
+	}
+
+	public HeldLease heldLease() {
+		return this.heldLease;
+	}
+
+	FencingCheck fence() {
+		return this.fence;
+	}
+
+	public ExclusiveJob.@Nullable PendingRun start() {
+		return this.start;
+	}
+
+	/**
+	 * Returns the record that the next commit must mark as committed, or {@code null}.
+	 */
+	@Nullable RunRecord recordToMark() {
+		return (this.start != null && !this.committed) ? this.start.run() : null;
+	}
+
+	/**
+	 * Whether the first commit also marks the trigger time as done in the {@code CRON}
+	 * table.
+	 */
+	boolean marksCronRow() {
+		return this.hasCronRow && this.start != null && this.start.run().trigger().cause().equals(RunTrigger.SCHEDULE);
+	}
+
+	/**
+	 * Records a commit.
+	 * @param isFenced whether the transaction locked the lock's row until the commit
+	 */
+	void committed(boolean isFenced) {
+		this.committed = true;
+		this.fenced |= isFenced;
+		this.lostConnection = false;
+	}
+
+	public boolean hasCommitted() {
+		return this.committed;
+	}
+
+	public boolean wasFenced() {
+		return this.fenced;
+	}
+
+	/** Records that a commit was refused, and ends the lease. */
+	public void refused() {
+		this.refused = true;
+		this.heldLease.end();
+	}
+
+	void lostConnection() {
+		this.lostConnection = true;
+	}
+
+	/**
+	 * Ends the run, and returns its outcome.
+	 * @param failure the exception that the job threw, or {@code null}
+	 */
+	public RunOutcome end(@Nullable Throwable failure) {
+		this.ended = true;
+		CurrentLease.set(this.outer);
+		RunOutcome requestedStop = this.stopReason;
+		if (requestedStop != null && this.start != null && this.start.canResume()) {
+			return requestedStop;
+		}
+		if (requestedStop != null || this.refused) {
+			return RunOutcome.STOPPED_FOR_SHUTDOWN.equals(requestedStop) ? RunOutcome.SHUTDOWN : RunOutcome.LEASE_LOST;
+		}
+		if (failure == null) {
+			// If the connection was lost, the job has caught that exception
+			return (this.lostConnection && !this.committed) ? RunOutcome.NO_CONNECTION : RunOutcome.COMPLETED;
+		}
+		if (this.lostConnection || ConnectionFailureClassifier.isCausedByConnection(failure)) {
+			return RunOutcome.NO_CONNECTION;
+		}
+		if (this.shuttingDown.getAsBoolean()) {
+			return RunOutcome.SHUTDOWN;
+		}
+		return this.heldLease.canContinueRun() ? RunOutcome.failed(failure) : RunOutcome.LEASE_LOST;
+	}
+
+	@Override
+	public String toString() {
+		return work() + ", epoch " + epoch();
+	}
+
+}

@@ -1,0 +1,200 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.fencing;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSchemaInitializer;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunRowMapper;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SqlDialect;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
+
+/**
+ * Executes the fencing check before a commit. The check finds the lock's row only if the
+ * run's epoch is still current, and locks that row. Either the commit precedes the next
+ * epoch, or it is refused. The first check of a run also marks the run as committed, in
+ * the same transaction. Thread-safe.
+ */
+public final class FencingCheck {
+
+	/** How many heartbeats a check waits for the dedicated connection to recover. */
+	private static final int MAX_CHECK_RETRIES = 3;
+
+	private static final String SAVEPOINT = "SAVEPOINT membership_fence";
+
+	private final LeaseStorage storage;
+
+	private final Duration commitTimeout;
+
+	private final Runnable awaitHeartbeat;
+
+	public FencingCheck(LeaseStorage storage, Duration commitTimeout, Runnable awaitHeartbeat) {
+		this.storage = storage;
+		this.commitTimeout = commitTimeout;
+		this.awaitHeartbeat = awaitHeartbeat;
+	}
+
+	Duration commitTimeout() {
+		return this.commitTimeout;
+	}
+
+	SqlDialect dialect() {
+		return this.storage.dialect();
+	}
+
+	boolean hasUrl(String url) {
+		return this.storage.url().equals(url);
+	}
+
+	/**
+	 * Locks the lock's row in the transaction of a connection, and returns whether the
+	 * row was found. The connection may have been routed to a tenant's database or
+	 * schema. In that case the tables are missing, or no row has this session's random
+	 * id.
+	 */
+	boolean lockRow(Connection connection, ExclusiveRun run) throws SQLException {
+		if (SqlDialect.of(connection.getMetaData()) != dialect()) {
+			return false;
+		}
+		// Only PostgreSQL aborts a transaction after a failed statement
+		boolean abortsOnError = dialect() == SqlDialect.POSTGRESQL;
+		boolean needsSavepoint = abortsOnError && !this.storage.hasSameLogin(connection.getMetaData());
+		try {
+			return lockRow(run, (template, values) -> execute(connection, needsSavepoint, template, values));
+		}
+		catch (SQLException ex) {
+			if (!LeaseSchemaInitializer.isMissingTable(ex) || (abortsOnError && !needsSavepoint)) {
+				throw ex;
+			}
+			if (needsSavepoint) {
+				rollBackToSavepoint(connection);
+			}
+			return false;
+		}
+	}
+
+	/** Executes a statement. Any savepoint is sent with it, which saves a round trip. */
+	private boolean execute(Connection connection, boolean needsSavepoint, String template, List<Object> values)
+			throws SQLException {
+		String sql = (needsSavepoint ? SAVEPOINT + "; " : "") + this.storage.sql(template);
+		try (PreparedStatement statement = connection.prepareStatement(sql)) {
+			new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
+			boolean hasRows = statement.execute();
+			if (needsSavepoint) {
+				hasRows = statement.getMoreResults();
+			}
+			return hasRows ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
+		}
+	}
+
+	private static void rollBackToSavepoint(Connection connection) throws SQLException {
+		try (Statement statement = connection.createStatement()) {
+			try {
+				statement.execute("ROLLBACK TO " + SAVEPOINT);
+			}
+			catch (SQLException ex) {
+				// With autosave=always, the driver has already rolled back past the
+				// savepoint, and this query succeeds. After any other failure, the query
+				// fails too.
+				statement.execute("SELECT 1");
+			}
+		}
+	}
+
+	/**
+	 * Returns whether the epoch is current, and marks the run as committed. The row does
+	 * not stay locked, so the epoch may end immediately afterward. This method uses the
+	 * dedicated connection, because the caller's transaction could read an old snapshot
+	 * or be routed to a tenant.
+	 * @param hasTriedToLock whether the caller's transaction has already failed to find
+	 * the row. After a takeover, MySQL has still locked the run's row in that attempt, so
+	 * this method reads first instead of blocking on the caller's lock.
+	 */
+	boolean checkWithoutLock(ExclusiveRun run, boolean hasTriedToLock) throws SQLException {
+		boolean readsFirst = hasTriedToLock && run.recordToMark() != null;
+		for (int retries = 0;; retries++) {
+			try {
+				return (!readsFirst || isEpochCurrent(run.heldLease()))
+						&& lockRow(run, this::executeOnDedicatedConnection);
+			}
+			catch (SQLException ex) {
+				if (retries == MAX_CHECK_RETRIES || !run.heldLease().canContinueRun()) {
+					throw ex;
+				}
+				this.awaitHeartbeat.run();
+			}
+		}
+	}
+
+	/** Returns whether the epoch is current, without marking the run as committed. */
+	boolean isEpochCurrent(HeldLease lease) throws SQLException {
+		return executeOnDedicatedConnection("SELECT 1" + LeaseStorage.HELD_ROW, lease.key());
+	}
+
+	private boolean executeOnDedicatedConnection(String template, List<Object> values) throws SQLException {
+		return template.startsWith("UPDATE") ? this.storage.update(template, values.toArray())
+				: !this.storage.query(template, (row, index) -> index, values.toArray()).isEmpty();
+	}
+
+	private boolean lockRow(ExclusiveRun run, StatementExecutor executor) throws SQLException {
+		RunRecord unmarked = run.recordToMark();
+		RunRecord record = this.storage.recordsRuns() ? unmarked : null;
+		RunRecord cron = run.marksCronRow() ? unmarked : null;
+		if (dialect() == SqlDialect.POSTGRESQL) {
+			return lockOnPostgreSql(run.heldLease(), record, cron, executor);
+		}
+		String select = "SELECT 1" + LeaseStorage.HELD_ROW + dialect().lockClause;
+		List<Object> key = run.heldLease().key();
+		// The update finds no row if the run is already marked or its history was
+		// deleted, so fall back to the plain check
+		boolean isEpochCurrent = (record != null && executor.execute(
+				"UPDATE {RUN} SET COMMITTED = 1 WHERE JOB = ? AND SEQ = ? AND EXISTS (" + select + ")",
+				Stream.concat(Stream.of(record.job(), record.sequence()), key.stream()).toList()))
+				|| executor.execute(select, key);
+		if (isEpochCurrent && cron != null) {
+			executor.execute("UPDATE {CRON} SET DONE = ? WHERE JOB = ?", List.of(cron.trigger().time(), cron.job()));
+		}
+		return isEpochCurrent;
+	}
+
+	/**
+	 * Locks the row and writes the marks in one statement. The marks are upserts, because
+	 * PostgreSQL would scan the small table for an {@code UPDATE}. Under {@code
+	 * SERIALIZABLE}, that scan would conflict with the marks of all other jobs.
+	 */
+	private boolean lockOnPostgreSql(HeldLease lease, @Nullable RunRecord record, @Nullable RunRecord cron,
+			StatementExecutor executor) throws SQLException {
+		StringBuilder sql = new StringBuilder("WITH held AS (SELECT set_config('idle_in_transaction_session_timeout', '"
+				+ this.commitTimeout.toMillis() + "', true)" + LeaseStorage.HELD_ROW + dialect().lockClause + ")");
+		List<Object> values = new ArrayList<>(lease.key());
+		if (record != null) {
+			sql.append(", marked AS (" + RunRowMapper.INSERT
+					+ " FROM held ON CONFLICT (JOB, SEQ) DO UPDATE SET COMMITTED = 1)");
+			values.addAll(RunRowMapper.startValues(record));
+		}
+		if (cron != null) {
+			sql.append(", done AS (INSERT INTO {CRON} (JOB, WORK_NAME, DONE) SELECT ?, ?, ? FROM held"
+					+ " ON CONFLICT (JOB) DO UPDATE SET DONE = EXCLUDED.DONE)");
+			values.addAll(List.of(cron.job(), lease.lockName(), cron.trigger().time()));
+		}
+		return executor.execute(sql + " SELECT * FROM held", values);
+	}
+
+	private interface StatementExecutor {
+
+		/** Executes a statement, and returns whether it found a row. */
+		boolean execute(String template, List<Object> values) throws SQLException;
+
+	}
+
+}

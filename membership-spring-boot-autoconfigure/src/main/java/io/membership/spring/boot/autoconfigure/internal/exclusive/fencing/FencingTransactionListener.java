@@ -1,0 +1,268 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.fencing;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SqlDialect;
+import io.membership.spring.boot.exclusive.LeaseLostException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Refuses the commits of a run whose epoch has ended. A transaction in the lock's
+ * database executes the {@link FencingCheck} on its own connection, which makes check and
+ * commit atomic. For any other database, the epoch is only checked just before the
+ * commit. Thread-safe.
+ */
+public final class FencingTransactionListener implements TransactionExecutionListener {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.TransactionGuard");
+
+	private static final int VALIDATION_SECONDS = 3;
+
+	private final String name;
+
+	private final ConfigurableTransactionManager manager;
+
+	private final @Nullable Method dataSourceGetter;
+
+	/**
+	 * The URLs of other databases: those that lacked the lock's row while the epoch was
+	 * current.
+	 */
+	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
+
+	private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+	private final Map<TransactionExecution, PendingCommit> commits = new ConcurrentHashMap<>();
+
+	private FencingTransactionListener(String name, ConfigurableTransactionManager manager) {
+		this.name = name;
+		this.manager = manager;
+		// Use reflection, because the JDBC, JPA and Hibernate managers declare this
+		// method without a common type
+		this.dataSourceGetter = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
+	}
+
+	/**
+	 * Adds the listener to a transaction manager unless it is already there, and returns
+	 * whether the manager supports fencing.
+	 */
+	public static synchronized boolean install(String name, Object bean) {
+		if (bean instanceof ScopedObject) {
+			// The scope may not be active. Each scoped target is post-processed as a
+			// separate bean.
+			return true;
+		}
+		Object target = AopProxyUtils.getSingletonTarget(bean);
+		if (target != null) {
+			return install(name, target);
+		}
+		if (!(bean instanceof ConfigurableTransactionManager manager)) {
+			return false;
+		}
+		// The list is copied, because it may be immutable, shared or in use
+		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+		if (listeners.stream()
+			.noneMatch((listener) -> listener instanceof FencingTransactionListener fencing
+					&& fencing.manager == manager)) {
+			listeners.add(new FencingTransactionListener(name, manager));
+			manager.setTransactionExecutionListeners(listeners);
+		}
+		// JTA does not expose the connections that it commits
+		return !(manager instanceof JtaTransactionManager);
+	}
+
+	@Override
+	public void beforeCommit(TransactionExecution transaction) {
+		List<ExclusiveRun> runs = ExclusiveRun.allOnThisThread();
+		if (runs.isEmpty() || !transaction.isNewTransaction() || transaction.isReadOnly()) {
+			return;
+		}
+		PendingCommit commit = new PendingCommit();
+		this.commits.put(transaction, commit);
+		try {
+			JpaTransactionSupport.flush(this.manager, transaction);
+			for (ExclusiveRun run : runs) {
+				if (run.heldLease().hasEnded() || !passesCheck(run, commit)) {
+					run.refused();
+					throw new LeaseLostException(run);
+				}
+			}
+		}
+		catch (SQLException | TransactionException ex) {
+			runs.forEach((run) -> detectTakeover(run, ex));
+			// Wrap the exception: after a TransactionException Spring would skip the
+			// rollback, and restoring auto-commit would then commit
+			throw new ConcurrencyFailureException(
+					"The commit was refused, because the fencing check could not be executed for the locks " + runs,
+					ex);
+		}
+	}
+
+	private boolean passesCheck(ExclusiveRun run, PendingCommit commit) throws SQLException {
+		FencingCheck fence = run.fence();
+		Connection connection = connection();
+		String url = (connection != null && !connection.getAutoCommit())
+				? String.valueOf(connection.getMetaData().getURL()) : null;
+		boolean hasTriedToLock = false;
+		if (connection != null && url != null && (fence.hasUrl(url) || !this.foreignUrls.contains(url))) {
+			limitIdleTime(connection, fence, commit);
+			if (fence.lockRow(connection, run)) {
+				commit.fenced.add(run);
+				return true;
+			}
+			hasTriedToLock = true;
+		}
+		if (!fence.checkWithoutLock(run, hasTriedToLock)) {
+			return false;
+		}
+		run.committed(false);
+		if (url != null) {
+			this.foreignUrls.add(url);
+		}
+		if (!this.hasWarned.getAndSet(true)) {
+			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that stores the"
+					+ " lock '{}'. The epoch is checked before its commits, but may end between check and commit."
+					+ " If it only uses another schema, put the lock's schema into membership.exclusive.table-prefix.",
+					this.name, run.work());
+		}
+		return true;
+	}
+
+	/**
+	 * Sets MariaDB's idle timeout, provided that it can be restored before the connection
+	 * is released.
+	 */
+	private void limitIdleTime(Connection connection, FencingCheck fence, PendingCommit commit) throws SQLException {
+		if (commit.idleLimit == null && fence.dialect() == SqlDialect.MARIADB && holdsConnection()) {
+			commit.idleLimit = MariaDbIdleTimeout.apply(connection, fence.commitTimeout());
+		}
+	}
+
+	/** Whether the transaction still has its connection after a commit or rollback. */
+	private boolean holdsConnection() {
+		return this.manager instanceof DataSourceTransactionManager
+				|| JpaTransactionSupport.holdsConnection(this.manager);
+	}
+
+	/**
+	 * Checks whether a takeover caused a failed check. With snapshot isolation, a
+	 * takeover makes the statement fail instead of returning no row.
+	 */
+	private static void detectTakeover(ExclusiveRun run, Exception failure) {
+		try {
+			if (!ConnectionFailureClassifier.isCausedByConnection(failure)
+					&& !run.fence().isEpochCurrent(run.heldLease())) {
+				run.refused();
+			}
+		}
+		catch (SQLException ex) {
+			failure.addSuppressed(ex);
+		}
+	}
+
+	private @Nullable Connection connection() {
+		return (this.dataSourceGetter != null
+				&& ReflectionUtils.invokeMethod(this.dataSourceGetter, this.manager) instanceof DataSource dataSource
+				&& TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)
+						? holder.getConnection() : null;
+	}
+
+	@Override
+	public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+		complete(transaction, failure == null, failure);
+	}
+
+	@Override
+	public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+		complete(transaction, false, failure);
+	}
+
+	private void complete(TransactionExecution transaction, boolean committed, @Nullable Throwable failure) {
+		PendingCommit commit = this.commits.remove(transaction);
+		if (commit != null && commit.idleLimit != null) {
+			commit.idleLimit.restore();
+		}
+		if (commit != null && committed) {
+			commit.fenced.forEach((run) -> run.committed(true));
+		}
+		List<ExclusiveRun> runs = ExclusiveRun.allOnThisThread();
+		if (!committed && (commit != null || failure != null) && !runs.isEmpty() && hasLostConnection(failure)) {
+			runs.forEach(ExclusiveRun::lostConnection);
+		}
+	}
+
+	/**
+	 * Returns whether the connection is broken. A failed rollback hides the original
+	 * exception, so this method validates the connection. If the connection has already
+	 * returned to the pool, where it always looks closed, the exception decides instead.
+	 * @param failure the exception of the commit or the rollback
+	 */
+	private boolean hasLostConnection(@Nullable Throwable failure) {
+		if (!holdsConnection()) {
+			return failure != null && ConnectionFailureClassifier.isCausedByConnection(failure);
+		}
+		try {
+			Connection connection = connection();
+			return connection != null && !connection.isValid(VALIDATION_SECONDS);
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.debug("Could not validate the connection, so it counts as lost", ex);
+			return true;
+		}
+	}
+
+	/** The state that is needed after a commit in progress has completed. */
+	private static final class PendingCommit {
+
+		private final List<ExclusiveRun> fenced = new ArrayList<>();
+
+		private @Nullable MariaDbIdleTimeout idleLimit;
+
+	}
+
+	/**
+	 * Adds the listener to every transaction manager bean. Spring Boot adds listeners
+	 * only to the managers that it creates itself.
+	 */
+	public static final class Installer implements BeanPostProcessor {
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String beanName) {
+			if (bean instanceof PlatformTransactionManager) {
+				install(beanName, bean);
+			}
+			return bean;
+		}
+
+	}
+
+}

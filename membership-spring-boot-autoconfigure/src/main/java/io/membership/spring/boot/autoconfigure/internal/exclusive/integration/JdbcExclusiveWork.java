@@ -1,0 +1,396 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.integration;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
+import io.membership.spring.boot.autoconfigure.internal.DataSourceResolver;
+import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.JobRunner;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseCoordinator;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingTransactionListener;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobCall;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReport;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.EndedSessionRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.LibraryTaskRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCallStack;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.Heir;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import io.membership.spring.boot.exclusive.WorkStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.jdbc.metadata.CompositeDataSourcePoolMetadataProvider;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotationAwareOrderComparator;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/**
+ * Implements {@link ExclusiveWork} with locks in a relational database, and ties it to
+ * the lifecycle of the application context. It uses neither the database nor the cluster
+ * unless the application has exclusive jobs. It stops in the first phase of a shutdown,
+ * so that runs end before the node leaves the cluster. Thread-safe.
+ */
+public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, SmartLifecycle {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.JdbcExclusiveWork");
+
+	private final ConfigurableListableBeanFactory beans;
+
+	private final Supplier<ExclusiveSettings> settings;
+
+	private final String applicationName;
+
+	private final ClusterTracing tracing;
+
+	private final MonotonicClock clock;
+
+	private final DatabaseClock databaseClock;
+
+	private final LockRegistry registry;
+
+	private final SchedulerAccessor scheduler;
+
+	private volatile @Nullable EndedSessionRecovery recovery;
+
+	private volatile @Nullable LeaseCoordinator coordinator;
+
+	private volatile boolean sessionNeeded;
+
+	private volatile boolean prepared;
+
+	private volatile boolean running;
+
+	private volatile boolean allowed = true;
+
+	public JdbcExclusiveWork(ConfigurableListableBeanFactory beans, Supplier<ExclusiveSettings> settings,
+			String applicationName, ClusterTracing tracing, MonotonicClock clock) {
+		this.beans = beans;
+		this.settings = settings;
+		this.applicationName = applicationName;
+		this.tracing = tracing;
+		this.clock = clock;
+		this.databaseClock = new DatabaseClock(clock);
+		this.registry = new LockRegistry(clock, this.databaseClock);
+		this.scheduler = new SchedulerAccessor(beans, clock, this.databaseClock);
+	}
+
+	@Override
+	public boolean run(String name, Consumer<Lease> job) {
+		LocalLockState lock = this.registry.lock(name);
+		ScheduledCallStack frames = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
+		return run(lock, describeCall(name, frames, "", RetryPolicy.DEFAULT), job::accept);
+	}
+
+	/**
+	 * Describes a call that application code makes, as opposed to the scheduler's direct
+	 * call of an exclusive method. A call nested in another run counts as unscheduled,
+	 * because only the outer job has a trigger.
+	 * @param callee the name of the exclusive method, or an empty string
+	 */
+	JobCall describeCall(String lockName, @Nullable ScheduledCallStack frames, String callee, RetryPolicy policy) {
+		ScheduledCaller caller = (frames != null && CurrentLease.get(Lease.class) == null)
+				? this.scheduler.caller(frames) : null;
+		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(lockName, caller, callee)
+				: JobDefinition.ofCalls(lockName);
+		return JobCall.of(this.registry.job(definition, policy), policy);
+	}
+
+	/**
+	 * Runs the job's code if this instance holds the lock and the call is due.
+	 * @param jobCall {@code null} for a run that is not recorded
+	 * @return whether the code ran
+	 */
+	<X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall jobCall, JobRunner.Body<X> body) throws X {
+		for (ExclusiveRun outer : ExclusiveRun.allOnThisThread()) {
+			if (outer.heldLease() == lock.heldLease()) {
+				body.run(outer);
+				return true;
+			}
+		}
+		if (TransactionSynchronizationManager.isActualTransactionActive()) {
+			throw new IllegalStateException("The exclusive job with the lock '" + lock.name()
+					+ "' was called within a transaction,"
+					+ " which would commit after the run, without a fencing check. Begin the transaction inside the job.");
+		}
+		LeaseCoordinator current = ensureCoordinator();
+		if (current != null && current.runner().run(lock, jobCall, body)) {
+			return true;
+		}
+		if (!this.running && lock.counter("skipped").sum() == 0) {
+			logger.warn("Skipped an exclusive job, because the application has not started yet or has stopped: name={}",
+					lock.name());
+		}
+		lock.counter("skipped").increment();
+		return false;
+	}
+
+	@Override
+	public long processId() {
+		LeaseCoordinator current = ensureCoordinator();
+		Assert.state(current != null, "The process id is available only while the application is running");
+		return current.session().id();
+	}
+
+	public LockRegistry registry() {
+		return this.registry;
+	}
+
+	public SchedulerAccessor scheduler() {
+		return this.scheduler;
+	}
+
+	DatabaseClock databaseClock() {
+		return this.databaseClock;
+	}
+
+	@Nullable public LeaseCoordinator coordinator() {
+		return this.coordinator;
+	}
+
+	/**
+	 * Starts the coordinator, which opens the session, unless it is already running.
+	 * @return {@code null} before startup, in which case the coordinator starts with the
+	 * application
+	 */
+	@Nullable LeaseCoordinator ensureCoordinator() {
+		if (this.coordinator != null) {
+			return this.coordinator;
+		}
+		this.sessionNeeded = true;
+		if (!this.prepared) {
+			return null;
+		}
+		// Look up beans before synchronizing, because their creation may call this method
+		DataSource dataSource = dataSource();
+		Membership node = this.beans.getBeanProvider(Membership.class).getIfAvailable();
+		installFencing();
+		synchronized (this) {
+			if (this.coordinator == null && this.prepared) {
+				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.settings, this.registry,
+						this.scheduler, this.recovery, () -> this.allowed && this.running, this.clock,
+						this.databaseClock, this.tracing);
+				next.start();
+				this.coordinator = next;
+			}
+			return this.coordinator;
+		}
+	}
+
+	private DataSource dataSource() {
+		String property = ExclusiveSettings.PREFIX + ".data-source";
+		String name = this.settings.get().dataSource();
+		DataSource dataSource = DataSourceResolver.resolve(this.beans, property, name)
+			.orElseThrow(() -> new InvalidMembershipPropertyException(property, name,
+					"The application has exclusive jobs but no DataSource",
+					"Set 'spring.datasource.url', or use @OwnerOnly for jobs that may run twice."));
+		DataSourcePoolMetadata pool = new CompositeDataSourcePoolMetadataProvider(
+				this.beans.getBeanProvider(DataSourcePoolMetadataProvider.class).stream().toList())
+			.getDataSourcePoolMetadata(dataSource);
+		if (pool != null && Objects.equals(pool.getMax(), 1)) {
+			throw new InvalidMembershipPropertyException(property, name,
+					"Its pool has only one connection, and the locks reserve one permanently",
+					"Raise the maximum pool size to two or more.");
+		}
+		return dataSource;
+	}
+
+	/**
+	 * Installs the fencing check on all transaction managers. This includes managers that
+	 * bypass post-processors: beans of parent contexts and manually registered
+	 * singletons.
+	 */
+	private void installFencing() {
+		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
+			.forEach((name, manager) -> Assert.state(FencingTransactionListener.install(name, manager),
+					() -> "Exclusive jobs cannot be fenced with the transaction manager '" + name
+							+ "'. Use a non-JTA ConfigurableTransactionManager,"
+							+ " such as JdbcTransactionManager or JpaTransactionManager."));
+	}
+
+	@Override
+	public void setAllowed(boolean allowed) {
+		this.allowed = allowed;
+		if (!allowed) {
+			this.registry.locks().forEach(LocalLockState::endLease);
+		}
+		awaitHeartbeat();
+	}
+
+	private void awaitHeartbeat() {
+		LeaseCoordinator current = this.coordinator;
+		if (current != null && current.session().problem() == null) {
+			current.awaitHeartbeat();
+		}
+	}
+
+	@Override
+	public List<WorkStatus> status() {
+		LeaseCoordinator current = this.coordinator;
+		return (current != null) ? current.lockReport()
+			.describe(this.registry.locks().stream().map(LocalLockState::name).collect(Collectors.toSet()),
+					current.jobReport()::jobs)
+				: List.of();
+	}
+
+	@Override
+	public List<JobRun> runs(String name) {
+		LeaseCoordinator current = this.coordinator;
+		if (current == null || !hasRunHistory(current) || !LocalLockState.isValidName(name)) {
+			return List.of();
+		}
+		JobStatusReport report = current.jobReport();
+		try {
+			return current.runs().recent(name, (job, run) -> report.run(name, job, run));
+		}
+		catch (SQLException ex) {
+			throw new DataAccessResourceFailureException("The runs cannot be read: " + LeaseSession.describe(ex), ex);
+		}
+	}
+
+	@Override
+	public String requestRun(String name, @Nullable String job) {
+		LeaseCoordinator current = ensureCoordinator();
+		Assert.state(current != null, "A run can be requested only while the application is running");
+		Assert.state(hasRunHistory(current),
+				"No run can be requested, because the tables of the run history are missing."
+						+ " The warning at startup names the script that creates them.");
+		String chosen = current.jobReport().resolveJobName(name, job);
+		Assert.state(!current.session().snapshot().isHeldUnrecorded(name),
+				"No run can be requested while an instance without a run history holds the lock. Upgrade or restart it.");
+		try {
+			current.runs().request(name, chosen);
+		}
+		catch (SQLException ex) {
+			throw new DataAccessResourceFailureException("The request cannot be stored: " + LeaseSession.describe(ex),
+					ex);
+		}
+		logger.info("A run of an exclusive job was requested: name={} job={}", name, chosen);
+		current.wake();
+		return chosen;
+	}
+
+	private static boolean hasRunHistory(LeaseCoordinator coordinator) {
+		String problem = coordinator.session().problem();
+		if (problem != null) {
+			throw new DataAccessResourceFailureException("The database cannot be used: " + problem);
+		}
+		return coordinator.runs().isAvailable();
+	}
+
+	/**
+	 * Opens the session if the application will need one. The session offers to hold
+	 * locks only after {@link #start()}.
+	 */
+	void prepare() {
+		if (this.prepared) {
+			return;
+		}
+		List<Heir> heirs = new ArrayList<>(this.beans.getBeansOfType(Heir.class).values());
+		AnnotationAwareOrderComparator.sort(heirs);
+		List<LibraryTaskRecovery> libraries = this.beans.getBeansOfType(LibraryTaskRecovery.class)
+			.values()
+			.stream()
+			.filter(LibraryTaskRecovery::hasRepository)
+			.toList();
+		if (!heirs.isEmpty() || !libraries.isEmpty()) {
+			this.recovery = new EndedSessionRecovery(this.registry.lock("heir of " + this.applicationName),
+					this.registry, this, (lock, step) -> run(lock, null, step::accept), heirs, libraries,
+					this.settings.get().lease(), this.clock);
+		}
+		this.prepared = true;
+		// Connect now if a bean injects ExclusiveWork, so that an unsuitable database
+		// fails startup instead of the first call
+		if (this.sessionNeeded || this.recovery != null || isInjected()) {
+			LeaseCoordinator current = Objects.requireNonNull(ensureCoordinator());
+			libraries.forEach((library) -> library.attach(current, this.applicationName));
+		}
+	}
+
+	/**
+	 * Returns whether a bean injects this one specifically. A bean that collects all
+	 * beans of a general type also receives the {@link SessionLifecycle}, and is ignored.
+	 * This works only while that class implements every Spring and JDK interface that
+	 * this class does.
+	 */
+	private boolean isInjected() {
+		return !dependents(SessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));
+	}
+
+	private List<String> dependents(Class<?> type) {
+		return Stream.of(this.beans.getBeanNamesForType(type))
+			.flatMap((name) -> Stream.of(this.beans.getDependentBeans(name)))
+			.toList();
+	}
+
+	@Override
+	public void start() {
+		prepare();
+		this.running = true;
+		awaitHeartbeat();
+	}
+
+	@Override
+	public void stop(Runnable callback) {
+		LeaseCoordinator current;
+		synchronized (this) {
+			this.running = false;
+			current = this.coordinator;
+		}
+		if (current != null) {
+			current.drain(callback);
+		}
+		else {
+			callback.run();
+		}
+	}
+
+	@Override
+	public synchronized void stop() {
+		this.prepared = false;
+		this.running = false;
+		if (this.coordinator != null) {
+			this.coordinator.close();
+			this.coordinator = null;
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+}

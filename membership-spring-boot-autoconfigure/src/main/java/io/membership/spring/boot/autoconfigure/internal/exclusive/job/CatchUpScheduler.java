@@ -1,0 +1,180 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Schedules the runs that no regular trigger will start: retries, missed runs and runs
+ * that an operator requested. They are submitted to the application's scheduler, so they
+ * use its threads, its {@code TaskDecorator} and its error handler. Thread-safe.
+ */
+public final class CatchUpScheduler {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.CronJob");
+
+	/** Runs that are due further ahead are left to a later heartbeat. */
+	private static final long LOOK_AHEAD_MILLIS = 2 * Heartbeat.PERIOD_MILLIS;
+
+	private static final ThreadLocal<Invocation> CURRENT = new ThreadLocal<>();
+
+	private final SchedulerAccessor schedulerAccessor;
+
+	private final BooleanSupplier acceptsRuns;
+
+	private final Map<ExclusiveJob, Invocation> submitted = new ConcurrentHashMap<>();
+
+	/**
+	 * Creates an instance.
+	 * @param acceptsRuns returns whether scheduled runs may begin
+	 */
+	public CatchUpScheduler(SchedulerAccessor schedulerAccessor, BooleanSupplier acceptsRuns) {
+		this.schedulerAccessor = schedulerAccessor;
+		this.acceptsRuns = acceptsRuns;
+	}
+
+	/** Returns the catch-up that this thread is executing. */
+	static @Nullable Invocation current() {
+		return CURRENT.get();
+	}
+
+	/**
+	 * Submits the catch-ups that are due soon under a lock, if this instance holds the
+	 * lock.
+	 */
+	public void submit(LocalLockState lock) {
+		TaskScheduler scheduler = this.schedulerAccessor.scheduler();
+		if (scheduler == null || !mayRun(lock)) {
+			return;
+		}
+		for (ExclusiveJob job : lock.jobs()) {
+			long delay = job.millisUntilCatchUp();
+			if (delay <= LOOK_AHEAD_MILLIS && !isSubmitted(job)) {
+				submit(new Invocation(lock, job), scheduler, delay);
+			}
+		}
+	}
+
+	private void submit(Invocation invocation, TaskScheduler scheduler, long delay) {
+		if (this.submitted.putIfAbsent(invocation.job, invocation) != null) {
+			return;
+		}
+		try {
+			invocation.future = scheduler.schedule(invocation, scheduler.getClock().instant().plusMillis(delay));
+		}
+		catch (RuntimeException ex) {
+			// A scheduler rejects tasks during its shutdown. After any other rejection,
+			// the job is eventually reported as overdue.
+			this.submitted.remove(invocation.job, invocation);
+			logger.debug("The scheduler rejected a catch-up: job={}", invocation.job.definition().name(), ex);
+		}
+	}
+
+	/**
+	 * Whether a catch-up of the job is queued or running. The scheduler may be blocked.
+	 */
+	boolean isSubmitted(ExclusiveJob job) {
+		Invocation invocation = this.submitted.get(job);
+		if (invocation != null && invocation.isDropped()) {
+			this.submitted.remove(job, invocation);
+			return false;
+		}
+		return invocation != null;
+	}
+
+	private boolean mayRun(LocalLockState lock) {
+		return this.acceptsRuns.getAsBoolean() && lock.isReady();
+	}
+
+	/** One catch-up, which invokes the scheduled method of a job. */
+	final class Invocation implements SchedulingAwareRunnable {
+
+		private final LocalLockState lock;
+
+		private final ExclusiveJob job;
+
+		private volatile @Nullable Future<?> future;
+
+		private volatile boolean hasBegun;
+
+		private boolean hasReachedJob;
+
+		private Invocation(LocalLockState lock, ExclusiveJob job) {
+			this.lock = lock;
+			this.job = job;
+		}
+
+		private boolean isDropped() {
+			Future<?> result = this.future;
+			return result != null && result.isDone() && !this.hasBegun;
+		}
+
+		/**
+		 * Records an exclusive call, and returns whether it is the job being caught up.
+		 */
+		boolean enter(ExclusiveJob called) {
+			this.hasReachedJob |= called == this.job;
+			return called == this.job;
+		}
+
+		@Override
+		public void run() {
+			this.hasBegun = true;
+			RunRecord before = this.job.history().last();
+			boolean isEarly = this.job.millisUntilCatchUp() > 0;
+			ScheduledCaller caller = this.job.definition().caller();
+			try {
+				if (!isEarly && mayRun(this.lock) && (caller == null || !caller.isRunning())) {
+					invoke();
+				}
+			}
+			finally {
+				CatchUpScheduler.this.submitted.remove(this.job, this);
+				// If the run could not start, leave the next attempt to the next
+				// heartbeat
+				if (isEarly || !Objects.equals(before, this.job.history().last())) {
+					submit(this.lock);
+				}
+			}
+		}
+
+		private void invoke() {
+			CURRENT.set(this);
+			try {
+				Objects.requireNonNull(this.job.definition().task()).run();
+			}
+			finally {
+				CURRENT.remove();
+				if (!this.hasReachedJob) {
+					this.job.onCatchUpDeclined();
+				}
+			}
+		}
+
+		@Override
+		public @Nullable String getQualifier() {
+			return (this.job.definition().task() instanceof SchedulingAwareRunnable task) ? task.getQualifier() : null;
+		}
+
+		@Override
+		public String toString() {
+			return "catch-up of " + this.job.definition().name();
+		}
+
+	}
+
+}

@@ -1,0 +1,394 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the scheduling state of one job, and decides whether a call runs and for which
+ * trigger. A call runs the first of these that is due: the retry of an interrupted run,
+ * the call's own trigger time, a missed trigger time, or an operator's request.
+ * Thread-safe.
+ */
+public final class ExclusiveJob {
+
+	/**
+	 * Tolerates a slightly early call, because a scheduler's timer drifts from the wall
+	 * clock.
+	 */
+	private static final long MAX_EARLY_MILLIS = 10;
+
+	private final JobDefinition definition;
+
+	private final DatabaseClock clock;
+
+	private RetryPolicy policy;
+
+	private StoredJobState history;
+
+	private boolean isRecorded;
+
+	/**
+	 * The lease under which the history was last read. Runs start only under that lease.
+	 */
+	private @Nullable HeldLease lease;
+
+	/** The trigger time of the scheduler's latest skipped call, or 0. */
+	private long skipped;
+
+	/**
+	 * Earlier trigger times at which a scheduled caller was skipped and no instance ran.
+	 */
+	private final Set<Long> skippedEarlier = new HashSet<>();
+
+	/**
+	 * When the scheduler started, by the schedule's clock, or 0 to skip catch-ups for
+	 * earlier times.
+	 */
+	private long schedulerStart;
+
+	private boolean hasStarted;
+
+	private boolean hasCalled;
+
+	/** Whether a regular call by this instance's scheduler started the latest run. */
+	private boolean isInPhase;
+
+	/** Whether the last catch-up returned without calling the job. */
+	private boolean catchUpDeclined;
+
+	private ScheduledCallerInvocation invocation = new ScheduledCallerInvocation(null);
+
+	ExclusiveJob(JobDefinition definition, RetryPolicy policy, DatabaseClock clock) {
+		this.definition = definition;
+		this.policy = policy;
+		this.clock = clock;
+		this.history = new StoredJobState(clock.millis(), 0, 0, null);
+	}
+
+	public JobDefinition definition() {
+		return this.definition;
+	}
+
+	synchronized StoredJobState history() {
+		return this.history;
+	}
+
+	/**
+	 * Returns the cluster-wide schedule, or {@code null}. Without a run history, only
+	 * cron methods have one.
+	 */
+	public synchronized @Nullable JobSchedule schedule() {
+		return (this.isRecorded || this.definition.hasCronRow()) ? this.definition.schedule() : null;
+	}
+
+	/**
+	 * Records when the scheduler started. Later calls have no effect.
+	 */
+	synchronized void schedulerStarted(long millisAgo) {
+		JobSchedule schedule = this.definition.schedule();
+		if (!this.hasStarted && schedule != null) {
+			this.hasStarted = true;
+			this.schedulerStart = schedule.now() - millisAgo;
+		}
+	}
+
+	/**
+	 * Applies the state that a heartbeat has read. The lock holder keeps its own latest
+	 * run, which may be newer than the stored one.
+	 * @param held the lease, if this instance holds the lock
+	 * @param recorded whether the database has a run history
+	 */
+	synchronized void update(StoredJobState stored, @Nullable HeldLease held, boolean recorded) {
+		RunRecord own = this.history.last();
+		boolean keepsOwn = !recorded
+				|| (held != null && held == this.lease && own != null && own.epoch() == held.epoch());
+		this.catchUpDeclined &= stored.requested() == this.history.requested();
+		this.isInPhase &= held == this.lease;
+		this.history = keepsOwn ? stored.with(own) : stored;
+		this.isRecorded = recorded;
+		this.lease = held;
+		JobSchedule schedule = schedule();
+		this.skippedEarlier.removeIf((time) -> schedule == null || schedule.catchUpAfterSkip(time, this.history) == 0);
+		if (held != null && (schedule() == null || (!this.policy.catchesUp() && schedule() instanceof CronSchedule))) {
+			this.skipped = 0;
+		}
+	}
+
+	public synchronized boolean isUpToDate(@Nullable HeldLease held) {
+		return held != null && this.lease == held;
+	}
+
+	/**
+	 * Forgets missed trigger times that a holder without a run history may already have
+	 * run.
+	 */
+	public synchronized void forgetUnverifiableTriggers() {
+		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
+			this.skipped = 0;
+			this.skippedEarlier.clear();
+			this.schedulerStart = 0;
+		}
+	}
+
+	/**
+	 * Starts the run for a call.
+	 * @param holder the URI of this instance
+	 * @return {@code null} if nothing is due
+	 */
+	public synchronized @Nullable PendingRun start(JobCall call, HeldLease held, String holder) {
+		if (!isUpToDate(held)) {
+			return null;
+		}
+		this.policy = call.policy();
+		boolean isLater = isLaterCall(call);
+		RunRecord earlier = isLater ? this.invocation.run() : null;
+		RunTrigger trigger = (earlier != null) ? earlier.trigger()
+				: (isLater ? selectAfterSkippedCalls(call) : select(call));
+		if (trigger == null) {
+			return null;
+		}
+		RunRecord last = this.history.last();
+		boolean committed = earlier != null && (earlier.committed() || RunOutcome.COMPLETED.equals(earlier.end()));
+		// Never start before the request time, so that the request counts as served even
+		// if the database's clock was set back
+		long now = this.clock.millis();
+		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
+		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
+				held.epoch(), startTime, committed, 0, null);
+		return new PendingRun(run, (earlier != null) ? 0 : countLostTriggers(trigger), this.isRecorded && !isLater);
+	}
+
+	private int countLostTriggers(RunTrigger trigger) {
+		JobSchedule schedule = schedule();
+		return (schedule != null && trigger.missed() > 0 && this.definition.caller() == null)
+				? schedule.lostBefore(trigger.time(), this.history) : trigger.missed();
+	}
+
+	/** Whether the same invocation of a scheduled caller has already called the job. */
+	public synchronized boolean isLaterCall(JobCall call) {
+		return this.invocation.includes(call) && schedule() != null;
+	}
+
+	/**
+	 * Selects the trigger for a call whose invocation has had earlier calls skipped. If
+	 * no instance ran those calls, their trigger time counts as missed.
+	 */
+	private @Nullable RunTrigger selectAfterSkippedCalls(JobCall call) {
+		if (!(schedule() instanceof CronSchedule cron)) {
+			return select(call);
+		}
+		if (this.policy.catchesUp() && this.invocation.isDeferredToCatchUp(this.clock.millis())) {
+			return null;
+		}
+		return RunTrigger.first(call.triggerTime(), RunTrigger.SCHEDULE,
+				cron.allowsRun(call.triggerTime(), this.history, false) ? 1 : 0, RetryPolicy.NEVER);
+	}
+
+	private @Nullable RunTrigger select(JobCall call) {
+		JobSchedule schedule = schedule();
+		if (schedule == null) {
+			return RunTrigger.first(this.clock.millis(), RunTrigger.CALL, 0, RetryPolicy.NEVER);
+		}
+		RunRecord interrupted = this.history.runToRetry();
+		if (interrupted != null) {
+			return interrupted.retry();
+		}
+		// A scheduled caller has already begun its own work, so its call is never skipped
+		// because of the interval
+		boolean inPhase = this.isInPhase || this.definition.caller() != null;
+		// Skip a call that precedes its trigger time; a catch-up repeats it at that time
+		boolean isEarly = this.policy.catchesUp() && call.triggerTime() - schedule.now() > MAX_EARLY_MILLIS;
+		if (!call.isCatchUp() && !isEarly && schedule.allowsRun(call.triggerTime(), this.history, inPhase)) {
+			return firstAttempt(schedule, call.triggerTime(), RunTrigger.SCHEDULE);
+		}
+		long missed = catchUpTime(schedule);
+		if (missed != 0 && missed <= schedule.now()) {
+			return firstAttempt(schedule, missed, RunTrigger.SCHEDULE);
+		}
+		return this.history.isRequested(this.clock.millis())
+				? firstAttempt(schedule, schedule.now(), RunTrigger.REQUEST) : null;
+	}
+
+	private RunTrigger firstAttempt(JobSchedule schedule, long time, String cause) {
+		int missed = (this.definition.caller() == null) ? schedule.missedBefore(time, this.history)
+				: skippedBefore(schedule, time);
+		RetryPolicy effective = (this.isRecorded || !this.policy.catchesUp()) ? this.policy : RetryPolicy.DEFAULT;
+		return RunTrigger.first(time, cause, missed, effective);
+	}
+
+	/**
+	 * Counts only the calls that were really skipped, because a scheduled caller does not
+	 * have to call the job at each of its trigger times.
+	 */
+	private int skippedBefore(JobSchedule schedule, long triggerTime) {
+		return !(schedule instanceof CronSchedule) ? 0
+				: (int) Stream.concat(this.skippedEarlier.stream(), Stream.of(this.skipped))
+					.distinct()
+					.filter((time) -> time < triggerTime && schedule.catchUpAfterSkip(time, this.history) != 0)
+					.count();
+	}
+
+	/** Returns the past or future trigger time that needs a catch-up, or 0. */
+	private long catchUpTime(JobSchedule schedule) {
+		if (!this.policy.catchesUp() && schedule instanceof CronSchedule) {
+			return 0;
+		}
+		return Math.max(schedule.catchUpAfterSkip(this.skipped, this.history), afterStart(schedule));
+	}
+
+	private long afterStart(JobSchedule schedule) {
+		return (this.schedulerStart != 0)
+				? schedule.catchUpAfterStart(this.schedulerStart, this.hasCalled, this.history) : 0;
+	}
+
+	/** Updates the state after the start of a run has been stored. */
+	synchronized void onStarted(JobCall call, RunRecord run) {
+		this.history = this.history.with(run);
+		if (!isLaterCall(call)) {
+			this.isInPhase = !call.isCatchUp() && run.trigger().time() == call.triggerTime();
+			onFirstCall(call, !this.isInPhase);
+		}
+		this.invocation.onRun(run);
+	}
+
+	synchronized void onEnded(RunRecord run) {
+		if (isSameRun(this.history.last(), run)) {
+			this.history = this.history.with(run);
+		}
+		if (isSameRun(this.invocation.run(), run)) {
+			this.invocation.onRun(run);
+		}
+	}
+
+	private static boolean isSameRun(@Nullable RunRecord one, RunRecord other) {
+		return one != null && one.sequence() == other.sequence() && one.epoch() == other.epoch();
+	}
+
+	/**
+	 * Records that a call was skipped.
+	 * @return the previous run of the same invocation, if that run has ended and is not
+	 * yet recorded as interrupted
+	 */
+	public synchronized @Nullable RunRecord skipped(JobCall call) {
+		if (!isLaterCall(call)) {
+			onFirstCall(call, true);
+		}
+		this.invocation.onSkipped(this.clock.millis());
+		RunRecord earlier = this.invocation.run();
+		return (earlier != null && !earlier.isUnfinished() && !earlier.isInterrupted()) ? earlier : null;
+	}
+
+	private void onFirstCall(JobCall call, boolean isUnserved) {
+		this.invocation = new ScheduledCallerInvocation(call.invocation());
+		this.catchUpDeclined = false;
+		if (call.isCatchUp()) {
+			return;
+		}
+		if (this.skipped != 0 && call.invocation() != null && schedule() instanceof CronSchedule
+				&& this.skippedEarlier.size() < CronSchedule.MAX_COUNT) {
+			this.skippedEarlier.add(this.skipped);
+		}
+		this.hasCalled = true;
+		this.isInPhase &= !isUnserved;
+		this.skipped = isUnserved ? call.triggerTime() : 0;
+	}
+
+	/**
+	 * Records that a catch-up returned without calling the job, so that it is not
+	 * repeated.
+	 */
+	public synchronized void onCatchUpDeclined() {
+		this.catchUpDeclined = true;
+		this.skipped = 0;
+		this.schedulerStart = 0;
+	}
+
+	/**
+	 * Returns the milliseconds until a catch-up should start, or {@link Long#MAX_VALUE}
+	 * if none is needed.
+	 */
+	synchronized long millisUntilCatchUp() {
+		JobSchedule schedule = schedule();
+		if (schedule == null || this.catchUpDeclined) {
+			return Long.MAX_VALUE;
+		}
+		if (this.history.runToRetry() != null || this.history.isRequested(this.clock.millis())) {
+			return 0;
+		}
+		long time = catchUpTime(schedule);
+		return (time != 0) ? Math.max(0, time - schedule.now()) : Long.MAX_VALUE;
+	}
+
+	/**
+	 * Whether this instance would have run the job by now if it held the lock. The
+	 * trigger time must also have passed by the database's clock, so that an instance
+	 * whose clock is ahead does not take the lock from a holder that runs on time.
+	 */
+	public synchronized boolean isWaiting() {
+		JobSchedule schedule = schedule();
+		if (schedule == null || this.catchUpDeclined) {
+			return false;
+		}
+		long now = this.clock.millis();
+		long time = Math.max(schedule.catchUpAfterSkip(this.skipped, this.history), catchUpTime(schedule));
+		return this.history.runToRetry() != null || this.history.isRequested(now)
+				|| (time != 0 && time <= Math.min(schedule.now(), now));
+	}
+
+	/** Whether a scheduled caller has just called the job and may call it again. */
+	synchronized boolean isBetweenCalls() {
+		ScheduledCaller caller = this.definition.caller();
+		return caller != null && this.invocation.hasJustRun(this.clock.millis()) && caller.isRunning();
+	}
+
+	/** Returns the trigger time of the run that should start next, if that is known. */
+	synchronized @Nullable Instant due() {
+		JobSchedule schedule = schedule();
+		if (schedule == null) {
+			return null;
+		}
+		RunRecord interrupted = this.history.runToRetry();
+		long due = (interrupted != null) ? interrupted.trigger().time() : schedule.due(this.history);
+		return (due != Long.MAX_VALUE) ? Instant.ofEpochMilli(due) : null;
+	}
+
+	/** Returns how many milliseconds ago a run should have started, or 0. */
+	synchronized long latenessMillis() {
+		JobSchedule schedule = schedule();
+		if (schedule == null || (this.definition.caller() != null && !isWaiting())) {
+			return 0;
+		}
+		RunRecord interrupted = this.history.runToRetry();
+		if (interrupted != null) {
+			return Math.max(0, this.clock.millis() - interrupted.ended());
+		}
+		long due = schedule.due(this.history);
+		return Math.max(0,
+				schedule.now() - ((schedule instanceof CronSchedule) ? due : Math.max(due, afterStart(schedule))));
+	}
+
+	/**
+	 * A run that is about to start.
+	 *
+	 * @param lostTriggers how many earlier trigger times were missed unexpectedly
+	 * @param canResume whether the run can be resumed after it stops on request
+	 */
+	public record PendingRun(RunRecord run, int lostTriggers, boolean canResume) {
+	}
+
+}

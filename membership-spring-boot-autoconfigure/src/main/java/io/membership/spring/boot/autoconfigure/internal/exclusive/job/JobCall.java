@@ -1,0 +1,34 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.time.Instant;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a job, which is either run or skipped.
+ *
+ * @param triggerTime the trigger time that the scheduler's call belongs to
+ * @param isCatchUp whether {@link CatchUpScheduler} caused the call instead of the
+ * schedule
+ * @param invocation identifies the invocation of a {@link ScheduledCaller}, which may
+ * make several calls
+ */
+public record JobCall(ExclusiveJob job, RetryPolicy policy, long triggerTime, boolean isCatchUp,
+		@Nullable Object invocation) {
+
+	/** Describes a call that is being made on this thread. */
+	public static JobCall of(ExclusiveJob job, RetryPolicy policy) {
+		JobSchedule schedule = job.definition().schedule();
+		ScheduledCaller caller = job.definition().caller();
+		CatchUpScheduler.Invocation catchUp = CatchUpScheduler.current();
+		Instant began = (caller != null && catchUp == null) ? caller.invocationStart() : null;
+		long millisAgo = (began != null) ? System.currentTimeMillis() - began.toEpochMilli() : 0;
+		Object invocation = (caller == null) ? null : ((catchUp != null) ? catchUp : began);
+		return new JobCall(job, policy, (schedule != null) ? schedule.triggerTime(millisAgo) : 0,
+				catchUp != null && catchUp.enter(job), invocation);
+	}
+
+}

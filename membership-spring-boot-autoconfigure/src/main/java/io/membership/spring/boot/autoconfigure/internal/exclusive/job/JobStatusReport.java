@@ -1,0 +1,127 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the {@link JobStatus} and {@link JobRun} values for operators from one snapshot.
+ */
+public final class JobStatusReport {
+
+	private final LeaseSnapshot snapshot;
+
+	private final Collection<LocalLockState> locks;
+
+	private final Predicate<ExclusiveJob> overdue;
+
+	public JobStatusReport(LeaseSnapshot snapshot, Collection<LocalLockState> locks, Predicate<ExclusiveJob> overdue) {
+		this.snapshot = snapshot;
+		this.locks = locks;
+		this.overdue = overdue;
+	}
+
+	/**
+	 * Describes the jobs under a lock. If this instance schedules any of them, stored
+	 * methods that it does not schedule are omitted, because their rows are usually left
+	 * over from earlier releases.
+	 */
+	public List<JobStatus> jobs(String lockName) {
+		Map<String, JobStatus> byName = new TreeMap<>();
+		List<ExclusiveJob> local = localJobs(lockName);
+		boolean schedulesMethods = local.stream()
+			.map(ExclusiveJob::definition)
+			.anyMatch((job) -> job.schedule() != null && job.caller() == null);
+		this.snapshot.jobs(lockName)
+			.stream()
+			.filter((row) -> !schedulesMethods || row.schedule() == null || row.caller() != null)
+			.sorted(Comparator.comparingLong((row) -> row.history().created()))
+			.forEach((row) -> byName.put(row.name(),
+					status(lockName, row.name(), row.schedule(), null, false, row.history())));
+		for (ExclusiveJob job : local) {
+			JobDefinition definition = job.definition();
+			JobSchedule schedule = definition.schedule();
+			byName.put(definition.name(),
+					status(lockName, definition.name(), (schedule != null) ? schedule.description() : null, job.due(),
+							this.overdue.test(job), job.history()));
+		}
+		return List.copyOf(byName.values());
+	}
+
+	private List<ExclusiveJob> localJobs(String lockName) {
+		return this.locks.stream()
+			.filter((state) -> state.name().equals(lockName))
+			.flatMap((state) -> state.jobs().stream())
+			.toList();
+	}
+
+	private JobStatus status(String lockName, String name, @Nullable String schedule, @Nullable Instant due,
+			boolean isOverdue, StoredJobState history) {
+		RunRecord last = history.last();
+		boolean isAbandoned = last != null && history.with(withOrphanClosed(lockName, last)).isAbandoned();
+		return new JobStatus(name, schedule, due, isOverdue, isAbandoned, history.isRequested(this.snapshot.now()),
+				(last != null) ? run(lockName, name, last) : null);
+	}
+
+	/**
+	 * Describes a run. A run whose holder has ended shows as interrupted even before a
+	 * takeover.
+	 */
+	public JobRun run(String lockName, String name, RunRecord run) {
+		JobRun described = run.toJobRun(name);
+		return !isOrphan(lockName, run) ? described
+				: new JobRun(name, described.triggerTime(), described.cause(), described.attempt(),
+						described.missedTriggers(), described.holder(), described.epoch(), described.start(), null,
+						RunOutcome.INTERRUPTED, RunOutcome.HOLDER_GONE.reason(), described.committed());
+	}
+
+	private RunRecord withOrphanClosed(String lockName, RunRecord run) {
+		return isOrphan(lockName, run) ? run.finish(RunOutcome.HOLDER_GONE, this.snapshot.now(), false) : run;
+	}
+
+	/**
+	 * Whether a run has lost its holder. A run that is newer than the snapshot has not.
+	 */
+	private boolean isOrphan(String lockName, RunRecord run) {
+		LockRow row = this.snapshot.locks().get(lockName);
+		return row != null && run.epoch() <= row.epoch() && this.snapshot.isOrphan(lockName, run);
+	}
+
+	/**
+	 * Resolves the scheduled job that an operator's request refers to.
+	 * @throws IllegalArgumentException unless exactly one job matches
+	 */
+	public String resolveJobName(String lockName, @Nullable String name) {
+		boolean isStored = this.snapshot.jobs(lockName)
+			.stream()
+			.anyMatch((row) -> row.schedule() != null && row.name().equals(name));
+		if (name != null && isStored) {
+			return name;
+		}
+		List<String> names = jobs(lockName).stream()
+			.filter((job) -> job.schedule() != null)
+			.map(JobStatus::name)
+			.toList();
+		if (name == null && names.size() == 1) {
+			return names.get(0);
+		}
+		throw new IllegalArgumentException(names.isEmpty() ? "The lock '" + lockName + "' has no scheduled job"
+				: "Name one of the scheduled jobs of the lock '" + lockName + "': " + names);
+	}
+
+}

@@ -1,0 +1,298 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of one lock in this process: whether the process holds it, requests it, or is
+ * running a job under it. The lock is released only between runs. Thread-safe.
+ */
+public final class LocalLockState {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Duty");
+
+	private final String name;
+
+	private final MonotonicClock clock;
+
+	private final Map<String, ExclusiveJob> jobs = new ConcurrentHashMap<>();
+
+	private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
+
+	/** Runs whose end has not been written to the database yet. */
+	private final Queue<RunRecord> unsavedRuns = new ConcurrentLinkedQueue<>();
+
+	private final StalledHolderDetector stallDetector;
+
+	private @Nullable HeldLease heldLease;
+
+	/** The lease of the run in progress. */
+	private @Nullable HeldLease runningLease;
+
+	private boolean lackedConnection;
+
+	private long backoffUntil;
+
+	private long requestedUntil;
+
+	private long claimedUntil;
+
+	private long keepUntil;
+
+	private boolean hasCheckedFencing;
+
+	private volatile boolean executing;
+
+	private volatile boolean processed;
+
+	private volatile long overdueMillis;
+
+	public LocalLockState(String name, MonotonicClock clock) {
+		this.name = checkName(name);
+		this.clock = clock;
+		this.stallDetector = new StalledHolderDetector(clock);
+		this.backoffUntil = clock.millis();
+		this.requestedUntil = this.backoffUntil;
+		this.claimedUntil = this.backoffUntil;
+		this.keepUntil = this.backoffUntil;
+	}
+
+	public static boolean isValidName(String name) {
+		return !name.isEmpty() && name.length() <= 200 && name.equals(name.strip())
+				&& name.chars().noneMatch(Character::isISOControl);
+	}
+
+	public static String checkName(String name) {
+		if (!isValidName(name)) {
+			throw new IllegalArgumentException("'" + name + "' is not a valid lock name."
+					+ " Use one line of 1 to 200 characters without surrounding whitespace.");
+		}
+		return name;
+	}
+
+	public String name() {
+		return this.name;
+	}
+
+	/** Returns the job with a definition's key, and adds it if it is new. */
+	ExclusiveJob job(JobDefinition definition, RetryPolicy policy, DatabaseClock databaseClock) {
+		return this.jobs.computeIfAbsent(definition.key(),
+				(key) -> new ExclusiveJob(definition, policy, databaseClock));
+	}
+
+	@Nullable ExclusiveJob job(String key) {
+		return this.jobs.get(key);
+	}
+
+	public Collection<ExclusiveJob> jobs() {
+		return this.jobs.values();
+	}
+
+	public Queue<RunRecord> unsavedRuns() {
+		return this.unsavedRuns;
+	}
+
+	public StalledHolderDetector stallDetector() {
+		return this.stallDetector;
+	}
+
+	/** Returns the named counter, which is published as a meter. */
+	public LongAdder counter(String counterName) {
+		return this.counts.computeIfAbsent(counterName, (key) -> new LongAdder());
+	}
+
+	/** Returns the latest lease, which may have ended. */
+	public synchronized @Nullable HeldLease heldLease() {
+		return this.heldLease;
+	}
+
+	public synchronized boolean isHeld() {
+		return this.heldLease != null && this.heldLease.canBeginRun();
+	}
+
+	/** Whether a run could begin now. */
+	synchronized boolean isReady() {
+		return isHeld() && !isRunning() && this.unsavedRuns.isEmpty();
+	}
+
+	public synchronized void hold(HeldLease next) {
+		endLease();
+		this.heldLease = next;
+		// Keep a claimed lock long enough for the waiting job to start
+		this.keepUntil = this.clock.millis() + (isClaimed() ? SessionEndReason.STALE_MILLIS : 0);
+		this.claimedUntil = this.clock.millis();
+		this.stallDetector.reset();
+		notifyAll();
+	}
+
+	/** Ends the lease, even during a run. */
+	public synchronized void endLease() {
+		if (this.heldLease != null) {
+			this.heldLease.end();
+		}
+	}
+
+	/** Ends the lease, unless a run under it is in progress. */
+	public synchronized void endLeaseIfIdle() {
+		if (!isRunning() || hasRunWithoutLease()) {
+			endLease();
+		}
+	}
+
+	/**
+	 * Ends the lease at another instance's request, unless a job is about to start or is
+	 * between two of its calls.
+	 */
+	public synchronized void handOver() {
+		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(ExclusiveJob::isBetweenCalls)) {
+			endLeaseIfIdle();
+		}
+	}
+
+	/**
+	 * Begins a run if this instance holds the lock and is idle.
+	 * @param starter prepares the run, or returns {@code null} to skip the call
+	 */
+	public synchronized <T> @Nullable T beginRun(BooleanSupplier acceptsRuns,
+			Function<HeldLease, @Nullable T> starter) {
+		HeldLease lease = this.heldLease;
+		T run = (lease != null && isReady() && acceptsRuns.getAsBoolean()) ? starter.apply(lease) : null;
+		if (run != null) {
+			this.runningLease = lease;
+		}
+		return run;
+	}
+
+	public synchronized void endRun() {
+		this.runningLease = null;
+		notifyAll();
+	}
+
+	public synchronized boolean isRunning() {
+		return this.runningLease != null;
+	}
+
+	/** Whether a run is still in progress after its lease has ended. */
+	public synchronized boolean hasRunWithoutLease() {
+		return this.runningLease != null && this.runningLease.hasEnded();
+	}
+
+	/**
+	 * Whether the job's own code is executing, as opposed to the recording of its run.
+	 */
+	public boolean isExecuting() {
+		return this.executing;
+	}
+
+	public void setExecuting(boolean executing) {
+		this.executing = executing;
+	}
+
+	public synchronized void awaitEndOfRun() throws InterruptedException {
+		while (isRunning()) {
+			wait();
+		}
+	}
+
+	/**
+	 * Records that a run returned normally. Warns if the first run had no fenced
+	 * transaction.
+	 */
+	public synchronized void onRunReturned(boolean fenced) {
+		this.lackedConnection = false;
+		if (!this.hasCheckedFencing && !fenced) {
+			logger.warn(
+					"The first run under the lock '{}' had no fenced transaction, so a former holder could still write."
+							+ " Use @Transactional on the job's own thread, or send Lease.epoch() as a fencing token.",
+					this.name);
+		}
+		this.hasCheckedFencing = true;
+	}
+
+	/**
+	 * Records that a run could not get a connection. This instance then yields the lock
+	 * to other instances for the given time, and does not request it back.
+	 */
+	public synchronized void backOff(Duration duration) {
+		this.lackedConnection = true;
+		this.backoffUntil = this.clock.millis() + duration.toMillis();
+	}
+
+	public synchronized boolean isBackingOff() {
+		return this.lackedConnection && this.clock.millis() < this.backoffUntil;
+	}
+
+	/**
+	 * Requests the lock. Only a call of the job does so, because a call proves that this
+	 * instance has a free thread.
+	 */
+	public synchronized void request() {
+		this.requestedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
+	}
+
+	public synchronized boolean isRequested() {
+		return !this.lackedConnection && this.clock.millis() < this.requestedUntil;
+	}
+
+	/** Whether this process claims the lock for a job that the holder is not running. */
+	public synchronized boolean isClaimed() {
+		return (this.stallDetector.isClaiming() || this.clock.millis() < this.claimedUntil) && !isBackingOff();
+	}
+
+	/**
+	 * Claims the lock, and waits until it is acquired or the timeout has passed.
+	 * @param publish triggers a heartbeat, which publishes the claim
+	 */
+	public synchronized void claim(long millis, Runnable publish) throws InterruptedException {
+		this.claimedUntil = this.clock.millis() + millis;
+		publish.run();
+		for (long left = millis; left > 0 && !isHeld(); left = this.claimedUntil - this.clock.millis()) {
+			wait(left);
+		}
+	}
+
+	/** Whether a heartbeat has processed this lock since it was registered. */
+	public boolean isProcessed() {
+		return this.processed;
+	}
+
+	public void markProcessed() {
+		this.processed = true;
+	}
+
+	/**
+	 * Returns how long the most overdue job had been due at the last heartbeat, or 0.
+	 */
+	public long overdueMillis() {
+		return this.overdueMillis;
+	}
+
+	void setOverdueMillis(long millis) {
+		this.overdueMillis = millis;
+	}
+
+	/** Whether the latest run of a job was interrupted and will not be repeated. */
+	public boolean hasAbandonedRun() {
+		return jobs().stream().anyMatch((job) -> job.history().isAbandoned());
+	}
+
+}

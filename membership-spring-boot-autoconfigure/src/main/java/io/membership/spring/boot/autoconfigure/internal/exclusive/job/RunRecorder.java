@@ -1,0 +1,214 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.DedicatedConnection;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunHistoryStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Stores the start and the end of runs, and reports them in the log and the counters.
+ * Thread-safe.
+ */
+public final class RunRecorder {
+
+	/** The counter of interrupted runs that will not be repeated. */
+	public static final String ABANDONED = "abandoned";
+
+	/** The counter of trigger times without a run. */
+	public static final String MISSED = "missed";
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.CronJob");
+
+	private final LeaseStorage storage;
+
+	private final RunHistoryStorage runs;
+
+	private final DatabaseClock clock;
+
+	/** Tests whether a lock has an unfinished Spring Batch job that will be restarted. */
+	private final Predicate<String> hasRestartableTask;
+
+	public RunRecorder(LeaseStorage storage, RunHistoryStorage runs, DatabaseClock clock,
+			Predicate<String> hasRestartableTask) {
+		this.storage = storage;
+		this.runs = runs;
+		this.clock = clock;
+		this.hasRestartableTask = hasRestartableTask;
+	}
+
+	/**
+	 * Stores the start of a run before the job is called, so that a run that kills its
+	 * process still counts as an attempt.
+	 * @return whether the job may be called
+	 */
+	public boolean start(LocalLockState lock, JobCall call, ExclusiveJob.PendingRun start, HeldLease lease) {
+		RunRecord run = start.run();
+		String name = call.job().definition().name();
+		try {
+			if (this.runs.isAvailable() && !this.runs.start(run, lease.key())) {
+				lease.end();
+				return false;
+			}
+		}
+		catch (SQLException ex) {
+			if (!(ex instanceof DedicatedConnection.NotSentException)) {
+				// The row may have been written despite the error. End the epoch, so that
+				// the next epoch rereads the history.
+				lease.end();
+			}
+			logger.warn("A run of an exclusive job was skipped, because its start could not be recorded:"
+					+ " name={} job={} error={}", lock.name(), name, LeaseSession.describe(ex));
+			return false;
+		}
+		call.job().onStarted(call, run);
+		Instant triggerTime = Instant.ofEpochMilli(run.trigger().time());
+		if (start.lostTriggers() > 0) {
+			lock.counter(MISSED).add(start.lostTriggers());
+			logger.warn(
+					"An exclusive job has missed trigger times, which are not caught up: name={} job={} missed={}"
+							+ " nextTrigger={}. No instance could run it at those times.",
+					lock.name(), name, start.lostTriggers(), triggerTime);
+		}
+		boolean isRoutine = run.trigger().attempt() == 1 && !run.trigger().cause().equals(RunTrigger.REQUEST)
+				&& !(call.isCatchUp() && call.job().schedule() instanceof CronSchedule);
+		if (!isRoutine) {
+			logger.info("Starting an exclusive job outside its schedule: name={} job={} cause={} trigger={} attempt={}",
+					lock.name(), name, run.trigger().cause(), triggerTime, run.trigger().attempt());
+		}
+		return true;
+	}
+
+	/**
+	 * Stores the end of a run, or queues it for the heartbeat.
+	 * @return whether the end has been stored
+	 */
+	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
+		job.onEnded(run);
+		// Queue the end of an interrupted run, because its commit may still be in
+		// progress and lock the run's row
+		if (!run.isInterrupted()) {
+			try {
+				save(lock, run);
+				return true;
+			}
+			catch (SQLException ex) {
+				logger.debug("The end of a run will be recorded later: name={}", lock.name(), ex);
+			}
+		}
+		lock.unsavedRuns().add(run);
+		return false;
+	}
+
+	/** Stores the queued ends of runs. Runs on the heartbeat thread. */
+	public void flush(LocalLockState lock) throws SQLException {
+		if (lock.unsavedRuns().isEmpty() || isInCommit(lock)) {
+			return;
+		}
+		for (RunRecord run = lock.unsavedRuns().peek(); run != null; run = lock.unsavedRuns().peek()) {
+			save(lock, run);
+			lock.unsavedRuns().remove();
+		}
+	}
+
+	private boolean isInCommit(LocalLockState lock) throws SQLException {
+		// Also check that the row exists, because a deleted row looks locked too
+		return this.storage.isRowLocked(lock.name()) && this.storage.read().locks().containsKey(lock.name());
+	}
+
+	private void save(LocalLockState lock, RunRecord run) throws SQLException {
+		ExclusiveJob job = Objects.requireNonNull(lock.job(run.job()));
+		RunOutcome end = Objects.requireNonNull(run.end());
+		if (job.definition().hasCronRow() && run.trigger().cause().equals(RunTrigger.SCHEDULE) && !run.committed()
+				&& !end.isInterrupted()) {
+			this.runs.markDone(run, lock.name());
+		}
+		String name = job.definition().name();
+		if (!this.runs.isAvailable()) {
+			report(lock, name, run);
+			return;
+		}
+		// Reread the row, because only the database knows whether an unacknowledged
+		// commit took effect
+		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
+		this.runs.finish(run);
+		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
+			logger.info(
+					"A run that had lost its lock has ended: name={} job={} trigger={} reason={}."
+							+ " The current holder decides whether it is repeated.",
+					lock.name(), name, Instant.ofEpochMilli(run.trigger().time()), end.reason());
+		}
+		else {
+			report(lock, name, run.finish(end, run.ended(), stored != null && stored.committed()));
+		}
+	}
+
+	private @Nullable RunRecord latest(String job) throws SQLException {
+		JobRow row = this.storage.read().jobs().get(job);
+		return (row != null) ? row.history().last() : null;
+	}
+
+	/** Marks a former holder's unfinished run as interrupted. */
+	void closeOrphan(LocalLockState lock, String name, RunRecord run) throws SQLException {
+		RunRecord closed = run.finish(RunOutcome.HOLDER_GONE, this.clock.millis(), false);
+		if (this.runs.closeOrphan(closed)) {
+			report(lock, name, closed);
+		}
+	}
+
+	private void report(LocalLockState lock, String name, RunRecord run) {
+		RunOutcome end = Objects.requireNonNull(run.end());
+		lock.counter(end.outcome()).increment();
+		if (!end.isInterrupted()) {
+			return;
+		}
+		String details = "name=%s job=%s trigger=%s attempt=%d holder=%s reason=%s committed=%s".formatted(lock.name(),
+				name, Instant.ofEpochMilli(run.trigger().time()), run.trigger().attempt(), run.holder(), end.reason(),
+				run.committed());
+		if (run.isRepeatable()) {
+			logger.atLevel(end.equals(RunOutcome.STOPPED_FOR_SHUTDOWN) ? Level.INFO : Level.WARN)
+				.log("A run of an exclusive job was interrupted and will be repeated: {}", details);
+		}
+		else {
+			lock.counter(ABANDONED).increment();
+			if (this.hasRestartableTask.test(lock.name())) {
+				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}."
+						+ " The lock holder restarts that Batch job once the interrupted process has ended."
+						+ " Check whether the method had other steps after the Batch job, because they do not run.",
+						details);
+			}
+			else {
+				logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,
+						advice(run));
+			}
+		}
+	}
+
+	private static String advice(RunRecord run) {
+		RetryPolicy.Repetition repetition = run.trigger().policy().repetition();
+		if (repetition == RetryPolicy.Repetition.NEVER) {
+			return "Its work may be incomplete. Only scheduled jobs with catchUp = true are repeated.";
+		}
+		return (run.trigger().policy().retries() == 0)
+				? "It has no retry left. Remove the cause, then start the job again."
+				: "Its work may be incomplete. Set @Exclusive(resumable = true) if the job can safely run again.";
+	}
+
+}

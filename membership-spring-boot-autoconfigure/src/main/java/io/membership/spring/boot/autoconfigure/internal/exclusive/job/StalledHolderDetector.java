@@ -1,0 +1,79 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+
+/**
+ * Detects that another instance holds a lock but is not running a job that this instance
+ * keeps calling. The holder's scheduler may be blocked, or the holder may not schedule
+ * the job at all. This instance then claims the lock. Thread-safe.
+ */
+public final class StalledHolderDetector {
+
+	/** How long the holder has to start a job. It covers several heartbeats. */
+	public static final long TIMEOUT_MILLIS = 5000;
+
+	private final MonotonicClock clock;
+
+	/** The time at which each waiting job began to wait. */
+	private final Map<ExclusiveJob, Wait> waits = new HashMap<>();
+
+	/** Counts unscheduled calls that were skipped since the last run under the lock. */
+	private int skippedCalls;
+
+	private long lastRunVersion;
+
+	StalledHolderDetector(MonotonicClock clock) {
+		this.clock = clock;
+	}
+
+	public synchronized void onUnscheduledCallSkipped() {
+		this.skippedCalls = Math.min(this.skippedCalls + 1, 2);
+	}
+
+	/**
+	 * Updates the waiting jobs after a heartbeat in which another instance holds the
+	 * lock. A single skipped unscheduled call is ignored, because instances may make the
+	 * same calls at different times.
+	 * @param jobs the jobs that this instance could start
+	 * @param runVersion a value that changes whenever a run under the lock starts or ends
+	 */
+	synchronized void update(Collection<ExclusiveJob> jobs, long runVersion) {
+		if (runVersion != this.lastRunVersion) {
+			this.lastRunVersion = runVersion;
+			this.skippedCalls = 0;
+		}
+		Map<ExclusiveJob, Wait> earlier = Map.copyOf(this.waits);
+		this.waits.clear();
+		for (ExclusiveJob job : jobs) {
+			if ((job.schedule() != null) ? job.isWaiting() : this.skippedCalls > 1) {
+				RunRecord last = job.history().last();
+				long sequence = (last != null) ? last.sequence() : 0;
+				Wait wait = earlier.get(job);
+				this.waits.put(job,
+						(wait != null && wait.sequence() == sequence) ? wait : new Wait(sequence, this.clock.millis()));
+			}
+		}
+	}
+
+	synchronized void reset() {
+		this.waits.clear();
+		this.skippedCalls = 0;
+	}
+
+	public synchronized boolean isClaiming() {
+		return this.waits.values().stream().anyMatch((wait) -> this.clock.millis() - wait.since() >= TIMEOUT_MILLIS);
+	}
+
+	/**
+	 * Since when a job has been waiting for the run that follows the given sequence
+	 * number.
+	 */
+	private record Wait(long sequence, long since) {
+	}
+
+}

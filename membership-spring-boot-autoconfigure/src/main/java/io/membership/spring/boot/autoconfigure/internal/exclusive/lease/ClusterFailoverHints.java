@@ -1,0 +1,195 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.lease;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.Subscription;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Derives hints for lock failover from cluster membership: which instance should hold a
+ * lock, and whether a holder has probably failed. Without a membership node there are no
+ * hints, and a failover waits for the lease to expire. Thread-safe.
+ */
+public final class ClusterFailoverHints {
+
+	/**
+	 * The metadata key under which a node announces that it cannot renew its session.
+	 */
+	static final String PAYLOAD_KEY = "exclusive";
+
+	/** The key ownership group that ranks the candidates for each lock name. */
+	static final String OWNERSHIP_GROUP = "membership.exclusive";
+
+	private static final Long VERSION = 1L;
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Witness");
+
+	private final @Nullable Membership node;
+
+	private final String fallbackUri = "process-" + UUID.randomUUID();
+
+	private @Nullable Subscription subscription;
+
+	public ClusterFailoverHints(@Nullable Membership node) {
+		// A mocked Membership has no state, and is treated as absent
+		this.node = (node != null && node.state() != null) ? node : null;
+	}
+
+	/**
+	 * Joins the candidates for all locks, and subscribes to membership changes.
+	 * @param listener receives the URI of each member whose change may cause a failover
+	 */
+	public synchronized void join(Consumer<String> listener) {
+		Map<MemberUri, List<?>> known = new ConcurrentHashMap<>();
+		withNode((membership) -> {
+			this.subscription = membership.subscribe((event) -> {
+				Member member = event.member();
+				List<?> state = Arrays.asList(member.status(), member.payload().get(PAYLOAD_KEY),
+						member.payload().get(Ownership.PAYLOAD_KEY));
+				if (event instanceof MemberRemovedEvent) {
+					known.remove(member.uri());
+				}
+				else if (!state.equals(known.put(member.uri(), state))) {
+					listener.accept(member.uri().toString());
+				}
+			});
+			membership.ownership(OWNERSHIP_GROUP).takePart();
+		});
+	}
+
+	/**
+	 * Withdraws from the candidates, which prompts other instances to read the tables.
+	 */
+	public synchronized void withdraw() {
+		if (this.subscription != null) {
+			this.subscription.close();
+			this.subscription = null;
+			withNode((membership) -> membership.ownership(OWNERSHIP_GROUP).withdraw());
+		}
+	}
+
+	/**
+	 * Announces that a session cannot reach the database; {@code null} retracts that.
+	 */
+	void announceDisconnected(@Nullable Long session) {
+		withNode((membership) -> membership.setPayload(PAYLOAD_KEY,
+				(session != null) ? List.of(VERSION, session) : null));
+	}
+
+	/** Requests an immediate probe of a session's member, if it is considered alive. */
+	public void requestProbe(SessionRow session) {
+		Member member = member(session);
+		if (member != null && member.status() == MemberStatus.ALIVE) {
+			withNode((membership) -> membership.doubt(member.uri()));
+		}
+	}
+
+	private void withNode(Consumer<Membership> action) {
+		try {
+			if (this.node != null) {
+				action.accept(this.node);
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.warn(
+					"Could not publish lock state to the cluster, so a failover may have to wait for membership.exclusive.lease: {}",
+					ex.toString());
+		}
+	}
+
+	public SessionProfile profile(Set<String> offers, Set<String> wants, @Nullable String recoveryLock) {
+		if (this.node == null) {
+			return new SessionProfile(this.fallbackUri, 0, offers, wants, recoveryLock);
+		}
+		Member myself = this.node.myself();
+		return new SessionProfile(myself.uri().toString(), Objects.requireNonNullElse(myself.bootId(), 0L), offers,
+				wants, recoveryLock);
+	}
+
+	/**
+	 * Returns the healthy sessions that offer to hold a lock, most preferred first.
+	 * Sessions that the cluster does not rank come last, starting with the caller's own.
+	 * @param ownSessionId the id of the caller's session, which always counts as healthy
+	 */
+	public List<SessionRow> candidates(String lockName, LeaseSnapshot snapshot, long ownSessionId) {
+		List<String> order = (this.node != null) ? this.node.ownership(OWNERSHIP_GROUP)
+			.owners(lockName, Integer.MAX_VALUE)
+			.stream()
+			.map(MemberUri::toString)
+			.toList() : List.of();
+		return snapshot.sessions()
+			.values()
+			.stream()
+			.filter((session) -> session.ended() == null && session.profile().offers().contains(lockName))
+			.filter((session) -> session.id() == ownSessionId || (snapshot.age(session) < SessionEndReason.LATE_MILLIS
+					&& endReason(session, snapshot) == SessionEndReason.SILENT))
+			.sorted(Comparator.comparing((SessionRow session) -> order.indexOf(session.uri()), Integer::compareUnsigned)
+				.thenComparing((session) -> session.id() != ownSessionId))
+			.toList();
+	}
+
+	/** Returns the most likely reason why a session would not be renewed. */
+	public SessionEndReason endReason(SessionRow session, LeaseSnapshot snapshot) {
+		Member member = member(session);
+		if (member != null) {
+			if (member.status() == MemberStatus.LEFT) {
+				return SessionEndReason.LEFT;
+			}
+			Evidence evidence = member.evidence();
+			if (member.status() != MemberStatus.ALIVE && evidence != null
+					&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty())) {
+				return SessionEndReason.REFUSED;
+			}
+			if (List.of(VERSION, session.id()).equals(member.payload().get(PAYLOAD_KEY))) {
+				return SessionEndReason.DISCONNECTED;
+			}
+		}
+		return snapshot.sessions()
+			.values()
+			.stream()
+			.anyMatch((other) -> other.uri().equals(session.uri())
+					&& other.renewed() - session.renewed() > SessionEndReason.LATE_MILLIS) ? SessionEndReason.RESTARTED
+							: SessionEndReason.SILENT;
+	}
+
+	public boolean isAlive(SessionRow session) {
+		Member member = member(session);
+		return member != null && member.status() == MemberStatus.ALIVE;
+	}
+
+	/**
+	 * Returns the member that owns a session, or {@code null}. The boot ids must be
+	 * equal: they are random, so a different id may belong to an earlier process as well
+	 * as a later one.
+	 */
+	private @Nullable Member member(SessionRow session) {
+		long bootId = session.profile().bootId();
+		return (this.node == null || bootId == 0) ? null
+				: this.node.member(session.uri())
+					.filter((member) -> Objects.equals(member.bootId(), bootId))
+					.orElse(null);
+	}
+
+}

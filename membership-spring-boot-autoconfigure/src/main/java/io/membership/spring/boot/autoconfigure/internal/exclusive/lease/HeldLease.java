@@ -1,0 +1,70 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.lease;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A lock that this process has acquired, for the duration of one epoch. A lease that has
+ * ended never becomes valid again. Thread-safe.
+ */
+public final class HeldLease {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Tenure");
+
+	private final String lockName;
+
+	private final LockRow row;
+
+	private final LeaseSession session;
+
+	private final AtomicBoolean ended = new AtomicBoolean();
+
+	public HeldLease(String lockName, LockRow row, LeaseSession session) {
+		this.lockName = lockName;
+		this.row = row;
+		this.session = session;
+	}
+
+	public String lockName() {
+		return this.lockName;
+	}
+
+	public LockRow row() {
+		return this.row;
+	}
+
+	public long epoch() {
+		return this.row.epoch();
+	}
+
+	/** Returns the lock name, epoch and session id that identify the lock's row. */
+	public List<Object> key() {
+		return List.of(this.lockName, this.row.epoch(), this.row.session());
+	}
+
+	public void end() {
+		if (!this.ended.getAndSet(true)) {
+			logger.info("No longer holding an exclusive lock: name={} epoch={}", this.lockName, this.row.epoch());
+		}
+	}
+
+	public boolean hasEnded() {
+		return this.ended.get() || this.row.session() != this.session.id();
+	}
+
+	/** Whether a new run may begin, which requires a recently renewed session. */
+	public boolean canBeginRun() {
+		return this.session.isFresh() && !hasEnded();
+	}
+
+	/** Whether a run in progress may continue, which it may until the lease expires. */
+	public boolean canContinueRun() {
+		return this.session.isValid() && !hasEnded();
+	}
+
+}

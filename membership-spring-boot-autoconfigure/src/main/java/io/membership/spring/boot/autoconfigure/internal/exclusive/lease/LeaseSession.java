@@ -1,0 +1,259 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.lease;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * This process's row in the session table. Renewing the row proves that the process is
+ * alive, and extends the lease on all its locks. The heartbeat thread renews the session,
+ * and any thread may read its state.
+ */
+public final class LeaseSession {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Session");
+
+	/**
+	 * How long renewals may fail or hang before this node announces that to the cluster.
+	 */
+	private static final long RENEWAL_TIMEOUT_MILLIS = SessionEndReason.STALE_MILLIS - Heartbeat.PERIOD_MILLIS;
+
+	/** The interval at which an announcement is retried while a run postpones it. */
+	private static final long ANNOUNCEMENT_RETRY_MILLIS = 100;
+
+	private final LeaseStorage storage;
+
+	private final ClusterFailoverHints hints;
+
+	private final Duration lease;
+
+	private final MonotonicClock clock;
+
+	private final DatabaseClock databaseClock;
+
+	private final BooleanSupplier jobExecuting;
+
+	/**
+	 * Times out renewals on a separate thread, because the heartbeat thread may be
+	 * blocked.
+	 */
+	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
+			(task) -> Heartbeat.newDaemonThread("membership-exclusive-alarm", task));
+
+	private @Nullable Future<?> renewalTimeout;
+
+	private boolean opened;
+
+	private long stableSince;
+
+	private volatile long id = newId();
+
+	private volatile LeaseSnapshot snapshot = LeaseSnapshot.EMPTY;
+
+	/** When the last successful renewal was sent. */
+	private volatile long renewed;
+
+	private volatile boolean disconnected;
+
+	private volatile @Nullable Throwable failure;
+
+	/**
+	 * Creates a session, which the first renewal opens.
+	 * @param jobExecuting returns whether a job is executing
+	 */
+	public LeaseSession(LeaseStorage storage, ClusterFailoverHints hints, Duration lease, MonotonicClock clock,
+			DatabaseClock databaseClock, BooleanSupplier jobExecuting) {
+		this.databaseClock = databaseClock;
+		this.jobExecuting = jobExecuting;
+		this.storage = storage;
+		this.hints = hints;
+		this.lease = lease;
+		this.clock = clock;
+		this.renewed = clock.millis();
+	}
+
+	private static long newId() {
+		return new SecureRandom().nextLong(1, Long.MAX_VALUE);
+	}
+
+	/** Renews the session, or opens a new one if it has ended, and reads the tables. */
+	public void renew(SessionProfile profile) throws SQLException {
+		long begin = this.clock.millis();
+		startRenewalTimeout();
+		if (!this.opened || this.failure != null) {
+			this.storage.prepare();
+		}
+		this.storage.renew(this.id, profile);
+		if (read().openSession(this.id) == null) {
+			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
+				logger.warn(
+						"Another instance has ended the session of this process, so this process has lost its locks: silent={}ms."
+								+ " Check for long GC pauses and database outages, or raise membership.exclusive.lease.",
+						age());
+				this.id = newId();
+				this.opened = false;
+			}
+			this.storage.openSession(this.id, profile);
+			read();
+		}
+		if (!this.opened || this.failure != null || age() > SessionEndReason.STALE_MILLIS) {
+			this.stableSince = this.clock.millis();
+		}
+		this.opened = true;
+		this.renewed = begin;
+		cancelRenewalTimeout();
+	}
+
+	public LeaseSnapshot read() throws SQLException {
+		long sent = this.clock.millis();
+		LeaseSnapshot read = this.storage.read();
+		if (read.now() != 0) {
+			this.databaseClock.adjust(read.now(), sent);
+		}
+		this.snapshot = read;
+		return read;
+	}
+
+	private synchronized void startRenewalTimeout() {
+		if (this.renewalTimeout == null) {
+			this.renewalTimeout = this.timer.schedule(this::onRenewalTimeout, RENEWAL_TIMEOUT_MILLIS,
+					TimeUnit.MILLISECONDS);
+		}
+	}
+
+	/**
+	 * Stops new runs, and announces the lost connection so that other instances can take
+	 * over before the lease expires. The announcement waits until no job is running, so
+	 * that one slow renewal does not end a run.
+	 */
+	private synchronized void onRenewalTimeout() {
+		if (this.renewalTimeout == null || this.snapshot.sessions().isEmpty()) {
+			return;
+		}
+		this.disconnected = true;
+		if (this.jobExecuting.getAsBoolean()) {
+			this.renewalTimeout = this.timer.schedule(this::onRenewalTimeout, ANNOUNCEMENT_RETRY_MILLIS,
+					TimeUnit.MILLISECONDS);
+		}
+		else {
+			this.hints.announceDisconnected(this.id);
+		}
+	}
+
+	private synchronized void cancelRenewalTimeout() {
+		if (this.renewalTimeout != null) {
+			this.renewalTimeout.cancel(false);
+			this.renewalTimeout = null;
+		}
+		if (this.disconnected) {
+			this.disconnected = false;
+			this.hints.announceDisconnected(null);
+		}
+	}
+
+	public void onHeartbeatSucceeded() {
+		if (this.failure != null) {
+			this.failure = null;
+			logger.info("The database is available again, so this instance can run exclusive jobs");
+		}
+	}
+
+	/**
+	 * Records a failed heartbeat, and returns whether the previous one had succeeded.
+	 */
+	public boolean onHeartbeatFailed(Throwable ex) {
+		boolean isFirst = this.failure == null;
+		this.failure = ex;
+		this.storage.disconnect();
+		if (isFirst) {
+			logger.warn("This instance cannot run exclusive jobs until the database is available: {}", problem());
+		}
+		logger.debug("A heartbeat failed", ex);
+		return isFirst;
+	}
+
+	public void close() {
+		cancelRenewalTimeout();
+		this.timer.shutdownNow();
+		try {
+			if (this.opened) {
+				this.storage.endSession(this.id, Long.MAX_VALUE, SessionEndReason.LEFT);
+			}
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.warn(
+					"Could not end the session of this process at shutdown. Other instances will end it after a timeout: {}",
+					describe(ex));
+		}
+		this.storage.close();
+	}
+
+	public long id() {
+		return this.id;
+	}
+
+	public LeaseSnapshot snapshot() {
+		return this.snapshot;
+	}
+
+	/** Returns the milliseconds since the last renewal. */
+	public long age() {
+		return this.clock.millis() - this.renewed;
+	}
+
+	/**
+	 * Whether the database has been reachable long enough for other processes to renew
+	 * too.
+	 */
+	public boolean isConnectionStable() {
+		return this.clock.millis() - this.stableSince > SessionEndReason.STALE_MILLIS;
+	}
+
+	/** Whether the last renewal is recent enough for a run to begin. */
+	public boolean isFresh() {
+		return !this.disconnected && age() < SessionEndReason.STALE_MILLIS;
+	}
+
+	/** Whether the lease has not expired, so that a run may continue. */
+	boolean isValid() {
+		return age() < this.lease.toMillis();
+	}
+
+	@Nullable public Throwable failure() {
+		return this.failure;
+	}
+
+	/** Describes a failure without the JDBC URL, which may contain a password. */
+	public static String describe(Throwable failure) {
+		return NestedExceptionUtils.getMostSpecificCause(failure).toString().replaceAll("jdbc:\\S+", "jdbc:...");
+	}
+
+	/** Returns why the database cannot be used, or {@code null} if it can. */
+	@Nullable public String problem() {
+		Throwable ex = this.failure;
+		if (ex != null) {
+			return describe(ex);
+		}
+		return (this.disconnected || (this.snapshot.sessions().isEmpty() && !isFresh()))
+				? "The database is not responding" : null;
+	}
+
+}

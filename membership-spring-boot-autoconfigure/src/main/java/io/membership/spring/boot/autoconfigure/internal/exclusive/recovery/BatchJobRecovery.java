@@ -1,0 +1,255 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.recovery;
+
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.batch.core.BatchStatus;
+import org.springframework.batch.core.job.JobExecution;
+import org.springframework.batch.core.launch.JobOperator;
+import org.springframework.batch.core.repository.JobRepository;
+import org.springframework.batch.core.step.StepExecution;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/**
+ * Restarts the Spring Batch executions that an ended process left unfinished. An
+ * execution that began in an exclusive run is restarted under the same lock.
+ * <p>
+ * If the original process was only paused and resumes, this class rejects its repository
+ * updates. Spring Batch's optimistic locking alone would let that process begin its next
+ * step and write the status {@code UNKNOWN}, after which the job cannot be restarted.
+ */
+public final class BatchJobRecovery extends LibraryTaskRecovery {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.BatchHeir");
+
+	private static final int MAX_STALLED_EXECUTIONS = 2;
+
+	private static final ThreadLocal<Restart> CURRENT_RESTART = new ThreadLocal<>();
+
+	/**
+	 * The ownership row of each execution that this process is running, by execution id.
+	 */
+	private final Map<Long, TaskRow> rows = new ConcurrentHashMap<>();
+
+	public BatchJobRecovery(ListableBeanFactory beans) {
+		super("job execution", JobRepository.class, beans);
+	}
+
+	@Override
+	@Nullable Object intercept(MethodInvocation call, TaskOwnershipTable table) throws Throwable {
+		String method = call.getMethod().getName();
+		Restart restart = CURRENT_RESTART.get();
+		if (method.equals("createJobExecution")) {
+			return createExecution(call, restart, table);
+		}
+		JobExecution execution = (restart == null && (method.startsWith("update") || method.startsWith("create")))
+				? execution(call) : null;
+		TaskRow row = (execution != null) ? this.rows.get(execution.getId()) : null;
+		if (execution == null || row == null) {
+			return call.proceed();
+		}
+		long id = execution.getId();
+		if (!row.table().lock(id, row.session())) {
+			// The session has ended, possibly before a heartbeat noticed. Mark its runs
+			// as interrupted here, because Spring Batch may swallow the exception.
+			ExclusiveRun.allOnThisThread()
+				.stream()
+				.filter((run) -> run.heldLease().row().session() == row.session())
+				.forEach(ExclusiveRun::refused);
+			throw new OptimisticLockingFailureException("Job execution " + id
+					+ " was taken over for recovery, because the session of this process has ended");
+		}
+		Object result = call.proceed();
+		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
+				&& !execution.getStatus().isRunning()) {
+			row.table().end(id);
+			afterCommit(() -> this.rows.remove(id));
+		}
+		return result;
+	}
+
+	private JobExecution createExecution(MethodInvocation call, @Nullable Restart restart, TaskOwnershipTable table)
+			throws Throwable {
+		if (restart != null) {
+			CURRENT_RESTART.remove();
+			// The new row replaces the old one in one transaction, so only one of two
+			// competing instances restarts the job
+			Assert.state(restart.table().end(restart.id()), "Another instance has already restarted the job execution");
+			afterCommit(() -> restart.begun().complete(true));
+		}
+		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
+		// Skip the recovery's own lock: its runs are unrecorded, and it does not belong
+		// to an application job
+		TaskOwnershipTable owningTable = ExclusiveRun.allOnThisThread()
+			.stream()
+			.filter((run) -> run.start() != null)
+			.findFirst()
+			.map((run) -> table.under(run.work()))
+			.orElse(table);
+		this.rows.put(execution.getId(), new TaskRow(owningTable, owningTable.begin(execution.getId())));
+		return execution;
+	}
+
+	@Override
+	boolean runsUnderLocks() {
+		return true;
+	}
+
+	private static void afterCommit(Runnable task) {
+		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+			@Override
+			public void afterCommit() {
+				task.run();
+			}
+		});
+	}
+
+	private static @Nullable JobExecution execution(MethodInvocation call) {
+		for (Object argument : call.getArguments()) {
+			if (argument instanceof StepExecution step) {
+				return step.getJobExecution();
+			}
+			if (argument instanceof JobExecution job) {
+				return job;
+			}
+		}
+		return null;
+	}
+
+	@Override
+	void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table) {
+		orphans.forEach((id, session) -> {
+			try {
+				if (table.revoke(id, session) && !restart(Long.parseLong(id), table)) {
+					table.drop(id, TaskOwnershipTable.NO_OWNER);
+				}
+			}
+			catch (RuntimeException ex) {
+				if (table.isUnderLock()) {
+					// Rethrow, so that the run is recorded as failed and the caller logs
+					// the exception
+					throw ex;
+				}
+				logger.error("Could not restart Spring Batch job execution {}. The restart will be retried.", id, ex);
+			}
+		});
+	}
+
+	/**
+	 * Restarts an execution, and returns whether it was restarted. Under a lock, this
+	 * method waits until the job has ended. Otherwise it waits only until the new
+	 * execution exists.
+	 */
+	private boolean restart(long id, TaskOwnershipTable table) {
+		JobRepository repository = this.beans.getBean(JobRepository.class);
+		JobOperator operator = this.beans.getBean(JobOperator.class);
+		JobExecution orphan = repository.getJobExecution(id);
+		JobExecution last = (orphan != null) ? repository.getLastJobExecution(orphan.getJobInstance()) : null;
+		if (orphan == null || last == null || last.getId() != id) {
+			return false;
+		}
+		// FAILED results from an earlier recovery attempt. STOPPING means that an
+		// operator stopped the job, so it stays stopped.
+		boolean shouldRestart = EnumSet.of(BatchStatus.STARTING, BatchStatus.STARTED, BatchStatus.FAILED)
+			.contains(orphan.getStatus());
+		Restart restart = new Restart(id, table, new CompletableFuture<>());
+		if (orphan.getStatus().isRunning()) {
+			markFailed(orphan, operator, restart);
+		}
+		if (shouldRestart && hasStalled(repository.getJobExecutions(orphan.getJobInstance()))) {
+			logger.error(
+					"A Spring Batch job is not restarted again, because its last {} executions ended without committing a chunk: job={} execution={}."
+							+ " Find out why its process ends, then restart the job yourself.",
+					MAX_STALLED_EXECUTIONS, orphan.getJobInstance().getJobName(), id);
+			return false;
+		}
+		if (shouldRestart) {
+			logger.info("Restarting a Spring Batch job of an ended process: job={} execution={}",
+					orphan.getJobInstance().getJobName(), id);
+			if (table.isUnderLock()) {
+				launch(orphan, operator, restart);
+			}
+			else {
+				// Use a new thread, because the JobOperator may run the whole job
+				// synchronously
+				Heartbeat.newDaemonThread("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart))
+					.start();
+			}
+		}
+		return shouldRestart && restart.begun().join();
+	}
+
+	/**
+	 * Returns whether the latest executions all ended without committing a chunk. A job
+	 * that crashes its process must not crash one instance after another.
+	 */
+	private static boolean hasStalled(List<JobExecution> executions) {
+		return executions.stream()
+			.sorted(Comparator.comparingLong(JobExecution::getId).reversed())
+			.limit(MAX_STALLED_EXECUTIONS)
+			.map(JobExecution::getStepExecutions)
+			.filter((steps) -> steps.stream().allMatch((step) -> step.getCommitCount() == 0))
+			.count() == MAX_STALLED_EXECUTIONS;
+	}
+
+	private static void markFailed(JobExecution orphan, JobOperator operator, Restart restart) {
+		// An execution inherits the context of its predecessor, and would otherwise count
+		// as already recovered
+		orphan.getExecutionContext().remove("batch.recovered");
+		CURRENT_RESTART.set(restart);
+		try {
+			operator.recover(orphan);
+		}
+		finally {
+			CURRENT_RESTART.remove();
+		}
+	}
+
+	private static void launch(JobExecution orphan, JobOperator operator, Restart restart) {
+		CURRENT_RESTART.set(restart);
+		try {
+			operator.restart(orphan);
+		}
+		catch (Throwable ex) {
+			boolean isTransient = Stream.iterate(ex, Objects::nonNull, Throwable::getCause)
+				.anyMatch((cause) -> cause instanceof DataAccessException || cause instanceof TransactionException);
+			if (!(isTransient && restart.begun().completeExceptionally(ex))) {
+				logger.error(
+						"Could not restart Spring Batch job execution {}. The restart will not be retried; restart the job manually.",
+						orphan.getId(), ex);
+			}
+		}
+		finally {
+			CURRENT_RESTART.remove();
+			restart.begun().complete(false);
+		}
+	}
+
+	/** The restart that the current thread is performing. */
+	private record Restart(long id, TaskOwnershipTable table, CompletableFuture<Boolean> begun) {
+	}
+
+	private record TaskRow(TaskOwnershipTable table, long session) {
+	}
+
+}

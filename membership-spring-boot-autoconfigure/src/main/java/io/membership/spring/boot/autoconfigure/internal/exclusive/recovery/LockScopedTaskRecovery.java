@@ -1,0 +1,124 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.recovery;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers library tasks, such as Spring Batch executions, that an ended process began
+ * during an exclusive run. The current lock holder restarts them under the same lock, so
+ * a restarted task never overlaps with a new run.
+ */
+final class LockScopedTaskRecovery {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.LockScopedTaskRecovery");
+
+	private final LibraryTaskRecovery library;
+
+	private final LockRegistry registry;
+
+	private final ExclusiveWork runner;
+
+	private final long retryIntervalMillis;
+
+	private final MonotonicClock clock;
+
+	/** The locks under which a recovery is running or waiting. */
+	private final Set<String> active = ConcurrentHashMap.newKeySet();
+
+	/** When the last failed recovery under each lock ended. */
+	private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
+
+	private Set<Long> openSessions = Set.of();
+
+	private long scannedAt;
+
+	private @Nullable Thread scanner;
+
+	private volatile boolean hasOrphans;
+
+	/**
+	 * Creates an instance.
+	 * @param retryInterval the time between scans, and before a failed recovery is
+	 * retried
+	 */
+	LockScopedTaskRecovery(LibraryTaskRecovery library, LockRegistry registry, ExclusiveWork runner,
+			Duration retryInterval, MonotonicClock clock) {
+		this.library = library;
+		this.registry = registry;
+		this.runner = runner;
+		this.retryIntervalMillis = retryInterval.toMillis();
+		this.clock = clock;
+		this.scannedAt = clock.millis() - this.retryIntervalMillis;
+	}
+
+	/** Starts a scan for orphaned tasks if one is due. Runs on the heartbeat thread. */
+	void onHeartbeat(LeaseSnapshot snapshot) {
+		if (this.scanner != null && this.scanner.isAlive()) {
+			return;
+		}
+		Set<Long> open = snapshot.sessions()
+			.keySet()
+			.stream()
+			.filter((id) -> snapshot.openSession(id) != null)
+			.collect(Collectors.toSet());
+		boolean isDue = this.hasOrphans || !open.containsAll(this.openSessions)
+				|| this.clock.millis() - this.scannedAt >= this.retryIntervalMillis;
+		this.openSessions = open;
+		if (isDue) {
+			this.scannedAt = this.clock.millis();
+			this.scanner = Heartbeat.newDaemonThread("membership-exclusive-orphans", this::scan);
+			this.scanner.start();
+		}
+	}
+
+	private void scan() {
+		this.hasOrphans = false;
+		try {
+			for (String name : this.library.locksWithOrphans()) {
+				this.hasOrphans = true;
+				LocalLockState lock = this.registry.lock(name);
+				Long lastFailure = this.failedAt.get(name);
+				boolean isBackingOff = lastFailure != null
+						&& this.clock.millis() - lastFailure < this.retryIntervalMillis;
+				if (lock.isHeld() && !isBackingOff && this.active.add(name)) {
+					Heartbeat.newDaemonThread("membership-exclusive-recovery", () -> recover(lock)).start();
+				}
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Could not search for unfinished tasks of ended processes. Retrying in {} ms: {}",
+					this.retryIntervalMillis, LeaseSession.describe(ex));
+		}
+	}
+
+	private void recover(LocalLockState lock) {
+		try {
+			lock.awaitEndOfRun();
+			this.runner.run(lock.name(), (lease) -> this.library.recoverAllUnder(lock.name()));
+		}
+		catch (Throwable ex) {
+			this.failedAt.put(lock.name(), this.clock.millis());
+			logger.error("Could not recover a task of an ended process. Retrying in {} ms: name={}",
+					this.retryIntervalMillis, lock.name(), ex);
+		}
+		finally {
+			this.active.remove(lock.name());
+		}
+	}
+
+}

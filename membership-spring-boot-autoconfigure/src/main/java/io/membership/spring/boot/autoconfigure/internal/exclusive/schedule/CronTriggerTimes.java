@@ -1,0 +1,85 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.scheduling.support.SimpleTriggerContext;
+
+/**
+ * Computes the trigger times of one method's cron expressions, in milliseconds since
+ * 1970.
+ *
+ * @param text a description of the expressions, which is part of the job's database key
+ * @param successor returns the first trigger time after a given time, or
+ * {@link Long#MAX_VALUE}
+ */
+public record CronTriggerTimes(String text, LongUnaryOperator successor) {
+
+	/** The longest gap between trigger times: February 29 can be eight years apart. */
+	private static final long MAX_GAP_MILLIS = Duration.ofDays(9 * 366).toMillis();
+
+	private static final long MAX_EARLY_MILLIS = Duration.ofMinutes(1).toMillis();
+
+	public static CronTriggerTimes of(List<ZonedExpression> expressions) {
+		String text = expressions.stream()
+			.map((zoned) -> zoned.cron() + " " + zoned.zone().normalized())
+			.sorted()
+			.collect(Collectors.joining(";"));
+		return new CronTriggerTimes(text,
+				(after) -> expressions.stream()
+					.map((zoned) -> zoned.cron().next(Instant.ofEpochMilli(after).atZone(zoned.zone())))
+					.mapToLong((time) -> (time != null) ? time.toInstant().toEpochMilli() : Long.MAX_VALUE)
+					.reduce(Long.MAX_VALUE, Math::min));
+	}
+
+	/** Uses the task's trigger, because the expression alone lacks the time zone. */
+	static CronTriggerTimes of(CronTask task) {
+		return new CronTriggerTimes(task.getExpression(), (after) -> {
+			Instant next = task.getTrigger()
+				.nextExecution(
+						new SimpleTriggerContext(Clock.fixed(Instant.ofEpochMilli(after), ZoneId.systemDefault())));
+			return (next != null) ? next.toEpochMilli() : Long.MAX_VALUE;
+		});
+	}
+
+	public long next(long after) {
+		return this.successor.applyAsLong(after);
+	}
+
+	/**
+	 * Returns the last trigger time up to the given time, or 0. Cron expressions only
+	 * compute the next time, so this method searches backward in doubling steps.
+	 */
+	long last(long now) {
+		long back = 1000;
+		while (next(now - back) > now && back < MAX_GAP_MILLIS) {
+			back *= 2;
+		}
+		long last = 0;
+		for (long time = next(now - back); time <= now; time = next(time)) {
+			last = time;
+		}
+		return last;
+	}
+
+	/**
+	 * Returns the trigger time that a call by the scheduler belongs to. The call may be
+	 * very late, or slightly early if the clock was adjusted.
+	 */
+	public long intendedTime(long now) {
+		long last = last(now);
+		long next = next(now);
+		return (next - now <= Math.min(MAX_EARLY_MILLIS, (next - last) / 10)) ? next : last;
+	}
+
+	public record ZonedExpression(CronExpression cron, ZoneId zone) {
+	}
+
+}

@@ -1,0 +1,69 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
+
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Identifies a job, and describes how it is scheduled and invoked.
+ *
+ * @param lockName the name of the lock
+ * @param key the primary key in the database
+ * @param name the display name
+ * @param task invokes the job as the scheduler would
+ * @param caller the scheduled method that calls the exclusive method, or {@code null} if
+ * they are the same
+ */
+public record JobDefinition(String lockName, String key, String name, @Nullable JobSchedule schedule,
+		@Nullable Runnable task, @Nullable ScheduledCaller caller) {
+
+	/** Defines the job that represents all unscheduled calls under a lock. */
+	public static JobDefinition ofCalls(String lockName) {
+		return new JobDefinition(lockName, key(lockName, "calls"), lockName, null, null, null);
+	}
+
+	/**
+	 * Defines the job of a method that is both scheduled and exclusive. Changing the cron
+	 * expressions creates a new job, because past times of the new expressions would
+	 * otherwise count as missed.
+	 */
+	public static JobDefinition ofMethod(String lockName, String name, JobSchedule schedule, Runnable task) {
+		String variant = (schedule instanceof CronSchedule cron) ? cron.times().text() : "interval";
+		return new JobDefinition(lockName, key(lockName + " " + name, variant), name, schedule, task, null);
+	}
+
+	/**
+	 * Defines the job for the exclusive calls that a scheduled method makes.
+	 * @param callee the name of the exclusive method, or an empty string for
+	 * {@link ExclusiveWork}
+	 */
+	public static JobDefinition ofCaller(String lockName, ScheduledCaller caller, String callee) {
+		String name = ClassUtils.getShortName(caller.name().substring(0, caller.name().lastIndexOf('.'))) + "."
+				+ StringUtils.unqualify(caller.name()) + (callee.isEmpty() ? "" : " > " + callee);
+		String variant = (caller.schedule() instanceof CronSchedule cron) ? cron.times().text() : "interval";
+		return ofCaller(lockName, key(lockName + " " + name, caller.name() + variant), name, caller);
+	}
+
+	public static JobDefinition ofCaller(String lockName, String key, String name, ScheduledCaller caller) {
+		return new JobDefinition(lockName, key, name, caller.schedule(), caller.task().getRunnable(), caller);
+	}
+
+	/**
+	 * Computes a job's key. For a cron method, it must equal the key of earlier versions.
+	 */
+	private static String key(String name, String variant) {
+		return StringUtils.truncate(name, 200) + " "
+				+ UUID.nameUUIDFromBytes((name + variant).getBytes(StandardCharsets.UTF_8));
+	}
+
+	/** Whether the job has a row in the {@code CRON} table, which all versions share. */
+	public boolean hasCronRow() {
+		return this.schedule instanceof CronSchedule && this.caller == null;
+	}
+
+}

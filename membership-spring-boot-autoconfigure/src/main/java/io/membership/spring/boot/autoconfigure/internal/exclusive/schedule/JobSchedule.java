@@ -1,0 +1,55 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
+
+import java.time.Duration;
+
+/**
+ * The schedule of a job, applied to the runs of all instances. Every instance's scheduler
+ * keeps calling the job, and this schedule decides which calls run and which trigger
+ * times are caught up. Times are milliseconds since 1970 by {@link #now()}, and 0 means
+ * none.
+ */
+public interface JobSchedule {
+
+	/**
+	 * How far before its own start an instance looks for a missed trigger time. This is
+	 * also the tolerated clock skew.
+	 */
+	long HORIZON_MILLIS = Duration.ofHours(1).toMillis();
+
+	long now();
+
+	/**
+	 * Returns the trigger time of a scheduled task that began the given milliseconds ago.
+	 */
+	long triggerTime(long millisAgo);
+
+	/** Returns the earliest trigger time that has no run, or {@link Long#MAX_VALUE}. */
+	long due(StoredJobState history);
+
+	/**
+	 * Returns whether a call by the scheduler may run.
+	 * @param isInPhase whether the same scheduler also started the previous run
+	 */
+	boolean allowsRun(long triggerTime, StoredJobState history, boolean isInPhase);
+
+	/** Returns the trigger time that needs a catch-up after a skipped call, or 0. */
+	long catchUpAfterSkip(long skipped, StoredJobState history);
+
+	/**
+	 * Returns the trigger time that needs a catch-up because the scheduler started too
+	 * late for it, or 0.
+	 * @param hasCalled whether the scheduler has called the job since it started
+	 */
+	long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history);
+
+	/** Counts the trigger times before the given one that had no run. */
+	int missedBefore(long triggerTime, StoredJobState history);
+
+	/**
+	 * Counts the missed trigger times, except those during the job's own previous run.
+	 */
+	int lostBefore(long triggerTime, StoredJobState history);
+
+	String description();
+
+}

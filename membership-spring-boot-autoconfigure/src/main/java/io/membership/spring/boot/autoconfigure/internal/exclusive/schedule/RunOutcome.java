@@ -1,0 +1,51 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
+
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * The outcome of a run and its reason. Both strings are stored in the database, and are
+ * part of the API through {@link JobRun}.
+ */
+public record RunOutcome(String outcome, @Nullable String reason) {
+
+	public static final String FAILED = "failed";
+
+	public static final String INTERRUPTED = "interrupted";
+
+	public static final RunOutcome COMPLETED = new RunOutcome("completed", null);
+
+	/** The job was asked to stop because the application was shutting down. */
+	public static final RunOutcome STOPPED_FOR_SHUTDOWN = new RunOutcome(INTERRUPTED, "stopped-for-shutdown");
+
+	/** The job was asked to stop because the lease was lost or had expired. */
+	public static final RunOutcome STOPPED = new RunOutcome(INTERRUPTED, "stopped");
+
+	/** A shutdown ended the run at a point from which it may not be able to resume. */
+	public static final RunOutcome SHUTDOWN = new RunOutcome(INTERRUPTED, "shutdown");
+
+	public static final RunOutcome LEASE_LOST = new RunOutcome(INTERRUPTED, "lease-lost");
+
+	public static final RunOutcome NO_CONNECTION = new RunOutcome(INTERRUPTED, "no-connection");
+
+	/** A later holder found the run unfinished. */
+	public static final RunOutcome HOLDER_GONE = new RunOutcome(INTERRUPTED, "holder-gone");
+
+	/** Records only the exception's class, because its message may contain secrets. */
+	public static RunOutcome failed(Throwable failure) {
+		return new RunOutcome(FAILED, StringUtils.truncate(failure.getClass().getName(), 200));
+	}
+
+	public boolean isInterrupted() {
+		return this.outcome.equals(INTERRUPTED);
+	}
+
+	/** Whether the job ended because {@link Lease#isValid()} returned {@code false}. */
+	boolean isStop() {
+		return equals(STOPPED) || equals(STOPPED_FOR_SHUTDOWN);
+	}
+
+}

@@ -1,0 +1,134 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Gives read-only access to the scheduler and the tasks that {@code @EnableScheduling}
+ * has set up. Thread-safe.
+ */
+public final class SchedulerAccessor implements SchedulingConfigurer {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.SchedulerAccessor");
+
+	private final BeanFactory beans;
+
+	private final MonotonicClock clock;
+
+	private final DatabaseClock databaseClock;
+
+	private final Map<String, ScheduledCaller> callers = new ConcurrentHashMap<>();
+
+	private final Set<String> warnedMethods = ConcurrentHashMap.newKeySet();
+
+	private volatile long startedMillis;
+
+	private volatile @Nullable ScheduledTaskRegistrar registrar;
+
+	public SchedulerAccessor(BeanFactory beans, MonotonicClock clock, DatabaseClock databaseClock) {
+		this.beans = beans;
+		this.clock = clock;
+		this.databaseClock = databaseClock;
+	}
+
+	@Override
+	public void configureTasks(ScheduledTaskRegistrar taskRegistrar) {
+		this.startedMillis = this.clock.millis();
+		this.registrar = taskRegistrar;
+	}
+
+	/** Returns the scheduler, or {@code null} if scheduling has not started. */
+	@Nullable public TaskScheduler scheduler() {
+		ScheduledTaskRegistrar current = this.registrar;
+		return (current != null) ? current.getScheduler() : null;
+	}
+
+	/**
+	 * Returns the milliseconds since scheduling started, or -1 if it has not started.
+	 */
+	public long uptimeMillis() {
+		return (this.registrar != null) ? this.clock.millis() - this.startedMillis : -1;
+	}
+
+	public ObservationRegistry observationRegistry() {
+		ScheduledTaskRegistrar current = this.registrar;
+		ObservationRegistry registry = (current != null) ? current.getObservationRegistry() : null;
+		return (registry != null) ? registry : ObservationRegistry.NOOP;
+	}
+
+	/** Returns the scheduled method at the bottom of a call stack, or {@code null}. */
+	@Nullable public ScheduledCaller caller(ScheduledCallStack frames) {
+		StackWalker.StackFrame entry = frames.entry();
+		List<Class<?>> types = new ArrayList<>();
+		for (Class<?> type = entry.getDeclaringClass(); type != null; type = type.getSuperclass()) {
+			types.add(type);
+		}
+		types.addAll(ClassUtils.getAllInterfacesForClassAsSet(entry.getDeclaringClass()));
+		return types.stream()
+			.map((type) -> caller(type.getName() + "." + entry.getMethodName()))
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
+	 * Returns a scheduled method by its {@linkplain ScheduledCaller#name() name}.
+	 * @return {@code null} unless the method has exactly one recurring task, because a
+	 * call could otherwise not be attributed to a trigger time
+	 */
+	@Nullable public ScheduledCaller caller(String name) {
+		return (this.registrar != null) ? this.callers.computeIfAbsent(name, this::find) : null;
+	}
+
+	private @Nullable ScheduledCaller find(String name) {
+		List<Task> tasks = this.beans
+			.getBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME, ScheduledTaskHolder.class)
+			.getScheduledTasks()
+			.stream()
+			.map(ScheduledTask::getTask)
+			.filter((task) -> task.toString().equals(name))
+			.toList();
+		if (tasks.size() > 1 && this.warnedMethods.add(name)) {
+			logger.warn(
+					"Exclusive jobs called by {} are neither caught up nor retried, because that method has {} schedules."
+							+ " Use a separate method for each schedule.",
+					name, tasks.size());
+		}
+		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
+			return new ScheduledCaller(cron, new CronSchedule(CronTriggerTimes.of(cron), Clock.systemUTC()));
+		}
+		if (tasks.size() == 1 && tasks.get(0) instanceof IntervalTask interval) {
+			return new ScheduledCaller(interval,
+					new IntervalSchedule(interval.getIntervalDuration(), !(interval instanceof FixedDelayTask),
+							interval.getInitialDelayDuration(), this.databaseClock::millis));
+		}
+		return null;
+	}
+
+}

@@ -1,0 +1,129 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.storage;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
+import io.membership.spring.boot.exclusive.JobRun;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * Executes the SQL statements for jobs and their runs. A run needs two statements: one at
+ * its start and one at its end. The start overwrites the job's oldest row, so the history
+ * needs no cleanup. Thread-safe.
+ */
+public final class RunHistoryStorage {
+
+	/** The maximum number of runs that {@link #recent} returns. */
+	private static final int MAX_LISTED = 100;
+
+	private static final String ROW = " WHERE JOB = ? AND SEQ = ? AND EPOCH = ?";
+
+	private final LeaseStorage storage;
+
+	private final int historySize;
+
+	public RunHistoryStorage(LeaseStorage storage, int historySize) {
+		this.storage = storage;
+		this.historySize = historySize;
+	}
+
+	public boolean isAvailable() {
+		return this.storage.recordsRuns();
+	}
+
+	public void addJob(JobDefinition job) throws SQLException {
+		JobSchedule schedule = job.schedule();
+		ScheduledCaller caller = job.caller();
+		this.storage.insert(
+				"INSERT INTO {JOB} (JOB, WORK_NAME, NAME, SCHEDULE, CALLER, CREATED, REQUESTED) VALUES (?, ?, ?, ?, ?, {NOW}, 0)",
+				job.key(), job.lockName(), StringUtils.truncate(job.name(), 230),
+				(schedule != null) ? StringUtils.truncate(schedule.description(), 230) : null,
+				(caller != null) ? StringUtils.truncate(caller.name(), 480) : null);
+	}
+
+	public void addCronRow(JobDefinition job) throws SQLException {
+		this.storage.insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", job.key(), job.lockName());
+	}
+
+	/** Stores the start of a run, and returns {@code false} if its epoch has ended. */
+	public boolean start(RunRecord run, List<Object> leaseKey) throws SQLException {
+		String held = LeaseStorage.HELD_ROW + this.storage.dialect().lockClause;
+		long oldest = run.sequence() - this.historySize;
+		if (oldest > 0 && update("UPDATE {RUN} SET " + String.join(" = ?, ", RunRowMapper.START_COLUMNS)
+				+ " = ?, ENDED = NULL, OUTCOME = NULL, REASON = NULL WHERE JOB = ? AND SEQ = ? AND EXISTS (SELECT 1"
+				+ held + ")", List.of(RunRowMapper.startValues(run), List.of(run.job(), oldest), leaseKey))) {
+			return true;
+		}
+		return update(RunRowMapper.INSERT + held, List.of(RunRowMapper.startValues(run), leaseKey));
+	}
+
+	private boolean update(String template, List<List<Object>> values) throws SQLException {
+		return this.storage.update(template, values.stream().flatMap(List::stream).toArray());
+	}
+
+	/**
+	 * Stores the end of this instance's own run. This overwrites the outcome that a later
+	 * holder may already have stored.
+	 */
+	public void finish(RunRecord run) throws SQLException {
+		RunOutcome end = Objects.requireNonNull(run.end());
+		this.storage.update(
+				"UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?, COMMITTED = GREATEST(COMMITTED, ?)" + ROW,
+				run.ended(), end.outcome(), end.reason(), run.committed() ? 1 : 0, run.job(), run.sequence(),
+				run.epoch());
+	}
+
+	/** Stores the end of a former holder's run, unless that holder has just done so. */
+	public boolean closeOrphan(RunRecord run) throws SQLException {
+		RunOutcome end = Objects.requireNonNull(run.end());
+		return this.storage.update("UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?" + ROW + " AND OUTCOME IS NULL",
+				run.ended(), end.outcome(), end.reason(), run.job(), run.sequence(), run.epoch());
+	}
+
+	/** Marks a cron time as done after a run that committed nothing. */
+	public void markDone(RunRecord run, String lockName) throws SQLException {
+		this.storage.update(
+				"UPDATE {CRON} SET DONE = ? WHERE JOB = ? AND (DONE < ? OR DONE > {NOW} + ?)"
+						+ " AND EXISTS (SELECT 1 FROM {WORK} WHERE NAME = ? AND EPOCH = ?)",
+				run.trigger().time(), run.job(), run.trigger().time(), JobSchedule.HORIZON_MILLIS, lockName,
+				run.epoch());
+	}
+
+	/** Deletes the rows left over from an earlier, larger history size. */
+	public void trim(RunRecord last) throws SQLException {
+		if (last.sequence() > this.historySize) {
+			this.storage.update("DELETE FROM {RUN} WHERE JOB = ? AND SEQ <= ?", last.job(),
+					last.sequence() - this.historySize);
+		}
+	}
+
+	public void request(String lockName, String name) throws SQLException {
+		this.storage.update(
+				"UPDATE {JOB} SET REQUESTED = {NOW} WHERE WORK_NAME = ? AND NAME = ? AND SCHEDULE IS NOT NULL",
+				lockName, name);
+	}
+
+	/**
+	 * Returns the latest runs under a lock, newest first.
+	 * @param describer converts the job's name and a run to the result type
+	 */
+	public List<JobRun> recent(String lockName, BiFunction<String, RunRecord, JobRun> describer) throws SQLException {
+		return this.storage.query(
+				"SELECT j.JOB, j.NAME, " + String.join(", ", RunRowMapper.NUMERIC_COLUMNS) + ", "
+						+ String.join(", ", RunRowMapper.TEXT_COLUMNS) + " FROM {JOB} j JOIN {RUN} r ON r.JOB = j.JOB"
+						+ " WHERE j.WORK_NAME = ? ORDER BY r.STARTED DESC, r.SEQ DESC LIMIT " + MAX_LISTED,
+				(row, index) -> describer.apply(row.getString(2),
+						Objects.requireNonNull(
+								RunRowMapper.read(row.getString(1), row, 3, 3 + RunRowMapper.NUMERIC_COLUMNS.size()))),
+				lockName);
+	}
+
+}

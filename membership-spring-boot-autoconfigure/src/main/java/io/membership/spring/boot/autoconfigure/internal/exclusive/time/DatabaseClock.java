@@ -1,0 +1,33 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.time;
+
+/**
+ * Estimates the database's current time from query results, so that the times of runs on
+ * different hosts are comparable. Thread-safe.
+ */
+public final class DatabaseClock {
+
+	private final MonotonicClock clock;
+
+	private volatile long offset;
+
+	public DatabaseClock(MonotonicClock clock) {
+		this.clock = clock;
+		this.offset = System.currentTimeMillis() - clock.millis();
+	}
+
+	/**
+	 * Corrects the estimate with a timestamp that the database took between a request and
+	 * now. The estimate changes only if it lies outside that window, so a slow response
+	 * does not set the clock back.
+	 * @param sent when the request was sent, by the monotonic clock
+	 */
+	public synchronized void adjust(long databaseMillis, long sent) {
+		this.offset = Math.min(Math.max(this.offset, databaseMillis - this.clock.millis()), databaseMillis - sent);
+	}
+
+	/** Returns the milliseconds since 1970. */
+	public long millis() {
+		return this.clock.millis() + this.offset;
+	}
+
+}

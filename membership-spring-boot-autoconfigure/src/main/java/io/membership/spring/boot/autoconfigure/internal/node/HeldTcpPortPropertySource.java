@@ -1,0 +1,65 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.util.OptionalInt;
+
+import io.membership.Membership;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Records which TCP port the node held when it stopped, for {@code
+ * TcpPortConflictFailureAnalyzer}. Spring analyzes a failed startup after it has stopped
+ * the node and destroyed the beans, so the port must be stored in the environment. This
+ * property source defines no properties.
+ */
+public final class HeldTcpPortPropertySource extends PropertySource<Integer> {
+
+	private static final String NAME = "membership.heldTcpPort";
+
+	private HeldTcpPortPropertySource(int port) {
+		super(NAME, port);
+	}
+
+	/** Records the port of a node that is about to stop. */
+	public static void store(Membership node, ConfigurableEnvironment environment) {
+		clear(environment);
+		portOf(node).ifPresent((port) -> environment.getPropertySources().addLast(new HeldTcpPortPropertySource(port)));
+	}
+
+	public static void clear(ConfigurableEnvironment environment) {
+		environment.getPropertySources().remove(NAME);
+	}
+
+	/** Returns the TCP port that the node holds, or held when it stopped. */
+	static OptionalInt find(Environment environment) {
+		if (!(environment instanceof ConfigurableEnvironment configurable)) {
+			return OptionalInt.empty();
+		}
+		MutablePropertySources sources = configurable.getPropertySources();
+		if (sources.get(LocalMembershipPortPropertySource.NAME) instanceof LocalMembershipPortPropertySource running) {
+			return portOf(running.getSource());
+		}
+		return (sources.get(NAME) instanceof HeldTcpPortPropertySource held) ? OptionalInt.of(held.getSource())
+				: OptionalInt.empty();
+	}
+
+	private static OptionalInt portOf(Membership node) {
+		try {
+			return node.boundTcpPort();
+		}
+		catch (RuntimeException ex) {
+			// A mock may throw here, which must not prevent the node from stopping
+			return OptionalInt.empty();
+		}
+	}
+
+	@Override
+	public @Nullable Object getProperty(String name) {
+		return null;
+	}
+
+}

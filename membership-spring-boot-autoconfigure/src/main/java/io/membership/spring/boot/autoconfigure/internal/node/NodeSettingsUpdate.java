@@ -1,0 +1,183 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+import io.membership.InvalidOptionException;
+import io.membership.InvalidPayloadException;
+import io.membership.Member;
+import io.membership.Membership;
+import io.membership.MembershipBuilder;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the difference between the previous and the refreshed settings to a node.
+ * Unchanged settings are not applied again, so changes that the application made at
+ * runtime are preserved.
+ * <p>
+ * A payload entry is updated only if it still has the previous property value. Otherwise,
+ * a refresh could overwrite a value that the application set, such as "draining".
+ */
+final class NodeSettingsUpdate {
+
+	/** Keeps the logger name that existing logging configurations use. */
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.SettingsChange");
+
+	private final Membership membership;
+
+	private final RefreshableSettings previous;
+
+	private final RefreshableSettings updated;
+
+	private final Map<String, @Nullable Object> payload = new LinkedHashMap<>();
+
+	/**
+	 * The payload keys that changed in the configuration but are skipped, because the
+	 * application has overwritten them.
+	 */
+	private final Set<String> skippedKeys = new LinkedHashSet<>();
+
+	NodeSettingsUpdate(Membership membership, RefreshableSettings previous, RefreshableSettings updated) {
+		this.membership = membership;
+		this.previous = previous;
+		this.updated = updated;
+		Set<String> keys = new LinkedHashSet<>(previous.payload().keySet());
+		keys.addAll(updated.payload().keySet());
+		keys.forEach(this::comparePayload);
+	}
+
+	private void comparePayload(String key) {
+		String old = this.previous.payload().get(key);
+		String changed = this.updated.payload().get(key);
+		Object current = this.membership.myself().payload().get(key);
+		if (Objects.equals(old, changed) || Objects.equals(current, changed)) {
+			return;
+		}
+		if (Objects.equals(current, old)) {
+			this.payload.put(key, changed);
+		}
+		else {
+			this.skippedKeys.add(key);
+		}
+	}
+
+	/**
+	 * Applies the whole update, or nothing if the resulting payload would not fit in a
+	 * packet.
+	 * @throws InvalidMembershipPropertyException if the payload would not fit
+	 */
+	void apply() {
+		List<Runnable> steps = new ArrayList<>();
+		if (!this.payload.isEmpty()) {
+			steps.add(this::changePayload);
+		}
+		if (optionsChanged()) {
+			steps.add(this::changeOptions);
+		}
+		if (encryptionChanged()) {
+			steps.add(this::changeEncryption);
+		}
+		if (!steps.isEmpty()) {
+			checkPayloadFits();
+			applyInValidOrder(steps);
+		}
+		if (!this.updated.allowedMembers().equals(this.previous.allowedMembers())) {
+			this.membership.setAllowedMembers(this.updated.allowedMembers());
+			logger.info("Allowed members changed: {}", this.updated.allowedMembers());
+		}
+		if (!this.updated.allowedNetworks().equals(this.previous.allowedNetworks())) {
+			this.membership.setAllowedNetworks(this.updated.allowedNetworks());
+			logger.info("Allowed networks changed: {}", this.updated.allowedNetworks());
+		}
+		if (!this.skippedKeys.isEmpty()) {
+			logger.info("Payload entries not refreshed, because the application has overwritten them: {}",
+					this.skippedKeys);
+		}
+	}
+
+	private boolean optionsChanged() {
+		return !this.updated.options().equals(this.previous.options());
+	}
+
+	private boolean encryptionChanged() {
+		return !this.updated.encryption().equals(this.previous.encryption());
+	}
+
+	/**
+	 * Checks that the payload fits in a packet, by building a node with the new settings.
+	 * That node is never started.
+	 */
+	private void checkPayloadFits() {
+		Member self = this.membership.myself();
+		MembershipBuilder builder = Membership.builder().advertise(self.uri().host(), self.uri().port());
+		builder.options(optionsChanged() ? this.updated.options() : this.membership.options());
+		builder.encryption(encryptionChanged() ? this.updated.encryption() : this.membership.encryption());
+		self.payload().forEach(builder::payload);
+		this.payload.forEach(builder::payload);
+		try {
+			builder.build();
+		}
+		catch (InvalidPayloadException ex) {
+			throw MembershipFactory.invalidPayload(ex);
+		}
+	}
+
+	/**
+	 * Applies the steps in an order in which the payload fits in a packet after each
+	 * step. Such an order exists because the final result fits: the steps that free space
+	 * can go first.
+	 */
+	private static void applyInValidOrder(List<Runnable> steps) {
+		while (!steps.isEmpty()) {
+			IllegalArgumentException failure = applyNext(steps.iterator());
+			if (failure != null) {
+				throw failure;
+			}
+		}
+	}
+
+	/**
+	 * Applies and removes the first step that succeeds. Returns the last failure if all
+	 * steps fail, or {@code null} otherwise.
+	 */
+	private static @Nullable IllegalArgumentException applyNext(Iterator<Runnable> steps) {
+		IllegalArgumentException failure = null;
+		while (steps.hasNext()) {
+			try {
+				steps.next().run();
+				steps.remove();
+				return null;
+			}
+			catch (InvalidPayloadException | InvalidOptionException ex) {
+				failure = ex;
+			}
+		}
+		return failure;
+	}
+
+	private void changePayload() {
+		this.membership.setPayload(this.payload);
+		logger.info("Payload entries changed: {}", this.payload.keySet());
+	}
+
+	private void changeOptions() {
+		this.membership.updateOptions((options) -> this.updated.options().toBuilder());
+		logger.info("Options changed: {}", this.updated.options());
+	}
+
+	private void changeEncryption() {
+		this.membership.setEncryption(this.updated.encryption());
+		logger.info("Encryption changed: {}", this.updated.encryption());
+	}
+
+}

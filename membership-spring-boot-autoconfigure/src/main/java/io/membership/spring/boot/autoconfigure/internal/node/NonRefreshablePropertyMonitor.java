@@ -1,0 +1,73 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * Logs a warning when a refresh changes a property that is read only at startup. These
+ * are the properties whose description in the configuration metadata does not end with
+ * "Refreshable."
+ */
+final class NonRefreshablePropertyMonitor {
+
+	/** Keeps the logger name that existing logging configurations use. */
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.RestartProperties");
+
+	static final Map<String, Bindable<?>> PROPERTIES = PropertyNameChecker.ofMetadata().nonRefreshableProperties();
+
+	private final Environment environment;
+
+	private final Map<String, Object> startupValues;
+
+	private Map<String, Object> previousValues;
+
+	NonRefreshablePropertyMonitor(Environment environment) {
+		this.environment = environment;
+		this.startupValues = read();
+		this.previousValues = this.startupValues;
+	}
+
+	/**
+	 * Logs a warning if a property differs both from its startup value and from its value
+	 * at the previous call.
+	 */
+	void warnIfChanged() {
+		Map<String, Object> currentValues = read();
+		Map<String, Object> rereadValues = read();
+		Set<String> changed = new TreeSet<>();
+		boolean hasNewChange = false;
+		for (String name : PROPERTIES.keySet()) {
+			// A value that differs between two reads is random, such as ${random.int},
+			// and does not count as a change
+			boolean isStable = Objects.equals(currentValues.get(name), rereadValues.get(name));
+			if (isStable && !Objects.equals(currentValues.get(name), this.startupValues.get(name))) {
+				changed.add(name);
+				hasNewChange |= !Objects.equals(currentValues.get(name), this.previousValues.get(name));
+			}
+		}
+		this.previousValues = currentValues;
+		if (hasNewChange) {
+			logger.warn("These changed properties take effect only after a restart: {}", changed);
+		}
+	}
+
+	private Map<String, Object> read() {
+		Binder binder = Binder.get(this.environment);
+		Map<String, Object> values = new TreeMap<>();
+		PROPERTIES.forEach((name, type) -> binder.bind(name, type).ifBound((value) -> values.put(name, value)));
+		return values;
+	}
+
+}

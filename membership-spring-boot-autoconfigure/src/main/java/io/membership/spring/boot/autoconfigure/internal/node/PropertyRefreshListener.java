@@ -1,0 +1,94 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.util.Comparator;
+
+import io.membership.InvalidPayloadException;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.Ordered;
+import org.springframework.util.StringUtils;
+
+/**
+ * Calls the {@link Participant} beans of its context when Spring Cloud reports changed
+ * properties. Each participant applies either all of its properties or none.
+ * <p>
+ * The keys in the event are ignored, because a property also changes when a property that
+ * it refers to changes. Each participant therefore reads all of its properties again.
+ */
+public final class PropertyRefreshListener implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
+
+	private static final ConfigurationPropertyName ENCRYPTION_PREFIX = ConfigurationPropertyName
+		.of("membership.encryption");
+
+	private final ListableBeanFactory beans;
+
+	PropertyRefreshListener(ListableBeanFactory beans) {
+		this.beans = beans;
+	}
+
+	@Override
+	public void onApplicationEvent(EnvironmentChangeEvent event) {
+		this.beans.getBeansOfType(Participant.class)
+			.values()
+			.stream()
+			.sorted(Comparator.comparingInt(Participant::order))
+			.forEach(Participant::refresh);
+	}
+
+	/**
+	 * Runs before Spring Cloud rebinds the properties beans, because a binding failure
+	 * there aborts the delivery of the event.
+	 */
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+	/**
+	 * A component that applies changed properties at runtime.
+	 *
+	 * @param subject the component's name as the start of a log message, such as "The
+	 * node"
+	 * @param logger the name of the logger that reports a rejected refresh
+	 * @param order the position among the participants, lowest first; the node has 0
+	 * @param change applies the properties, or throws and changes nothing
+	 */
+	public record Participant(String subject, String logger, int order, Runnable change) {
+
+		public void refresh() {
+			Logger log = LoggerFactory.getLogger(this.logger);
+			try {
+				this.change.run();
+			}
+			catch (BindException ex) {
+				log.error("{} keeps its previous configuration: Property {} has an invalid value{}", this.subject,
+						ex.getName(), reason(ex));
+			}
+			catch (InvalidMembershipPropertyException | InvalidPayloadException ex) {
+				log.error("{} keeps its previous configuration: {}", this.subject, ex.getMessage());
+			}
+			catch (RuntimeException ex) {
+				log.error("The properties of {} could not be applied", StringUtils.uncapitalize(this.subject), ex);
+			}
+		}
+
+		/**
+		 * Returns the cause of a binding failure, or an empty string if the cause might
+		 * contain an encryption key.
+		 */
+		private static String reason(BindException ex) {
+			return ENCRYPTION_PREFIX.isAncestorOf(ex.getName()) ? ""
+					: ": " + NestedExceptionUtils.getMostSpecificCause(ex).getMessage();
+		}
+
+	}
+
+}

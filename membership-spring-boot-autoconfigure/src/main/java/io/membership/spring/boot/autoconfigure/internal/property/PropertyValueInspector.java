@@ -1,0 +1,192 @@
+package io.membership.spring.boot.autoconfigure.internal.property;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.membership.EncryptionKey;
+import io.membership.MembershipCipher;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects and removes characters that end up in property values by accident: surrounding
+ * whitespace, line breaks and quotes, encoding artifacts, and unresolved placeholders.
+ */
+public final class PropertyValueInspector {
+
+	private static final String WHITESPACE = "[\\s\\p{Z}\\p{Cc}\\p{Cf}]";
+
+	private static final String QUOTE = "[\"'`\u201c\u201d\u2018\u2019\u201e]";
+
+	private static final String WHITESPACE_OR_QUOTES = "(?:" + WHITESPACE + "|" + QUOTE + ")+";
+
+	private static final Pattern SURROUNDING_CHARACTERS = Pattern
+		.compile("^" + WHITESPACE_OR_QUOTES + "|" + WHITESPACE_OR_QUOTES + "$");
+
+	private static final Pattern QUOTED = Pattern.compile("(?s)b?" + QUOTE + ".*" + QUOTE);
+
+	private static final Pattern SURROUNDING_WHITESPACE = Pattern
+		.compile("(?s)" + WHITESPACE + ".*|.*(?:" + WHITESPACE + "|\\\\[nrt])");
+
+	private static final Pattern COMMENT = Pattern.compile("\\s#\\s");
+
+	private static final Pattern MISSPELLED_BASE64_PREFIX = Pattern.compile("(?is)base-?64\\s*[:=,].*");
+
+	private static final Pattern BASE64_OF_32_BYTES = Pattern.compile("[A-Za-z0-9+/]{43}=?|[A-Za-z0-9_-]{43}=?");
+
+	/**
+	 * Matches the remains of another list syntax, such as JSON or YAML, after the value
+	 * has been split at commas.
+	 */
+	private static final Pattern FOREIGN_LIST_SYNTAX = Pattern
+		.compile("^(?:[\\[{(]|- )|[;,|\\n\\r\\t\uff0c\uff1b]|\\s#");
+
+	private static final Pattern STRAY_QUOTE = Pattern.compile("^" + QUOTE + "|" + QUOTE + "$");
+
+	private static final Pattern ANY_WHITESPACE = Pattern.compile(WHITESPACE);
+
+	private static final String LIST_REMEDY = "Commas separate the elements. Write them as a,b without brackets or quotes.";
+
+	private static final String ENCODING_REMEDY = "Move the property to a YAML file, and save the file as UTF-8.";
+
+	private PropertyValueInspector() {
+	}
+
+	/**
+	 * Strips surrounding whitespace and quotes. Use it only for properties in which these
+	 * characters are never significant.
+	 */
+	public static String strip(String value) {
+		return SURROUNDING_CHARACTERS.matcher(value).replaceAll("");
+	}
+
+	/**
+	 * Returns a probable mistake in a value that is used verbatim, or {@code null} if
+	 * none is found.
+	 */
+	static @Nullable Problem findProblem(String value) {
+		Problem corruption = findCorruption(value);
+		if (corruption != null) {
+			return corruption;
+		}
+		if (value.startsWith("\ufeff")) {
+			return new Problem("The value starts with the byte-order mark (BOM) of its file",
+					"Save the file as UTF-8 without a byte-order mark.");
+		}
+		if (COMMENT.matcher(value).find()) {
+			return new Problem("The text after '#' is part of the value, not a comment",
+					"Move the comment to its own line.");
+		}
+		String subject = QUOTED.matcher(value).matches() ? "The surrounding quotes are"
+				: SURROUNDING_WHITESPACE.matcher(value).matches() ? "Leading or trailing whitespace or a line break is"
+						: null;
+		return (subject == null) ? null : new Problem(subject + " part of the value",
+				"Remove these characters, and do so on all members if their values must match.");
+	}
+
+	/**
+	 * Returns a problem if a list element looks like several elements or a fragment of a
+	 * list, or {@code null} otherwise.
+	 */
+	static @Nullable Problem findListElementProblem(String element) {
+		return (FOREIGN_LIST_SYNTAX.matcher(element).find() || STRAY_QUOTE.matcher(element).find())
+				? new Problem("This element contains brackets, quotes, separators or a comment", LIST_REMEDY) : null;
+	}
+
+	/**
+	 * Returns a probable mistake in a name from a list, or {@code null} if none is found.
+	 */
+	static @Nullable Problem findNameProblem(String name) {
+		Problem problem = findProblem(name);
+		problem = (problem != null) ? problem : findListElementProblem(name);
+		return (problem == null && ANY_WHITESPACE.matcher(name).find())
+				? new Problem("It is read as a single name that contains whitespace", LIST_REMEDY) : problem;
+	}
+
+	/**
+	 * Returns why an encryption key probably differs from the intended key, or {@code
+	 * null} if it looks correct. Any text that does not start with
+	 * {@value EncryptionKey#BASE64} is a passphrase, including its surrounding quotes and
+	 * whitespace. Blank keys and placeholders are not reported here, because they make
+	 * startup fail.
+	 */
+	static @Nullable String findKeyProblem(String key, MembershipCipher cipher) {
+		if (key.isBlank() || UnresolvedPlaceholderDetector.containsPlaceholder(key)) {
+			return null;
+		}
+		if (key.startsWith(EncryptionKey.BASE64)) {
+			return (cipher == MembershipCipher.AES_256_CBC)
+					? "Tarantool does not decode Base64 and uses the text itself as the key" : null;
+		}
+		Problem problem = findProblem(key);
+		if (problem != null) {
+			return problem.reason();
+		}
+		if (MISSPELLED_BASE64_PREFIX.matcher(key).matches()) {
+			return "It is treated as a passphrase, because it does not start with exactly '" + EncryptionKey.BASE64
+					+ "'";
+		}
+		return (cipher != MembershipCipher.AES_256_CBC && BASE64_OF_32_BYTES.matcher(key).matches())
+				? "It looks like 32 bytes in Base64, but is treated as a passphrase because the prefix '"
+						+ EncryptionKey.BASE64 + "' is missing"
+				: null;
+	}
+
+	/**
+	 * Returns a problem if a value contains an unresolved placeholder or was decoded with
+	 * the wrong charset, or {@code null} otherwise.
+	 */
+	static @Nullable Problem findCorruption(String value) {
+		if (UnresolvedPlaceholderDetector.containsPlaceholder(value)) {
+			return new Problem("The placeholder could not be resolved", UnresolvedPlaceholderDetector.REMEDY);
+		}
+		if (value.indexOf('\0') >= 0) {
+			return new Problem("The file is encoded in UTF-16, but '.properties' files are read as ISO-8859-1",
+					ENCODING_REMEDY);
+		}
+		if (value.indexOf('\ufffd') >= 0) {
+			return new Problem("The file is read as UTF-8, but the value contains bytes that are not valid UTF-8",
+					ENCODING_REMEDY);
+		}
+		return isMisreadUtf8(value) ? new Problem(
+				"The file is encoded in UTF-8, but '.properties' files are read as ISO-8859-1", ENCODING_REMEDY) : null;
+	}
+
+	private static boolean isMisreadUtf8(String value) {
+		if (value.chars().allMatch((character) -> character < 0x80)
+				|| value.chars().anyMatch((character) -> character > 0xff)) {
+			return false;
+		}
+		try {
+			StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value.getBytes(StandardCharsets.ISO_8859_1)));
+			return true;
+		}
+		catch (CharacterCodingException ex) {
+			return false;
+		}
+	}
+
+	/**
+	 * Escapes line breaks and invisible characters, so that a value can be shown on one
+	 * line.
+	 */
+	public static String escapeInvisible(String value) {
+		return value.codePoints()
+			.mapToObj((character) -> (character != ' ' && Character.toString(character).matches(WHITESPACE))
+					? String.format("\\u%04x", character) : Character.toString(character))
+			.collect(Collectors.joining());
+	}
+
+	/**
+	 * A probable mistake in a value.
+	 *
+	 * @param reason what is wrong, without quoting the value
+	 * @param remedy the suggested fix
+	 */
+	record Problem(String reason, String remedy) {
+
+	}
+
+}

@@ -1,0 +1,197 @@
+package io.membership.spring.boot.autoconfigure.metrics;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.MembershipState;
+import io.membership.spring.boot.autoconfigure.internal.MemberStatusCounts;
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+
+/**
+ * Maintains the gauges that have a {@code member} tag. This node is always reported, but
+ * other members only while they are down or flapping. If every node reported every
+ * member, a cluster of 1,000 would produce a million time series. Thread-safe.
+ */
+final class PerMemberGauges implements MembershipListener {
+
+	/**
+	 * The maximum number of members that one gauge reports. The members that were
+	 * affected first take precedence.
+	 */
+	static final int MAX_REPORTED_MEMBERS = 50;
+
+	private final Membership membership;
+
+	private final String clusterName;
+
+	private final Clock clock;
+
+	private final MultiGauge info;
+
+	private final MultiGauge alive;
+
+	private final MultiGauge unanswered;
+
+	private final MultiGauge down;
+
+	private final MultiGauge rejoins;
+
+	private final Map<MemberUri, Outage> outages = new LinkedHashMap<>();
+
+	private final RejoinCounter rejoinCounter;
+
+	private final Runnable onLeave;
+
+	private PerMemberGauges(MeterRegistry registry, Membership membership, String clusterName, Runnable onLeave) {
+		this.membership = membership;
+		this.clusterName = clusterName;
+		this.onLeave = onLeave;
+		this.clock = registry.config().clock();
+		this.rejoinCounter = new RejoinCounter(this.clock);
+		this.info = MultiGauge.builder("membership.node.info")
+			.description("Always 1; the tags hold this node's URI and cluster name")
+			.register(registry);
+		this.alive = MultiGauge.builder("membership.node.alive")
+			.description("Number of alive members in this node's member list, including this node")
+			.register(registry);
+		this.unanswered = MultiGauge.builder("membership.node.unanswered")
+			.description("Time for which no member has responded to this node; 0 is healthy")
+			.baseUnit("seconds")
+			.register(registry);
+		this.down = MultiGauge.builder("membership.member.down")
+			.description("Time since this node marked the member as dead or non-decryptable")
+			.baseUnit("seconds")
+			.register(registry);
+		this.rejoins = MultiGauge.builder("membership.member.returns")
+			.description("Number of times the member rejoined in the last 30 minutes, reported from the second rejoin")
+			.register(registry);
+	}
+
+	/**
+	 * Registers the gauges and keeps them in sync with the member list.
+	 * @param onLeave called when this node has left the cluster
+	 */
+	static void register(MeterRegistry registry, Membership membership, String clusterName, Runnable onLeave) {
+		PerMemberGauges members = new PerMemberGauges(registry, membership, clusterName, onLeave);
+		membership.subscribe(members);
+		// A mocked Membership in an application's test has no members, not even the local
+		// one
+		if (!membership.members().isEmpty()) {
+			members.refreshAll();
+		}
+	}
+
+	/** Returns {@code true}, so that slow application listeners cannot delay alerts. */
+	@Override
+	public boolean isPrompt() {
+		return true;
+	}
+
+	@Override
+	public synchronized void onEvent(MembershipEvent event) {
+		if (this.rejoinCounter.add(event)) {
+			updateRejoinGauge();
+		}
+		MemberUri uri = event.member().uri();
+		// When this node leaves or rejoins, the other members change without events
+		if (uri.equals(this.membership.myself().uri())) {
+			refreshAll();
+		}
+		else if (updateOutage(uri, this.membership.member(uri).map(Member::status).orElse(MemberStatus.LEFT))) {
+			updateDownGauge();
+		}
+	}
+
+	private synchronized void refreshAll() {
+		Map<MemberUri, Member> members = this.membership.members();
+		Member self = members.get(this.membership.myself().uri());
+		// The other members remain in the list briefly after this node has left
+		boolean isMember = self != null && self.status() != MemberStatus.LEFT;
+		this.outages.keySet().retainAll(isMember ? members.keySet() : Set.of());
+		if (isMember) {
+			members.forEach((uri, member) -> updateOutage(uri, member.status()));
+		}
+		else {
+			this.onLeave.run();
+		}
+		updateDownGauge();
+		updateLocalGauges(isMember);
+	}
+
+	/**
+	 * Records a member's current status, and returns whether its outage started, changed
+	 * or ended.
+	 */
+	private boolean updateOutage(MemberUri uri, MemberStatus status) {
+		if (status != MemberStatus.DEAD && status != MemberStatus.NON_DECRYPTABLE) {
+			return this.outages.remove(uri) != null;
+		}
+		Outage previous = this.outages.get(uri);
+		long since = (previous != null) ? previous.since() : this.clock.monotonicTime();
+		return !new Outage(status, since).equals(this.outages.put(uri, new Outage(status, since)));
+	}
+
+	private void updateLocalGauges(boolean isMember) {
+		MemberUri uri = this.membership.myself().uri();
+		Map<MultiGauge, Supplier<Number>> gauges = Map.of(this.info, () -> 1, this.alive,
+				() -> MemberStatusCounts.of(this.membership, MemberStatus.ALIVE), this.unanswered,
+				this::unansweredSeconds);
+		gauges.forEach((gauge, value) -> gauge.register(isMember ? List.of(row(uri, Tags.empty(), value)) : List.of()));
+	}
+
+	private double unansweredSeconds() {
+		MembershipState state = this.membership.state();
+		return (state.unansweredFor() != null) ? seconds(state.unansweredFor().toNanos()) : 0;
+	}
+
+	private void updateDownGauge() {
+		List<Row<?>> rows = new ArrayList<>();
+		this.outages.entrySet().stream().limit(MAX_REPORTED_MEMBERS).forEach((entry) -> {
+			long since = entry.getValue().since();
+			rows.add(row(entry.getKey(), Tags.of("status", entry.getValue().status().displayName()),
+					() -> seconds(this.clock.monotonicTime() - since)));
+		});
+		this.down.register(rows);
+	}
+
+	private void updateRejoinGauge() {
+		List<Row<?>> rows = new ArrayList<>();
+		this.rejoinCounter.flappingMembers()
+			.stream()
+			.limit(MAX_REPORTED_MEMBERS)
+			.forEach((uri) -> rows.add(row(uri, Tags.empty(), () -> this.rejoinCounter.count(uri))));
+		this.rejoins.register(rows);
+	}
+
+	private Row<?> row(MemberUri uri, Tags extraTags, Supplier<Number> value) {
+		return Row.of(extraTags.and("mesh", this.clusterName, "member", uri.toString()), value);
+	}
+
+	private static double seconds(long nanos) {
+		return nanos / (double) TimeUnit.SECONDS.toNanos(1);
+	}
+
+	/**
+	 * The status of a member that failed without leaving gracefully, and the monotonic
+	 * time at which this node noticed the failure.
+	 */
+	private record Outage(MemberStatus status, long since) {
+
+	}
+
+}

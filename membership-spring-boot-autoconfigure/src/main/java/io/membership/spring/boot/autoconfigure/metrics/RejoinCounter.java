@@ -1,0 +1,89 @@
+package io.membership.spring.boot.autoconfigure.metrics;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import io.micrometer.core.instrument.Clock;
+
+/**
+ * Counts how often each member has recently rejoined after a crash, a graceful leave or a
+ * period of being unreachable. Thread-safe.
+ */
+final class RejoinCounter {
+
+	/**
+	 * The length of the sliding window. Kubernetes backs off for up to five minutes
+	 * before it restarts a crashing container, so a short window could not distinguish a
+	 * crash loop from a single restart.
+	 */
+	static final Duration WINDOW = Duration.ofMinutes(30);
+
+	/** A single rejoin is an ordinary restart and is not reported. */
+	private static final int MIN_REPORTED_REJOINS = 2;
+
+	private final Clock clock;
+
+	/** The rejoins of each member. Members are ordered by their first rejoin. */
+	private final Map<MemberUri, Deque<Rejoin>> rejoins = new LinkedHashMap<>();
+
+	RejoinCounter(Clock clock) {
+		this.clock = clock;
+	}
+
+	/** Processes an event, and returns whether it was counted as a rejoin. */
+	synchronized boolean add(MembershipEvent event) {
+		Member member = event.member();
+		if (member.status() != MemberStatus.ALIVE || !(wasGone(event) || event.evidence().restarted())) {
+			return false;
+		}
+		evictExpired();
+		Deque<Rejoin> history = this.rejoins.computeIfAbsent(member.uri(), (uri) -> new ArrayDeque<>());
+		// A rejoin that changes both status and payload produces two events; count it
+		// once
+		if (!history.isEmpty() && history.getLast().incarnation() == member.incarnation()) {
+			return false;
+		}
+		history.addLast(new Rejoin(member.incarnation(), this.clock.monotonicTime()));
+		return true;
+	}
+
+	private static boolean wasGone(MembershipEvent event) {
+		return event instanceof MemberStatusChangedEvent change && change.previous() != null
+				&& change.previous() != MemberStatus.SUSPECT;
+	}
+
+	private void evictExpired() {
+		this.rejoins.values().removeIf((history) -> history.isEmpty() || isExpired(history.getLast()));
+	}
+
+	private boolean isExpired(Rejoin rejoin) {
+		return this.clock.monotonicTime() - rejoin.nanos() > WINDOW.toNanos();
+	}
+
+	/** Returns the members that rejoined more than once within the window. */
+	synchronized List<MemberUri> flappingMembers() {
+		return this.rejoins.keySet().stream().filter((uri) -> count(uri) >= MIN_REPORTED_REJOINS).toList();
+	}
+
+	synchronized int count(MemberUri uri) {
+		Deque<Rejoin> history = this.rejoins.getOrDefault(uri, new ArrayDeque<>());
+		while (!history.isEmpty() && isExpired(history.getFirst())) {
+			history.removeFirst();
+		}
+		return history.size();
+	}
+
+	private record Rejoin(long incarnation, long nanos) {
+
+	}
+
+}

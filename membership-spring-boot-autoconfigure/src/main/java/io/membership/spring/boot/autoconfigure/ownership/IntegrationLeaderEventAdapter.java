@@ -1,0 +1,66 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+import org.springframework.integration.leader.event.LeaderEventPublisher;
+
+/**
+ * Publishes role changes as Spring Integration leader events, which start and stop the
+ * endpoints that have the role.
+ */
+final class IntegrationLeaderEventAdapter implements RoleObserver {
+
+	private final ObjectProvider<LeaderEventPublisher> publishers;
+
+	/**
+	 * Creates an observer.
+	 * @param publishers provides the application's own publisher, if any
+	 */
+	IntegrationLeaderEventAdapter(ObjectProvider<LeaderEventPublisher> publishers) {
+		this.publishers = publishers;
+	}
+
+	@Override
+	public void onRoleChanged(RoleOwnershipTracker role, ApplicationEventPublisher publisher) {
+		LeaderEventPublisher events = this.publishers.getIfAvailable(() -> new DefaultLeaderEventPublisher(publisher));
+		Context context = new RoleContext(role, true);
+		if (role.isGranted()) {
+			events.publishOnGranted(this, context, role.name());
+		}
+		else {
+			events.publishOnRevoked(this, context, role.name());
+		}
+	}
+
+	/**
+	 * Revokes the role in the closing context only. The application's own publisher is
+	 * bypassed, because it would notify all contexts.
+	 */
+	@Override
+	public void onContextClosing(RoleOwnershipTracker role, ApplicationEventPublisher publisher) {
+		new DefaultLeaderEventPublisher(publisher).publishOnRevoked(this, new RoleContext(role, false), role.name());
+	}
+
+	/** The leadership context that listeners use to check or yield the role. */
+	private record RoleContext(RoleOwnershipTracker role, boolean isOpen) implements Context {
+
+		@Override
+		public boolean isLeader() {
+			return this.isOpen && this.role.isGranted() && this.role.isMine();
+		}
+
+		@Override
+		public void yield() {
+			this.role.yieldRole();
+		}
+
+		@Override
+		public String getRole() {
+			return this.role.name();
+		}
+
+	}
+
+}

@@ -1,0 +1,241 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
+import io.membership.spring.boot.ownership.OwnerOnly;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.support.AbstractApplicationContext;
+
+/**
+ * The registry of one application context's owner-only jobs and roles. Contexts that
+ * share a node also share these entries, and the node remains a candidate as long as any
+ * context uses the entry. Thread-safe.
+ * <p>
+ * The node is registered as a candidate after all singletons are created and before it
+ * starts, so other members learn of the node and its jobs together. This bean is in the
+ * last lifecycle phase, so roles are revoked before the node leaves and other instances
+ * take over.
+ */
+final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
+		ApplicationListener<ApplicationContextEvent> {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.ownership.OwnedWork");
+
+	private static final CounterDefinition CALLS = new CounterDefinition("membership.ownership.calls",
+			"Calls of @OwnerOnly methods that were run or skipped", "work", "outcome");
+
+	private final AbstractApplicationContext context;
+
+	private final MembershipOwnershipProperties properties;
+
+	/**
+	 * The registry of the topmost context with the same node. Its monitor guards all
+	 * registries of that node.
+	 */
+	private final OwnerOnlyJobRegistry root;
+
+	/** The registries of all contexts that share the node. */
+	private final List<OwnerOnlyJobRegistry> registries;
+
+	private final Map<String, RoleOwnershipTracker> roles = new ConcurrentSkipListMap<>();
+
+	private boolean initialized;
+
+	private volatile boolean running;
+
+	OwnerOnlyJobRegistry(AbstractApplicationContext context, MembershipOwnershipProperties properties) {
+		this.context = context;
+		this.properties = properties;
+		OwnerOnlyJobRegistry ancestorRegistry = ancestorRegistry(context);
+		this.root = (ancestorRegistry != null) ? ancestorRegistry.root : this;
+		this.registries = (ancestorRegistry != null) ? ancestorRegistry.registries : new CopyOnWriteArrayList<>();
+		this.registries.add(this);
+	}
+
+	/**
+	 * Returns the registry of the nearest ancestor context with the same node, if any.
+	 */
+	private static @Nullable OwnerOnlyJobRegistry ancestorRegistry(ApplicationContext context) {
+		ApplicationContext parent = context.getParent();
+		if (!(parent instanceof ConfigurableApplicationContext open && open.isActive())
+				|| hasBean(context, Membership.class)) {
+			return null;
+		}
+		return hasBean(parent, OwnerOnlyJobRegistry.class) ? parent.getBean(OwnerOnlyJobRegistry.class)
+				: ancestorRegistry(parent);
+	}
+
+	private static boolean hasBean(ApplicationContext context, Class<?> type) {
+		return context.getBeanNamesForType(type, true, false).length > 0;
+	}
+
+	/**
+	 * Returns the entry for a name, registering it on first use. Lazy beans can add names
+	 * at any time.
+	 */
+	RoleOwnershipTracker role(String name) {
+		RoleOwnershipTracker known = this.roles.get(name);
+		if (known != null) {
+			return known;
+		}
+		Platform platform = this.context.getBeanProvider(Platform.class).getIfAvailable(() -> Platform.REAL);
+		RoleOwnershipTracker role;
+		synchronized (this.root) {
+			role = allRoles().stream()
+				.filter((other) -> other.name().equals(name))
+				.findAny()
+				.orElseGet(() -> new RoleOwnershipTracker(name, this.properties, platform));
+			this.roles.put(name, role);
+			if (!this.initialized) {
+				return role;
+			}
+		}
+		registerCandidate(role);
+		return role;
+	}
+
+	private List<RoleOwnershipTracker> allRoles() {
+		return this.registries.stream().flatMap((other) -> other.roles.values().stream()).distinct().toList();
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.properties.getRoles().forEach((name) -> role(name).publishEventsIn(this.root.context));
+		synchronized (this.root) {
+			this.initialized = true;
+		}
+		this.roles.values().forEach(this::registerCandidate);
+		if (!this.roles.isEmpty() && node() == null) {
+			logger.warn(
+					"This application has no membership node, so it runs {} without coordination. If several instances run, check membership.enabled.",
+					this.roles.keySet());
+		}
+	}
+
+	private @Nullable Membership node() {
+		return this.context.getBeanProvider(Membership.class).getIfAvailable();
+	}
+
+	private void registerCandidate(RoleOwnershipTracker role) {
+		Membership node = node();
+		if (node != null && role.registerCandidate(node)) {
+			logger.info("Registered as an ownership candidate: name={} weight={} minimumMembers={}", role,
+					this.properties.getWeight(), this.properties.getMinimumMembers());
+		}
+		if (this.root.running) {
+			role.start();
+		}
+	}
+
+	/** Returns whether this instance should run the call, and counts the outcome. */
+	boolean shouldRun(RoleOwnershipTracker role, Method method) {
+		boolean isEarly = role.startupGate().isAwaitingOwner();
+		boolean isMine = role.hasNode() ? role.isOwned() : isOwnedWithoutRegistration(role);
+		if (!isMine) {
+			if (isEarly) {
+				role.startupGate().warnSkipped(method);
+			}
+			logger.debug("Skipped an @OwnerOnly call because this instance is not the owner: name={}", role);
+		}
+		CALLS.increment(this.context.getBeanFactory(), role.name(), isMine ? "run" : "skipped");
+		return isMine;
+	}
+
+	/**
+	 * Checks ownership when no candidate is registered: during bean creation, without a
+	 * node, or with a mocked node.
+	 */
+	private boolean isOwnedWithoutRegistration(RoleOwnershipTracker role) {
+		Membership node = node();
+		Ownership ownership = (node != null) ? node.ownership(role.name()) : null;
+		return ownership == null || ownership.isMine();
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationContextEvent event) {
+		if (event.getApplicationContext() instanceof AbstractApplicationContext other
+				&& ancestorRegistry(other) == this) {
+			if (event instanceof ContextClosedEvent) {
+				allRoles().forEach((role) -> role.revokeIn(other));
+			}
+			else if (event instanceof ContextRefreshedEvent && !hasBean(other, OwnerOnlyJobRegistry.class)) {
+				warnAboutUninterceptedBeans(other);
+			}
+		}
+	}
+
+	/**
+	 * Warns about annotated beans that are not intercepted.
+	 * {@link OwnerOnlyChildContextInitializer} applies only to child contexts that Spring
+	 * Boot starts.
+	 */
+	private static void warnAboutUninterceptedBeans(ApplicationContext child) {
+		for (String name : SkippableMethodPostProcessor.beanNamesWithAnnotatedMethods(child, OwnerOnly.class)) {
+			logger.warn(
+					"@OwnerOnly has no effect on the bean '{}', which runs on every instance: its context has no auto-configuration."
+							+ " Add @ImportAutoConfiguration(MembershipOwnershipAutoConfiguration.class) there.",
+					name);
+		}
+	}
+
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+	@Override
+	public void start() {
+		this.running = true;
+		if (this.root == this) {
+			allRoles().forEach(RoleOwnershipTracker::start);
+		}
+	}
+
+	@Override
+	public void stop() {
+		if (this.root == this) {
+			allRoles().forEach(RoleOwnershipTracker::stop);
+		}
+		this.running = false;
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	/** Withdraws from the jobs and roles that no remaining context uses. */
+	@Override
+	public void destroy() {
+		List<RoleOwnershipTracker> unused = new ArrayList<>(this.roles.values());
+		synchronized (this.root) {
+			this.registries.remove(this);
+			unused.removeAll(allRoles());
+		}
+		unused.forEach(RoleOwnershipTracker::close);
+	}
+
+}

@@ -1,0 +1,52 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
+import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.support.AbstractApplicationContext;
+
+/**
+ * Publishes an event to the application's contexts when one role is granted or revoked.
+ */
+final class RoleEventPublisher {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.ownership.StandingWork");
+
+	private final RoleOwnershipTracker role;
+
+	private final ContextHierarchyEventPublisher listeners;
+
+	private final ObjectProvider<RoleObserver> observers;
+
+	RoleEventPublisher(RoleOwnershipTracker role, AbstractApplicationContext context) {
+		this.role = role;
+		this.listeners = new ContextHierarchyEventPublisher(context,
+				(failure) -> logger.error("An ownership listener threw an exception: role={}", role, failure),
+				role::submit);
+		this.observers = context.getBeanFactory().getBeanProvider(RoleObserver.class);
+	}
+
+	/**
+	 * Publishes the current state to all contexts. A context that starts later receives
+	 * the event if this instance still holds the role.
+	 */
+	void publishChange() {
+		this.listeners.clearState();
+		ApplicationEventPublisher publisher = this.role.isGranted() ? this.listeners::publishState : this.listeners;
+		publisher.publishEvent(new OwnershipChangedEvent(this.role.name(), this.role.isGranted()));
+		this.observers.forEach((observer) -> observer.onRoleChanged(this.role, publisher));
+	}
+
+	/** Publishes a revocation to one closing context. */
+	void publishRevocation(AbstractApplicationContext closing) {
+		ApplicationEventPublisher publisher = this.listeners.detach(closing);
+		publisher.publishEvent(new OwnershipChangedEvent(this.role.name(), false));
+		this.observers.forEach((observer) -> observer.onContextClosing(this.role, publisher));
+	}
+
+}

@@ -1,0 +1,286 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.OwnershipListener;
+import io.membership.net.Platform;
+import io.membership.node.events.CoalescingCallbackQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.context.support.AbstractApplicationContext;
+
+/**
+ * Tracks whether this instance owns one named job or role, and notifies listeners when it
+ * gains or loses ownership. Each role has its own thread, so a slow listener does not
+ * delay other roles. Thread-safe.
+ */
+final class RoleOwnershipTracker implements OwnershipListener {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.ownership.OwnedRole");
+
+	/**
+	 * How long shutdown waits for a listener that is still handling an ownership change.
+	 */
+	private static final long LISTENER_TIMEOUT_SECONDS = 10;
+
+	private final String name;
+
+	private final MembershipOwnershipProperties properties;
+
+	private final CoalescingCallbackQueue executor;
+
+	private final StartupCallGate startupGate;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	/** {@code null} if there is no node. */
+	private volatile @Nullable Ownership ownership;
+
+	/**
+	 * {@code null} if only annotated methods use the name, so that no events are
+	 * published.
+	 */
+	private volatile @Nullable RoleEventPublisher eventPublisher;
+
+	private volatile boolean running;
+
+	/**
+	 * Whether this instance has yielded the role. It stays withdrawn while enough other
+	 * candidates exist.
+	 */
+	private volatile boolean yielding;
+
+	/** The ownership state that was last logged and published to listeners. */
+	private volatile boolean granted;
+
+	RoleOwnershipTracker(String name, MembershipOwnershipProperties properties, Platform platform) {
+		this.name = name;
+		this.properties = properties;
+		this.executor = CoalescingCallbackQueue.start("membership-role-" + name, platform::createEventThread);
+		this.startupGate = new StartupCallGate(name, properties.getStartupTimeout(), platform);
+	}
+
+	String name() {
+		return this.name;
+	}
+
+	StartupCallGate startupGate() {
+		return this.startupGate;
+	}
+
+	/**
+	 * Registers the node as a candidate, and returns whether this call registered it.
+	 */
+	synchronized boolean registerCandidate(Membership node) {
+		Ownership work = node.ownership(this.name);
+		// A mocked Membership returns null
+		if (hasNode() || work == null) {
+			return false;
+		}
+		work.setMinimumMembers(this.properties.getMinimumMembers());
+		work.takePart(this.properties.getWeight());
+		this.startupGate.watch(node);
+		this.ownership = work;
+		return true;
+	}
+
+	/**
+	 * Enables the publication of ownership events for this role in the given context and
+	 * its descendants.
+	 */
+	void publishEventsIn(AbstractApplicationContext context) {
+		if (this.eventPublisher == null) {
+			RoleEventPublisher added = new RoleEventPublisher(this, context);
+			submit(() -> {
+				if (this.eventPublisher == null) {
+					this.eventPublisher = added;
+					if (this.granted) {
+						added.publishChange();
+					}
+				}
+			});
+		}
+	}
+
+	/** Returns whether a node is registered as a candidate. */
+	boolean hasNode() {
+		return this.ownership != null;
+	}
+
+	/**
+	 * Returns whether the node is the owner. Without a node, this instance is always the
+	 * owner.
+	 */
+	boolean isOwned() {
+		Ownership work = this.ownership;
+		return work == null || work.isMine();
+	}
+
+	/** Returns whether the last change published to listeners granted the role. */
+	boolean isGranted() {
+		return this.granted;
+	}
+
+	/**
+	 * Returns whether this instance should hold the role now. The result can change
+	 * before listeners are notified.
+	 */
+	boolean isMine() {
+		return this.running && !this.yielding && isOwned();
+	}
+
+	synchronized void start() {
+		if (!this.running) {
+			this.running = true;
+			this.startupGate.start();
+			if (this.ownership != null) {
+				this.ownership.addListener(this);
+			}
+			submit(this::update);
+		}
+	}
+
+	/** Revokes the role and waits for the listeners to finish. */
+	void stop() {
+		this.running = false;
+		this.startupGate.stop();
+		if (this.ownership != null) {
+			this.ownership.removeListener(this);
+		}
+		revoke(this::update);
+	}
+
+	/**
+	 * Revokes the role in one closing context and waits for that context's listeners to
+	 * finish.
+	 */
+	void revokeIn(AbstractApplicationContext closing) {
+		if (!this.running) {
+			// Stopping already covered all contexts. Do not wait again for each one: a
+			// load balancer has one per service
+			return;
+		}
+		revoke(() -> {
+			if (this.granted && this.eventPublisher != null) {
+				this.eventPublisher.publishRevocation(closing);
+			}
+		});
+	}
+
+	private void revoke(Runnable revocation) {
+		// The wait is bounded, because a listener may stop the application and then wait
+		// for this thread
+		if (this.granted && !tryRunLocked(revocation)) {
+			logger.warn(
+					"Timed out waiting for an ownership listener, so another instance may take over before this one has stopped. Check for listeners that block: name={}",
+					this.name);
+			submit(revocation);
+		}
+	}
+
+	private boolean tryRunLocked(Runnable task) {
+		try {
+			if (this.lock.tryLock(LISTENER_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+				try {
+					task.run();
+					return true;
+				}
+				finally {
+					this.lock.unlock();
+				}
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return false;
+	}
+
+	/**
+	 * Stops the threads. If the role is still running, also withdraws the node as a
+	 * candidate.
+	 */
+	void close() {
+		if (this.running) {
+			stop();
+			if (this.ownership != null) {
+				this.ownership.withdraw();
+			}
+		}
+		this.startupGate.close();
+		this.executor.close();
+	}
+
+	/**
+	 * Yields the role to another instance, if this instance holds it and another
+	 * candidate exists.
+	 */
+	void yieldRole() {
+		if (this.granted && hasNode()) {
+			this.yielding = true;
+			submit(this::update);
+		}
+	}
+
+	@Override
+	public void onOwnersChanged(Ownership work) {
+		this.startupGate.checkOwnerKnown();
+		submit(this::update);
+	}
+
+	/**
+	 * Runs a task on the role's thread, holding the lock that serializes listener calls.
+	 */
+	void submit(Runnable task) {
+		boolean accepted = this.executor.call(() -> {
+			this.lock.lock();
+			try {
+				task.run();
+			}
+			finally {
+				this.lock.unlock();
+			}
+		});
+		if (!accepted) {
+			logger.debug("Ignored an ownership change because the role is closed: name={}", this.name);
+		}
+	}
+
+	private void update() {
+		// Ownership may change again while the listeners run
+		while (isMine() != this.granted) {
+			this.granted = !this.granted;
+			logger.info(this.granted ? "Acquired ownership: name={}" : "Released ownership: name={}", this.name);
+			if (this.eventPublisher != null) {
+				this.eventPublisher.publishChange();
+			}
+		}
+		if (this.yielding && this.running && this.ownership != null) {
+			withdrawIfReplaceable(this.ownership);
+		}
+	}
+
+	/**
+	 * Withdraws this node, and registers it again if too few other candidates remain.
+	 */
+	private void withdrawIfReplaceable(Ownership work) {
+		work.withdraw();
+		int minimum = this.properties.getMinimumMembers();
+		if (work.owners(Ownership.WHOLE, minimum).size() < minimum) {
+			work.takePart(this.properties.getWeight());
+			this.yielding = false;
+		}
+	}
+
+	@Override
+	public String toString() {
+		return this.name;
+	}
+
+}

@@ -1,0 +1,47 @@
+package io.membership.spring.boot.autoconfigure;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.env.Environment;
+
+/**
+ * Restricts a test application to the groups of auto-configurations that the property
+ * {@code test.needs} lists, because the test class path contains far more than any single
+ * test needs. Without the property, all auto-configurations apply.
+ */
+public class TestAutoConfigurationFilter implements AutoConfigurationImportFilter, EnvironmentAware {
+
+	private static final Map<String, List<String>> AREAS = Map.of("data",
+			List.of(".jdbc.", ".transaction.", ".persistence.", ".cache."), "metrics",
+			List.of(".micrometer.", ".metrics.", "Observation"), "actuator",
+			List.of(".actuate.", ".health.", "Endpoint"), "cloud", List.of(".cloud.", ".discovery."), "balancer",
+			List.of("LoadBalancer"), "bus", List.of(".bus."), "json", List.of(".jackson."), "work",
+			List.of(".ownership.", ".exclusive.", ".event."), "grpc", List.of(".grpc."));
+
+	private final Map<String, List<String>> unneeded = new HashMap<>();
+
+	@Override
+	public void setEnvironment(Environment environment) {
+		String[] needed = environment.getProperty("test.needs", String[].class);
+		if (needed != null) {
+			this.unneeded.putAll(AREAS);
+			List.of(needed).forEach(this.unneeded::remove);
+		}
+	}
+
+	@Override
+	public boolean[] match(String[] names, AutoConfigurationMetadata metadata) {
+		boolean[] matches = new boolean[names.length];
+		for (int i = 0; i < names.length; i++) {
+			matches[i] = names[i] == null || !names[i].endsWith("AutoConfiguration")
+					|| this.unneeded.values().stream().flatMap(List::stream).noneMatch(names[i]::contains);
+		}
+		return matches;
+	}
+
+}

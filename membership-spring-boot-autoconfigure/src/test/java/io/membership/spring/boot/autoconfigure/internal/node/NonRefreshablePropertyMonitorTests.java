@@ -1,0 +1,67 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import com.jayway.jsonpath.JsonPath;
+import io.membership.spring.boot.autoconfigure.MembershipProtocolProperties;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+/**
+ * Tests for {@link NonRefreshablePropertyMonitor}.
+ */
+class NonRefreshablePropertyMonitorTests {
+
+	/**
+	 * The discovery properties that are read again whenever the service metadata is
+	 * published.
+	 */
+	private static final Set<String> REFRESHABLE_DISCOVERY_PROPERTIES = Set.of("context-path", "host",
+			"management-port", "metadata", "port", "secure", "service-id", "version", "zone");
+
+	@Test
+	void eachPropertyIsEitherRefreshableOrNeedsARestart() throws IOException {
+		assertThat(List.copyOf(NonRefreshablePropertyMonitor.PROPERTIES.keySet())).isSorted().doesNotHaveDuplicates();
+		assertThat(properties().filter((name) -> !isRefreshable(name)))
+			.containsExactlyInAnyOrderElementsOf(List.copyOf(NonRefreshablePropertyMonitor.PROPERTIES.keySet()));
+	}
+
+	@Test
+	void kubernetesServiceVariableIsNotBoundAsAListOfPorts() {
+		StandardEnvironment environment = new StandardEnvironment();
+		environment.getPropertySources()
+			.addFirst(new SystemEnvironmentPropertySource("a-systemEnvironment",
+					Map.of("MEMBERSHIP_PORT_3301_UDP_PROTO", "udp")));
+
+		assertThatNoException().isThrownBy(() -> new NonRefreshablePropertyMonitor(environment).warnIfChanged());
+	}
+
+	private static boolean isRefreshable(String name) {
+		return hasFieldFor(RefreshableSettings.class, name) || hasFieldFor(MembershipProtocolProperties.class, name)
+				|| REFRESHABLE_DISCOVERY_PROPERTIES.contains(name.replace("membership.discovery.", ""));
+	}
+
+	private static boolean hasFieldFor(Class<?> settings, String name) {
+		String first = name.split("\\.", 3)[1].replace("-", "");
+		return Arrays.stream(settings.getDeclaredFields()).anyMatch((field) -> field.getName().equalsIgnoreCase(first));
+	}
+
+	private static Stream<String> properties() throws IOException {
+		Path metadata = Path.of("target", "classes", "META-INF", "spring-configuration-metadata.json");
+		List<String> names = JsonPath.read(Files.readString(metadata), "$.properties[*].name");
+		return names.stream().filter((name) -> name.startsWith("membership."));
+	}
+
+}

@@ -1,0 +1,158 @@
+package io.membership.spring.boot.autoconfigure.jdbc;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+/**
+ * A real PostgreSQL server with an empty database, on a free loopback port.
+ */
+final class PostgreSqlServer implements AutoCloseable {
+
+	/**
+	 * Debian installs each version in its own directory, which is not on the {@code
+	 * PATH}.
+	 */
+	private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
+
+	/** The user that runs the server, because PostgreSQL refuses to run as root. */
+	private static final String USER = "postgres";
+
+	private final Path programs;
+
+	private final Path folder;
+
+	private final int port;
+
+	private @Nullable Process process;
+
+	private PostgreSqlServer(Path programs, Path folder, int port) {
+		this.programs = programs;
+		this.folder = folder;
+		this.port = port;
+	}
+
+	/**
+	 * Initializes a server without starting it, or skips the test if PostgreSQL is not
+	 * installed.
+	 */
+	static PostgreSqlServer create() throws IOException, InterruptedException {
+		List<Path> folders = folders().filter((folder) -> Files.isExecutable(folder.resolve("initdb"))).toList();
+		assumeThat(folders).as("initdb is not installed").isNotEmpty();
+		Path folder = Files.createTempDirectory("membership-postgresql");
+		if (isRoot()) {
+			Files.setOwner(folder, folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
+		}
+		int port;
+		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			port = socket.getLocalPort();
+		}
+		PostgreSqlServer database = new PostgreSqlServer(folders.get(0), folder, port);
+		Process creation = database.run("initdb", "--auth=trust", "--username=" + USER, "--no-sync",
+				"--pgdata=" + folder.resolve("data"));
+		if (creation.waitFor() != 0) {
+			throw new IOException("initdb failed");
+		}
+		return database;
+	}
+
+	private static Stream<Path> folders() throws IOException {
+		Stream<Path> path = Arrays.stream(System.getenv("PATH").split(":")).map(Path::of);
+		if (!Files.isDirectory(DEBIAN)) {
+			return path;
+		}
+		try (Stream<Path> versions = Files.list(DEBIAN)) {
+			return Stream.concat(path, versions.map((version) -> version.resolve("bin")).toList().stream());
+		}
+	}
+
+	private static boolean isRoot() {
+		return System.getProperty("user.name").equals("root");
+	}
+
+	private Process run(String program, String... arguments) throws IOException {
+		List<String> command = new ArrayList<>();
+		if (isRoot()) {
+			command.addAll(List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--clear-groups"));
+		}
+		command.add(this.programs.resolve(program).toString());
+		command.addAll(List.of(arguments));
+		return new ProcessBuilder(command).directory(this.folder.toFile())
+			.redirectErrorStream(true)
+			.redirectOutput(Redirect.appendTo(this.folder.resolve("log").toFile()))
+			.start();
+	}
+
+	void start() throws IOException {
+		this.process = run("postgres", "-D", this.folder.resolve("data").toString(), "-p", String.valueOf(this.port),
+				"-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=", "-c", "fsync=off");
+		DataSource dataSource = dataSource();
+		Awaitility.await().ignoreExceptions().until(() -> {
+			dataSource.getConnection().close();
+			return true;
+		});
+	}
+
+	/** Stops the server immediately, and disconnects all clients. */
+	void stop() throws IOException, InterruptedException {
+		Process running = this.process;
+		if (running != null) {
+			signal("INT");
+			if (!running.waitFor(10, TimeUnit.SECONDS)) {
+				running.destroyForcibly().waitFor();
+			}
+		}
+		this.process = null;
+	}
+
+	/** Suspends the server, so that connections are accepted but get no response. */
+	void suspend() throws IOException, InterruptedException {
+		signal("STOP");
+	}
+
+	void resume() throws IOException, InterruptedException {
+		signal("CONT");
+	}
+
+	private void signal(String name) throws IOException, InterruptedException {
+		Process running = Objects.requireNonNull(this.process);
+		new ProcessBuilder("kill", "-" + name, String.valueOf(running.pid())).start().waitFor();
+	}
+
+	String url() {
+		return "jdbc:postgresql://127.0.0.1:" + this.port + "/postgres";
+	}
+
+	PGSimpleDataSource dataSource() {
+		PGSimpleDataSource dataSource = new PGSimpleDataSource();
+		dataSource.setUrl(url());
+		dataSource.setUser(USER);
+		return dataSource;
+	}
+
+	@Override
+	public void close() throws IOException, InterruptedException {
+		stop();
+		FileSystemUtils.deleteRecursively(this.folder);
+	}
+
+}

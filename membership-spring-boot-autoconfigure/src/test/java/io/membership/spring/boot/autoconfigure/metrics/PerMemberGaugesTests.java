@@ -1,0 +1,218 @@
+package io.membership.spring.boot.autoconfigure.metrics;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.Member;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipListener;
+import io.membership.MembershipState;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MockClock;
+import io.micrometer.core.instrument.simple.SimpleConfig;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentCaptor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+
+/**
+ * Tests for {@link PerMemberGauges}.
+ */
+class PerMemberGaugesTests {
+
+	private static final MemberUri SELF = MemberUri.parse("self:3301");
+
+	private static final MemberUri OTHER = MemberUri.parse("other:3301");
+
+	private final MockClock clock = new MockClock();
+
+	private final SimpleMeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, this.clock);
+
+	private final Membership membership = mock();
+
+	private final MembershipMetrics metrics = new MembershipMetrics(() -> this.membership, "shop");
+
+	private final Map<MemberUri, Member> members = new LinkedHashMap<>();
+
+	private MembershipListener listener = (event) -> {
+	};
+
+	@BeforeEach
+	void register() {
+		this.members.put(SELF, member(SELF, MemberStatus.LEFT));
+		given(this.membership.members()).willReturn(this.members);
+		given(this.membership.myself()).willAnswer((call) -> this.members.get(SELF));
+		given(this.membership.member(any(MemberUri.class)))
+			.willAnswer((call) -> Optional.ofNullable(this.members.get(call.<MemberUri>getArgument(0))));
+		stubUnansweredFor(null);
+		this.metrics.bindTo(this.registry);
+		ArgumentCaptor<MembershipListener> subscribed = ArgumentCaptor.forClass(MembershipListener.class);
+		verify(this.membership).subscribe(subscribed.capture());
+		this.listener = subscribed.getValue();
+	}
+
+	@Test
+	void gaugesAreNotDelayedByApplicationListeners() {
+		assertThat(this.listener.isPrompt()).isTrue();
+	}
+
+	@Test
+	void reportsLocalNodeWhileItIsAMember() {
+		assertThat(gauges("membership.node.info")).isEmpty();
+		change(SELF, MemberStatus.ALIVE);
+		assertThat(gauges("membership.node.info")).singleElement().satisfies((gauge) -> {
+			assertThat(gauge.getId().getTag("mesh")).isEqualTo("shop");
+			assertThat(gauge.getId().getTag("member")).isEqualTo("self:3301");
+			assertThat(gauge.value()).isEqualTo(1);
+		});
+		change(OTHER, MemberStatus.ALIVE);
+		assertThat(gauges("membership.node.alive")).singleElement().returns(2.0, Gauge::value);
+		change(SELF, MemberStatus.LEFT);
+		assertThat(gauges("membership.node.info")).isEmpty();
+		assertThat(gauges("membership.node.alive")).isEmpty();
+		assertThat(gauges("membership.node.unanswered")).isEmpty();
+	}
+
+	@Test
+	void reportsTimeWithoutResponse() {
+		change(SELF, MemberStatus.ALIVE);
+		assertThat(gauges("membership.node.unanswered")).singleElement().returns(0.0, Gauge::value);
+		stubUnansweredFor(Duration.ofMillis(12_500));
+		assertThat(gauges("membership.node.unanswered")).singleElement().returns(12.5, Gauge::value);
+	}
+
+	@Test
+	void reportsDeadMemberUntilItRejoins() {
+		change(SELF, MemberStatus.ALIVE);
+		change(OTHER, MemberStatus.SUSPECT);
+		assertThat(gauges("membership.member.down")).isEmpty();
+		change(OTHER, MemberStatus.DEAD);
+		this.clock.add(Duration.ofSeconds(20));
+		assertThat(gauges("membership.member.down")).singleElement().satisfies((gauge) -> {
+			assertThat(gauge.getId().getTag("member")).isEqualTo("other:3301");
+			assertThat(gauge.getId().getTag("status")).isEqualTo("dead");
+			assertThat(gauge.value()).isEqualTo(20);
+		});
+		change(OTHER, MemberStatus.NON_DECRYPTABLE);
+		assertThat(gauges("membership.member.down")).singleElement()
+			.returns("non-decryptable", (gauge) -> gauge.getId().getTag("status"))
+			.returns(20.0, Gauge::value);
+		change(OTHER, MemberStatus.ALIVE);
+		assertThat(gauges("membership.member.down")).isEmpty();
+	}
+
+	@Test
+	void stopsReportingLeftOrRemovedMember() {
+		change(OTHER, MemberStatus.DEAD);
+		change(OTHER, MemberStatus.LEFT);
+		assertThat(gauges("membership.member.down")).isEmpty();
+		change(OTHER, MemberStatus.DEAD);
+		Member last = Objects.requireNonNull(this.members.remove(OTHER));
+		this.listener.onEvent(new MemberRemovedEvent(last, Evidence.own(Cause.FORGOTTEN)));
+		assertThat(gauges("membership.member.down")).isEmpty();
+	}
+
+	@Test
+	void reportsFlappingMember() {
+		change(OTHER, MemberStatus.DEAD);
+		change(OTHER, MemberStatus.ALIVE);
+		assertThat(gauges("membership.member.returns")).isEmpty();
+		change(OTHER, MemberStatus.DEAD);
+		change(OTHER, MemberStatus.ALIVE);
+		assertThat(gauges("membership.member.returns")).singleElement().returns(2.0, Gauge::value);
+		this.clock.add(RejoinCounter.WINDOW.plusSeconds(1));
+		assertThat(gauges("membership.member.returns")).singleElement().returns(0.0, Gauge::value);
+	}
+
+	@Test
+	void limitsReportedMembersAndFillsFreedSlots() {
+		for (int number = 0; number < PerMemberGauges.MAX_REPORTED_MEMBERS + 10; number++) {
+			change(MemberUri.parse("other:" + (4000 + number)), MemberStatus.DEAD);
+		}
+		assertThat(gauges("membership.member.down")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
+			.noneMatch((gauge) -> "other:4050".equals(gauge.getId().getTag("member")));
+		change(MemberUri.parse("other:4000"), MemberStatus.ALIVE);
+		assertThat(gauges("membership.member.down")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
+			.anyMatch((gauge) -> "other:4050".equals(gauge.getId().getTag("member")));
+	}
+
+	@Test
+	void reloadsMemberListWhenThisNodeRejoins() {
+		change(OTHER, MemberStatus.DEAD);
+		this.members.remove(OTHER);
+		change(SELF, MemberStatus.ALIVE);
+		assertThat(gauges("membership.member.down")).isEmpty();
+	}
+
+	/** A node that has left would never learn that those members have recovered. */
+	@Test
+	void clearsDownMembersWhenThisNodeLeaves() {
+		change(SELF, MemberStatus.ALIVE);
+		change(OTHER, MemberStatus.DEAD);
+		change(SELF, MemberStatus.LEFT);
+		assertThat(gauges("membership.member.down")).isEmpty();
+	}
+
+	/**
+	 * A node rejoins with a multiplier of 1, but does not report that value to observers.
+	 */
+	@Test
+	void resetsHealthMultiplierWhenThisNodeLeaves() {
+		change(SELF, MemberStatus.ALIVE);
+		this.metrics.healthChanged(4);
+		change(OTHER, MemberStatus.ALIVE);
+		assertThat(gauges("membership.health.multiplier")).singleElement().returns(4.0, Gauge::value);
+		change(SELF, MemberStatus.LEFT);
+		assertThat(gauges("membership.health.multiplier")).singleElement().returns(1.0, Gauge::value);
+	}
+
+	@Test
+	void toleratesMockedMembership() {
+		SimpleMeterRegistry other = new SimpleMeterRegistry();
+		PerMemberGauges.register(other, mock(), "shop", () -> {
+		});
+		assertThat(other.getMeters()).isEmpty();
+	}
+
+	private Collection<Gauge> gauges(String name) {
+		return this.registry.find(name).gauges();
+	}
+
+	private void stubUnansweredFor(@Nullable Duration unanswered) {
+		given(this.membership.state())
+			.willReturn(new MembershipState(true, null, null, null, 0, 0, 0, false, 0, unanswered));
+	}
+
+	private void change(MemberUri uri, MemberStatus status) {
+		Member before = this.members.get(uri);
+		Member now = member(uri, status);
+		this.members.put(uri, now);
+		this.listener.onEvent(new MemberStatusChangedEvent(now, (before != null) ? before.status() : null,
+				Evidence.own(Cause.RUMOR)));
+	}
+
+	private Member member(MemberUri uri, MemberStatus status) {
+		Member before = this.members.get(uri);
+		return new Member(uri, status, (before != null) ? before.incarnation() + 1 : 1, Map.of(), Instant.EPOCH, null,
+				null, null);
+	}
+
+}

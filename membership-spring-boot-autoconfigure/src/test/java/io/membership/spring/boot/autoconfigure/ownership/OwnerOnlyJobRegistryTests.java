@@ -1,0 +1,162 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.ownership.OwnerOnly;
+import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for {@link OwnerOnlyJobRegistry} in a tree of contexts.
+ */
+class OwnerOnlyJobRegistryTests {
+
+	private final ApplicationContextRunner plainRunner = new ApplicationContextRunner().withBean(Log.class);
+
+	private final ApplicationContextRunner contextRunner = this.plainRunner
+		.withConfiguration(
+				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipOwnershipAutoConfiguration.class))
+		.withPropertyValues(LoopbackCluster.properties());
+
+	@Test
+	void childReceivesGrantAndRevocationWhileParentKeepsRole() {
+		this.contextRunner.withPropertyValues("membership.ownership.roles=queue").run((parent) -> {
+			await().until(() -> !events(parent).isEmpty());
+
+			assertThat(eventsOfChild(parent, this.contextRunner)).containsExactly(true, false);
+			assertThat(eventsOfChild(parent, this.plainRunner)).containsExactly(true, false);
+
+			assertThat(events(parent)).containsExactly(true);
+			assertThat(parent.getBean(Membership.class).myself().payload()).containsKey(Ownership.PAYLOAD_KEY);
+		});
+	}
+
+	@Test
+	void withdrawsFromChildOnlyJobsWhenChildCloses() {
+		this.contextRunner.run((parent) -> {
+			assertThat(eventsOfChild(parent,
+					this.contextRunner.withBean(Job.class).withPropertyValues("membership.ownership.roles=queue")))
+				.containsExactly(true, false);
+
+			assertThat(events(parent)).containsExactly(true, false);
+			assertThat(parent.getBean(Membership.class).workNames()).containsExactly("job", "queue");
+			await().until(() -> parent.getBean(Membership.class).myself().payload().isEmpty());
+		});
+	}
+
+	@Test
+	void childStartedBySpringBootNeedsNoAutoConfiguration() {
+		this.contextRunner
+			.withPropertyValues("membership.ownership.minimum-members=2", "membership.ownership.startup-timeout=0")
+			.run((parent) -> {
+				SpringApplicationBuilder builder = new SpringApplicationBuilder(Job.class).web(WebApplicationType.NONE)
+					.parent(parent.getSourceApplicationContext());
+				try (ConfigurableApplicationContext child = builder.run()) {
+					assertThat(child.getBean(Job.class).run()).isNull();
+					parent.getBean(Membership.class).ownership("job").setMinimumMembers(1);
+					await().until(() -> child.getBean(Job.class).run() != null);
+				}
+			});
+	}
+
+	/** The interrupt makes each wait time out immediately. */
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void shutdownWaitsForListenerOnceNotPerChild(CapturedOutput output) {
+		RoleOwnershipTracker role = new RoleOwnershipTracker("endless", new MembershipOwnershipProperties(),
+				Platform.REAL);
+		CompletableFuture<Void> listener = new CompletableFuture<>();
+		role.start();
+		role.submit(listener::join);
+		await().until(role::isGranted);
+
+		Thread.currentThread().interrupt();
+		role.stop();
+		role.revokeIn(new GenericApplicationContext());
+
+		Thread.interrupted();
+		listener.complete(null);
+		role.close();
+		assertThat(output).containsOnlyOnce("Check for listeners that block: name=endless");
+	}
+
+	@Test
+	void childWithOwnNodeUsesThatNode() {
+		this.contextRunner.withPropertyValues("membership.enabled=false")
+			.withBean(Job.class)
+			.run((parent) -> this.contextRunner.withParent(parent)
+				.withBean(Job.class)
+				.withPropertyValues("membership.enabled=true", "membership.ownership.minimum-members=2",
+						"membership.ownership.startup-timeout=0")
+				.run((child) -> assertThat(child.getBean(Job.class).run()).isNull()));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void warnsAboutBeanInChildWithoutAutoConfiguration(CapturedOutput output) {
+		this.contextRunner.run((parent) -> {
+			ApplicationContextRunner runner = this.plainRunner.withParent(parent).withBean("unguarded", Job.class);
+			runner.run((child) -> assertThat(output).contains("@OwnerOnly has no effect on the bean 'unguarded'"));
+			runner.withConfiguration(AutoConfigurations.of(MembershipOwnershipAutoConfiguration.class))
+				.run((child) -> assertThat(parent.getBean(Membership.class).workNames()).as("with the suggested fix")
+					.contains("job"));
+		});
+	}
+
+	private static List<Boolean> eventsOfChild(ApplicationContext parent, ApplicationContextRunner runner) {
+		AtomicReference<List<Boolean>> events = new AtomicReference<>();
+		runner.withParent(parent).run((child) -> {
+			events.set(events(child));
+			await().until(() -> !events(child).isEmpty());
+		});
+		return events.get();
+	}
+
+	private static List<Boolean> events(ApplicationContext context) {
+		return context.getBean(Log.class).events;
+	}
+
+	static class Log {
+
+		private final List<Boolean> events = new CopyOnWriteArrayList<>();
+
+		@EventListener
+		void onChange(OwnershipChangedEvent event) {
+			this.events.add(event.isMine());
+		}
+
+	}
+
+	static class Job {
+
+		@OwnerOnly("job")
+		String run() {
+			return "done";
+		}
+
+	}
+
+}

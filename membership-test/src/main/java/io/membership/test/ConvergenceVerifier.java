@@ -1,0 +1,210 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import io.membership.Membership;
+import io.membership.MembershipExtension;
+import io.membership.MembershipObserver;
+import io.membership.MembershipOptions;
+
+/**
+ * Verifies that a {@link ScenarioCluster} recovers from faults: all member lists converge
+ * in time and stay correct, and the traffic returns to the idle level.
+ */
+final class ConvergenceVerifier implements MembershipObserver {
+
+	private static final Duration TICK = Duration.ofMillis(100);
+
+	/**
+	 * The check interval after convergence. It is long because checking a large converged
+	 * cluster is expensive.
+	 */
+	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	/** The number of periods for which the member lists must stay correct. */
+	private static final int STABLE_PERIODS = 30;
+
+	/** The number of periods over which idle traffic is measured. */
+	private static final int COUNTED_PERIODS = 10;
+
+	/**
+	 * The idle limit per member and period: a ping, an ack, and an occasional ping to a
+	 * dead member.
+	 */
+	private static final double MAX_IDLE_PACKETS = 3;
+
+	/**
+	 * The idle limit per member and period, excluding the payload in pings to dead
+	 * members. It applies only if all members compare digests; otherwise every packet is
+	 * filled to the maximum size.
+	 */
+	private static final double MAX_IDLE_BYTES = 600;
+
+	private final ScenarioCluster cluster;
+
+	private long packets;
+
+	private long bytes;
+
+	ConvergenceVerifier(ScenarioCluster cluster) {
+		this.cluster = cluster;
+	}
+
+	@Override
+	public void sent(MessageType type, int length) {
+		this.packets++;
+		this.bytes += length + Link.HEADERS;
+	}
+
+	/**
+	 * Waits until the cluster has converged, stays converged and is idle.
+	 * @return the time until the cluster converged
+	 */
+	Duration awaitRecovery() {
+		MembershipOptions slowest = this.cluster.slowestOptions();
+		Duration timeout = convergenceTimeout();
+		this.cluster.log("the network is healed; %d running members must converge within %s"
+			.formatted(this.cluster.running().size(), timeout));
+		Duration begin = this.cluster.now();
+		Agreement agreement = agreement();
+		Duration took = Duration.ZERO;
+		Duration stable = Duration.ZERO;
+		while (stable.compareTo(slowest.protocolPeriod().multipliedBy(STABLE_PERIODS)) < 0) {
+			if (!agreement.getAsBoolean()) {
+				awaitAgreement(agreement, begin.plus(timeout));
+				took = this.cluster.now().minus(begin);
+				stable = Duration.ZERO;
+			}
+			this.cluster.run(CHECK_INTERVAL);
+			stable = stable.plus(CHECK_INTERVAL);
+		}
+		this.cluster.log("converged after " + took);
+		Duration counted = slowest.protocolPeriod().multipliedBy(COUNTED_PERIODS);
+		this.cluster.checkers().forEach(GuaranteeChecker::awaitIdle);
+		// Measure twice, because the last updates may still be spreading during the first
+		// measurement
+		if (IntStream.range(0, 2).noneMatch((time) -> isIdle(counted))) {
+			throw this.cluster.failure("Traffic did not return to the idle level");
+		}
+		return took;
+	}
+
+	/**
+	 * Returns the additional time to converge if some members do not use anti-entropy.
+	 * Large payloads then spread one packet at a time, and a member without extensions
+	 * may have to probe every member to find the dead members.
+	 */
+	private Duration extraTimeWithoutAntiEntropy(MembershipOptions slowest, int known) {
+		int kilobytes = payloadLengths().sum() / 1000;
+		return usesAntiEntropy() ? Duration.ZERO : slowest.protocolPeriod().multipliedBy(kilobytes + known);
+	}
+
+	/** Returns the length of each payload. */
+	private IntStream payloadLengths() {
+		return this.cluster.running()
+			.stream()
+			.mapToInt((node) -> String
+				.valueOf(node.membership().myself().payload().getOrDefault(ScenarioCluster.PAYLOAD, ""))
+				.length());
+	}
+
+	private int largestPayload() {
+		return payloadLengths().max().orElse(0);
+	}
+
+	private Duration convergenceTimeout() {
+		MembershipOptions slowest = this.cluster.slowestOptions();
+		int known = this.cluster.running()
+			.stream()
+			.mapToInt((node) -> node.membership().members().size())
+			.max()
+			.orElse(0);
+		return NodeFaultScenario.convergenceTimeout(slowest, known).plus(extraTimeWithoutAntiEntropy(slowest, known));
+	}
+
+	Agreement agreement() {
+		return new Agreement(this.cluster.running().stream().map(ScenarioNode::membership).toList(),
+				this.cluster::hasPartialList)
+			.allowStalePayloadsWithoutExtensions();
+	}
+
+	/**
+	 * Waits until all member lists are correct, without checking that they stay correct.
+	 */
+	void awaitAgreement() {
+		awaitAgreement(agreement(), this.cluster.now().plus(convergenceTimeout()));
+	}
+
+	/**
+	 * Waits until all member lists have been continuously correct for the given time.
+	 */
+	void awaitStable(Duration duration) {
+		Agreement agreement = agreement();
+		Duration end = this.cluster.now().plus(convergenceTimeout());
+		Duration since = this.cluster.now();
+		while (this.cluster.now().minus(since).compareTo(duration) < 0) {
+			if (!agreement.getAsBoolean()) {
+				awaitAgreement(agreement, end);
+				since = this.cluster.now();
+			}
+			this.cluster.run(TICK);
+		}
+	}
+
+	private void awaitAgreement(Agreement agreement, Duration end) {
+		String mismatch = "";
+		while (!agreement.getAsBoolean()) {
+			if (!mismatch.equals(agreement.toString())) {
+				mismatch = agreement.toString();
+				this.cluster.log(mismatch);
+			}
+			if (this.cluster.now().compareTo(end) > 0) {
+				throw this.cluster.failure("The cluster did not converge in time: " + mismatch);
+			}
+			this.cluster.run(TICK);
+		}
+	}
+
+	/**
+	 * Measures the traffic for the given time and returns whether it is at the idle
+	 * level.
+	 */
+	private boolean isIdle(Duration counted) {
+		this.packets = 0;
+		this.bytes = 0;
+		this.cluster.run(counted);
+		double memberPeriods = this.cluster.running()
+			.stream()
+			.mapToDouble((node) -> (double) counted.toNanos() / node.membership().options().protocolPeriod().toNanos())
+			.sum();
+		double packetsPerPeriod = this.packets / memberPeriods;
+		double bytesPerPeriod = this.bytes / memberPeriods;
+		this.cluster
+			.log("%.1f packets and %.0f bytes per member and period".formatted(packetsPerPeriod, bytesPerPeriod));
+		return !usesAntiEntropy()
+				|| (packetsPerPeriod <= MAX_IDLE_PACKETS && bytesPerPeriod <= MAX_IDLE_BYTES + largestPayload());
+	}
+
+	/**
+	 * Returns whether all members compare digests of their member lists. A single member
+	 * has no peer to compare with and keeps contacting its seeds.
+	 */
+	private boolean usesAntiEntropy() {
+		return this.cluster.running().size() > 1 && this.cluster.running()
+			.stream()
+			.map(ScenarioNode::membership)
+			.allMatch((node) -> node.options().uses(MembershipExtension.VIEW_DIGEST)
+					&& !this.cluster.hasPartialList(node) && !isNearlyFull(node));
+	}
+
+	/**
+	 * Returns whether a member list is nearly full. A node that has rejected a member
+	 * resumes anti-entropy only when an eighth of its capacity is free.
+	 */
+	private boolean isNearlyFull(Membership node) {
+		int max = node.options().maxMembers();
+		return this.cluster.running().size() > max - max / 8;
+	}
+
+}

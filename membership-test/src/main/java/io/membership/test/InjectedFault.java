@@ -1,0 +1,139 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+
+import io.membership.test.MiddleboxRules.Verdict;
+
+/**
+ * One injected fault or operator action in a {@link NodeFaultScenario}. Its own random
+ * seed determines the affected nodes, the severity and the duration, so the fault changes
+ * little when shrinking removes other faults.
+ *
+ * @param kind the type of the fault
+ * @param seed the random seed for the details of the fault
+ * @param pauseMillis how long the cluster runs before the fault is injected
+ */
+record InjectedFault(Kind kind, int seed, int pauseMillis) {
+
+	/**
+	 * The types of faults. Random generation depends on their order, and the text form on
+	 * their names.
+	 */
+	enum Kind {
+
+		// Nodes start, stop or restart, or a second process uses a member's URI
+		JOIN, CRASH, VANISH, LEAVE, RETURN, RESTART, REPLACE, ROLL, BLACKOUT, TWIN,
+		// Nodes change their address or port
+		MOVE, SWAP, RENAME,
+		// The network degrades, is partitioned or is healed
+		LOSS, LATENCY, CUT, HALF_CUT, DEAF, ISLAND, ISLANDS, ALONE, HEAL,
+		// Lifelines (idle TCP connections for crash detection) break, and new ones may be
+		// blocked
+		BROKEN_LINES,
+		// UDP is blocked and TCP works: between pairs, between halves, or everywhere
+		BLOCKED_PAIRS, BLOCKED_HALVES, BLOCKED_ALL,
+		// A firewall rejects packets, and may also reset lifelines
+		REJECT, REJECT_AND_RESET,
+		// A TCP proxy restarts while UDP passes, is dropped or is rejected
+		PROXY, PROXY_UDP_DROPPED, PROXY_UDP_REJECTED,
+		// DNS lookups fail
+		NAMES,
+		// Hosts pause, or their clocks jump
+		FREEZE, SUSPEND, STOP, STUTTER, STUTTER_AND_CUT, CLOCK,
+		// The application changes payloads, keys, options or the member list
+		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD
+
+	}
+
+	/**
+	 * Runs the cluster for the delay and then injects the fault. Every fault is valid in
+	 * any state, so that a scenario stays valid when shrinking removes other faults.
+	 */
+	void injectInto(ScenarioCluster cluster) {
+		cluster.run(Duration.ofMillis(this.pauseMillis));
+		cluster.log(toString());
+		SplittableRandom exerciseRandom = new SplittableRandom(~this.seed);
+		cluster.checkers().forEach((checker) -> checker.exercise(exerciseRandom));
+		injectInto(cluster, new OutageInjector(cluster), new SplittableRandom(this.seed));
+		cluster.checkers().forEach((checker) -> checker.exercise(exerciseRandom));
+		cluster.checkers().forEach(GuaranteeChecker::checkInvariants);
+	}
+
+	private void injectInto(ScenarioCluster cluster, OutageInjector outages, SplittableRandom random) {
+		List<ScenarioNode> targets = cluster.randomNodes(random);
+		MiddleboxFaultInjector middleboxes = new MiddleboxFaultInjector(cluster);
+		switch (this.kind) {
+			case JOIN -> cluster.join(random.nextInt(1, 2 + cluster.running().size()));
+			case CRASH -> targets.forEach(cluster::crash);
+			case VANISH -> targets.forEach(cluster::powerOff);
+			case LEAVE -> targets.forEach(cluster::leave);
+			case RETURN -> cluster.startSomeAgain(random);
+			case RESTART -> targets.forEach((node) -> cluster.restart(node, random));
+			case REPLACE -> targets.forEach((node) -> cluster.replace(node, random));
+			case ROLL -> cluster.replaceAll(random);
+			case BLACKOUT -> cluster.restartAll(random);
+			case TWIN -> cluster.runDuplicateUri(random);
+			case MOVE -> targets.forEach((node) -> cluster.move(node, random));
+			case SWAP -> cluster.swap(random);
+			case RENAME -> targets.forEach(cluster::rename);
+			case LOSS -> cluster.network().links(Link.LAN.withLoss(random.nextInt(31) / 100.0));
+			case LATENCY -> cluster.network()
+				.links(Link.LAN.withLatency(Latency.uniform(Duration.ZERO, Duration.ofMillis(random.nextInt(1500)))));
+			case CUT -> targets.forEach((node) -> outages.cut(List.of(node), cluster.randomNodes(random)));
+			case HALF_CUT -> outages.cut(targets, cluster.running());
+			case DEAF -> outages.dropInbound(targets);
+			case ISLAND -> outages.isolate(targets);
+			case ISLANDS -> outages.partitionAll(random.nextInt(2, 7), random);
+			case ALONE -> outages.partitionAll(1, random);
+			case BLOCKED_PAIRS -> outages.blockUdp(targets, List.of(cluster.randomNode(random)), random);
+			case BLOCKED_HALVES -> outages.blockUdpBetweenHalves(random);
+			case BLOCKED_ALL -> outages.blockUdp(cluster.running(), cluster.running(), random);
+			case REJECT -> middleboxes.reject(targets, false, random);
+			case REJECT_AND_RESET -> middleboxes.reject(targets, true, random);
+			case PROXY -> middleboxes.restartProxy(targets, random);
+			case PROXY_UDP_DROPPED -> middleboxes.restartProxyWithoutUdp(targets, Verdict.DROP_UDP, random);
+			case PROXY_UDP_REJECTED -> middleboxes.restartProxyWithoutUdp(targets, Verdict.REJECT_UDP, random);
+			case HEAL -> outages.heal();
+			case BROKEN_LINES -> outages.breakLifelines(targets, random.nextBoolean());
+			case NAMES -> cluster.failDns(random);
+			case FREEZE -> outages.freeze(targets, VirtualHost::freeze, random);
+			case SUSPEND -> outages.freeze(targets, VirtualHost::suspend, random);
+			case STOP -> outages.stop(targets, random);
+			case STUTTER -> outages.pauseRepeatedly(targets, random);
+			case STUTTER_AND_CUT -> {
+				outages.pauseRepeatedly(targets, random);
+				outages.isolate(targets);
+				cluster.run(ScenarioCluster.randomDuration(60_000, random));
+			}
+			case CLOCK -> outages.setClocks(targets, random);
+			case PAYLOAD -> cluster.setPayloads(targets, random);
+			case PAYLOADS -> cluster.setPayloads(cluster.running(), random);
+			case KEYS -> cluster.rotateKeys(random);
+			case KEY_AT_ONCE -> cluster.changeKey(random);
+			case OPTIONS -> cluster.toggleExtensions(targets, random);
+			case PRESET -> cluster.setPreset(random);
+			case REMOVE -> targets.forEach((node) -> cluster.remove(node, random));
+			case MARK_LEFT -> targets.forEach((node) -> cluster.markLeft(node, random));
+			case ADD -> targets.forEach((node) -> cluster.addStopped(node, random));
+		}
+	}
+
+	/** Returns {@code kind:seed+pause}. */
+	@Override
+	public String toString() {
+		return this.kind.name().toLowerCase(Locale.ROOT) + ":" + this.seed + "+" + this.pauseMillis;
+	}
+
+	static InjectedFault parse(String text) {
+		String[] parts = text.split("[:+]", -1);
+		if (parts.length != 3) {
+			throw new IllegalArgumentException("'" + text + "' is not of the form kind:seed+pause");
+		}
+		return new InjectedFault(Kind.valueOf(parts[0].toUpperCase(Locale.ROOT)), Integer.parseInt(parts[1]),
+				Integer.parseInt(parts[2]));
+	}
+
+}

@@ -1,0 +1,51 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * Tracks which simulated members are free of injected faults. After a fault ends, a
+ * member counts as healthy only after a grace period, because the other members need time
+ * to learn of its recovery.
+ */
+final class InjectedFaultTracker {
+
+	private static final long FAULTY = Long.MAX_VALUE;
+
+	private static final long ALWAYS_HEALTHY = Long.MIN_VALUE;
+
+	private final SimulationContext world;
+
+	private final long graceNanos;
+
+	/** For each member, the time from which it counts as healthy. */
+	private final long[] healthyFrom;
+
+	InjectedFaultTracker(SimulationContext world, int size, Duration grace) {
+		this.world = world;
+		this.graceNanos = grace.toNanos();
+		this.healthyFrom = new long[size + 1];
+		Arrays.fill(this.healthyFrom, ALWAYS_HEALTHY);
+	}
+
+	boolean isHealthy(int member) {
+		return member < this.healthyFrom.length && this.healthyFrom[member] <= this.world.time().nanos();
+	}
+
+	/** Reevaluates a member after one of its faults was injected or removed. */
+	void reevaluate(int member) {
+		if (isFaulty(member)) {
+			this.healthyFrom[member] = FAULTY;
+		}
+		else if (this.healthyFrom[member] == FAULTY) {
+			this.healthyFrom[member] = this.world.time().nanos() + this.graceNanos;
+		}
+	}
+
+	private boolean isFaulty(int member) {
+		SimulatedMember running = this.world.member(member);
+		return running == null || running.eventLoop().isFrozen() || running.eventLoop().isSlow()
+				|| !this.world.clock(member).isSteady() || this.world.network().hasFault(member);
+	}
+
+}

@@ -1,0 +1,62 @@
+package io.membership.test;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+import io.membership.MemberStatus;
+import io.membership.message.Rumor;
+import io.membership.swim.ProtocolState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the {@link Invariant invariants} of a simulated cluster. Each check examines
+ * only the member that has just handled an event, which keeps it cheap.
+ */
+final class InvariantChecker {
+
+	private final SimulationContext world;
+
+	private final Set<Invariant> checked = EnumSet.allOf(Invariant.class);
+
+	InvariantChecker(SimulationContext world) {
+		this.world = world;
+	}
+
+	void allow(Invariant invariant) {
+		this.checked.remove(invariant);
+	}
+
+	void afterEvent(SimulatedMember member) {
+		ProtocolState state = member.protocol().state();
+		int known = member.memberList().size() + state.tombstones();
+		if (state.pendingRumors() > known && this.checked.contains(Invariant.RUMORS_BOUNDED)) {
+			throw violated(Invariant.RUMORS_BOUNDED, member + " has " + state.pendingRumors()
+					+ " pending rumors but only " + known + " members and tombstones");
+		}
+	}
+
+	void onOversizedPacket(SimulatedMember member, int length) {
+		if (this.checked.contains(Invariant.SIZE_LIMIT)) {
+			throw violated(Invariant.SIZE_LIMIT, member + " tried to send " + length + " bytes");
+		}
+	}
+
+	void afterChange(SimulatedMember observer, int subject, @Nullable Rumor before, Rumor after) {
+		if (before != null && after.incarnation() < before.incarnation()
+				&& this.checked.contains(Invariant.INCARNATIONS_RISE)) {
+			throw violated(Invariant.INCARNATIONS_RISE, observer + " saw the incarnation of " + subject
+					+ " decrease from " + before.incarnation() + " to " + after.incarnation());
+		}
+		if (after.status() == MemberStatus.DEAD && (before == null || before.status() != MemberStatus.DEAD)
+				&& this.checked.contains(Invariant.NO_FALSE_DEATHS) && this.world.health().isHealthy(subject)
+				&& this.world.health().isHealthy(observer.number())) {
+			throw violated(Invariant.NO_FALSE_DEATHS,
+					observer + " declared member " + subject + " dead, although both are healthy");
+		}
+	}
+
+	private SimulationError violated(Invariant invariant, String details) {
+		return this.world.failure("Invariant " + invariant + " was violated: " + details, null);
+	}
+
+}

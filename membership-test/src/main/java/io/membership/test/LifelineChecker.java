@@ -1,0 +1,142 @@
+package io.membership.test;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+import io.membership.MemberStatus;
+
+/**
+ * Checks the guarantees of lifelines, the idle TCP connections for crash detection
+ * (docs/extensions.md). Each member keeps lifelines to four other members, and has no
+ * lifeline sockets if the feature is disabled. All members detect a killed process
+ * quickly. No member is suspected merely because its lifelines break or close.
+ *
+ * @param cluster the cluster to check
+ */
+record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
+
+	private static final int PARTNERS = 4;
+
+	/** The time allowed for opening lifelines, which takes one or two seconds. */
+	private static final Duration CONNECT_TIME = Duration.ofSeconds(3);
+
+	/**
+	 * The time for TCP keep-alive to detect a dead peer, plus the maximum reconnect
+	 * backoff.
+	 */
+	private static final Duration RECONNECT_TIMEOUT = VirtualLifelines.KEEP_ALIVE.plusSeconds(70);
+
+	static InetSocketAddress address(ScenarioNode node) {
+		return Objects.requireNonNull(node.membership().state().boundAddress());
+	}
+
+	@Override
+	public void checkInvariants() {
+		for (ScenarioNode node : this.cluster.running()) {
+			if (lifelines().sockets(address(node)) > (hasLifelines(node) ? PARTNERS : 0)) {
+				throw this.cluster.failure("Lifelines: too many lifelines at " + node);
+			}
+		}
+	}
+
+	private VirtualLifelines lifelines() {
+		return this.cluster.network().lifelines();
+	}
+
+	private static boolean hasLifelines(ScenarioNode node) {
+		return node.options().lifelines() && !node.options().extensions().isEmpty();
+	}
+
+	@Override
+	public void checkAfterRecovery(SplittableRandom random) {
+		List<ScenarioNode> living = this.cluster.running();
+		if (this.cluster.isStandardSetup() && living.size() > 2
+				&& living.stream().allMatch(LifelineChecker::hasLifelines)) {
+			ScenarioNode node = kill(this.cluster.randomNode(random));
+			// Kill the restarted process too, to check that it has lifelines again
+			closeConnections(kill(node));
+		}
+	}
+
+	private void awaitLifelines() {
+		Duration limit = this.cluster.network().elapsed().plus(RECONNECT_TIMEOUT);
+		for (ScenarioNode node : this.cluster.running()) {
+			while (lifelines().partners(address(node)).size() < Math.min(PARTNERS, this.cluster.running().size() - 1)) {
+				if (this.cluster.network().elapsed().compareTo(limit) > 0) {
+					throw this.cluster.failure("Lifelines: too few lifelines at " + node);
+				}
+				this.cluster.run(CONNECT_TIME);
+			}
+		}
+	}
+
+	/**
+	 * Kills and restarts a node. Its lifeline partners must detect the crash immediately,
+	 * and gossip must then inform all other members within one period.
+	 */
+	private ScenarioNode kill(ScenarioNode node) {
+		awaitLifelines();
+		boolean refuses = this.cluster.network().hasRefusalsLeft(node.host().address()) && !wasUdpBlocked();
+		this.cluster.log("lifelines: " + node + " is killed");
+		this.cluster.crash(node);
+		// The verification ping can take an ack timeout, and only a refusal skips the
+		// suspicion
+		this.cluster.run(refuses ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
+				: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
+		if (this.cluster.running().stream().noneMatch((other) -> knowsOfDeath(other, node))) {
+			throw this.cluster.failure("Lifelines: no member immediately detected the crash of " + node);
+		}
+		this.cluster.run(node.options().protocolPeriod());
+		for (ScenarioNode other : this.cluster.running()) {
+			if (!knowsOfDeath(other, node)) {
+				throw this.cluster.failure("Lifelines: the crash of " + node + " was not detected by " + other);
+			}
+		}
+		ScenarioNode successor = this.cluster.startAgain(node, node.address());
+		this.cluster.recovery().awaitStable(CONNECT_TIME);
+		return successor;
+	}
+
+	/**
+	 * Returns whether the observer has detected the crash. A removed member counts too,
+	 * because it may be reaped before the wait ends.
+	 */
+	private static boolean knowsOfDeath(ScenarioNode observer, ScenarioNode dead) {
+		return observer.sees(dead, MemberStatus.DEAD) || observer.membership().member(dead.uri()).isEmpty();
+	}
+
+	/**
+	 * Returns whether the scenario blocks UDP. Members then ignore refusals until UDP has
+	 * worked again for a while.
+	 */
+	private boolean wasUdpBlocked() {
+		return Stream
+			.of(InjectedFault.Kind.BLOCKED_PAIRS, InjectedFault.Kind.BLOCKED_HALVES, InjectedFault.Kind.BLOCKED_ALL,
+					InjectedFault.Kind.PROXY_UDP_DROPPED, InjectedFault.Kind.PROXY_UDP_REJECTED)
+			.anyMatch(this.cluster::hasFault);
+	}
+
+	private void closeConnections(ScenarioNode node) {
+		awaitLifelines();
+		this.cluster.log("lifelines: the lifelines of " + node + " are reset and then disabled");
+		lifelines().reset(address(node));
+		assertNotSuspected(node);
+		node.membership().updateOptions((options) -> options.lifelines(false));
+		assertNotSuspected(node);
+		node.membership().updateOptions((options) -> options.lifelines(true));
+		this.cluster.recovery().awaitStable(CONNECT_TIME);
+	}
+
+	private void assertNotSuspected(ScenarioNode node) {
+		long incarnation = node.membership().myself().incarnation();
+		this.cluster.run(CONNECT_TIME);
+		if (node.membership().myself().incarnation() != incarnation) {
+			throw this.cluster.failure("Lifelines: closed lifelines caused a suspicion of " + node);
+		}
+	}
+
+}

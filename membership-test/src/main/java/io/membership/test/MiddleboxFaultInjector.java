@@ -1,0 +1,120 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+
+import io.membership.test.MiddleboxRules.Verdict;
+
+/**
+ * Injects random firewall and proxy faults into a {@link ScenarioCluster}. A middlebox is
+ * in front of a machine, so it affects all members that share an address.
+ *
+ * @param cluster the cluster
+ */
+record MiddleboxFaultInjector(ScenarioCluster cluster) {
+
+	/** Long enough for members to fall back to TCP and to open new lifelines. */
+	private static final int MAX_FALLBACK_MILLIS = 20_000;
+
+	/**
+	 * Adds firewall rules that reject packets between the machines of the given members
+	 * and all or some other machines: inbound, outbound or both. In one of five cases,
+	 * the rules stay until the network is healed.
+	 * @param resetsLifelines whether the firewall also resets open lifelines (idle TCP
+	 * connections for crash detection)
+	 */
+	void reject(List<ScenarioNode> targets, boolean resetsLifelines, SplittableRandom random) {
+		List<VirtualHost> inside = machinesOf(targets);
+		List<VirtualHost> outside = without(inside,
+				machinesOf(random.nextInt(3) > 0 ? this.cluster.running() : this.cluster.randomNodes(random)));
+		if (resetsLifelines) {
+			network().lifelines().reset(MiddleboxRules.between(inside, outside));
+		}
+		List<Runnable> removals = filter(Verdict.REJECT, inside, outside, random);
+		this.cluster.run(randomDuration(random));
+		if (random.nextInt(5) > 0) {
+			removals.forEach(Runnable::run);
+		}
+	}
+
+	/** Restarts the proxy in front of the machines of some members, up to three times. */
+	void restartProxy(List<ScenarioNode> targets, SplittableRandom random) {
+		List<VirtualHost> behind = machinesOf(targets);
+		for (int left = random.nextBoolean() ? 1 : random.nextInt(2, 4); left > 0; left--) {
+			Duration downtime = randomDuration(random);
+			this.cluster.log("the proxy of " + behind + " is down for " + downtime);
+			network().restartProxy(behind, downtime);
+			this.cluster.run(downtime);
+			this.cluster.run(ScenarioCluster.randomDuration(5000, random));
+		}
+	}
+
+	/**
+	 * Restarts a proxy while members depend on TCP. Until the network is healed, a
+	 * firewall filters the UDP packets of the machines behind the proxy, or those between
+	 * all machines.
+	 */
+	void restartProxyWithoutUdp(List<ScenarioNode> targets, Verdict udp, SplittableRandom random) {
+		List<ScenarioNode> living = this.cluster.running();
+		List<VirtualHost> all = machinesOf(living);
+		if (random.nextInt(3) == 0) {
+			network().middleboxes().filter(udp, MiddleboxRules.betweenMachines(all));
+			this.cluster.log(udp + " between all machines");
+		}
+		else {
+			List<VirtualHost> behind = machinesOf(targets);
+			filter(udp, behind, without(behind, all), random);
+		}
+		this.cluster.run(ScenarioCluster.randomDuration(MAX_FALLBACK_MILLIS, random));
+		restartProxy(targets, random);
+	}
+
+	/** Filters both directions in half of the cases, and otherwise one of them. */
+	private List<Runnable> filter(Verdict verdict, List<VirtualHost> inside, List<VirtualHost> outside,
+			SplittableRandom random) {
+		int directions = random.nextInt(4);
+		List<Runnable> removals = new ArrayList<>();
+		if (directions != 0) {
+			removals.add(filter(verdict, inside, outside));
+		}
+		if (directions != 1) {
+			removals.add(filter(verdict, outside, inside));
+		}
+		return removals;
+	}
+
+	private Runnable filter(Verdict verdict, List<VirtualHost> from, List<VirtualHost> to) {
+		this.cluster.log(verdict + " from " + from + " to " + to);
+		return network().middleboxes().filter(verdict, MiddleboxRules.from(from, to));
+	}
+
+	/**
+	 * Returns a random duration that is close to the refused timeout, close to the
+	 * suspect timeout, or much longer.
+	 */
+	private static Duration randomDuration(SplittableRandom random) {
+		return ScenarioCluster.randomDuration(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);
+	}
+
+	private List<VirtualHost> machinesOf(List<ScenarioNode> targets) {
+		Set<String> addresses = targets.stream().map(ScenarioNode::address).collect(Collectors.toSet());
+		return this.cluster.running()
+			.stream()
+			.filter((node) -> addresses.contains(node.address()))
+			.map(ScenarioNode::host)
+			.toList();
+	}
+
+	private static List<VirtualHost> without(List<VirtualHost> excluded, List<VirtualHost> hosts) {
+		return hosts.stream().filter((host) -> !excluded.contains(host)).toList();
+	}
+
+	private VirtualNetwork network() {
+		return this.cluster.network();
+	}
+
+}

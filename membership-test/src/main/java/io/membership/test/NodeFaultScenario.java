@@ -1,0 +1,242 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.MembershipPreset;
+
+/**
+ * A random sequence of faults, injected into complete nodes on a {@link VirtualNetwork}.
+ * Afterwards, the cluster must {@linkplain Agreement converge} in time and its traffic
+ * must return to the idle level. The {@link GuaranteeChecker checkers} verify the
+ * guarantees of individual features. The text form is {@code
+ * nodes/seed/size/setting,setting/fault,fault,…}.
+ *
+ * @param seed the random seed of the network
+ * @param size the initial number of members
+ * @param settings the deviations from the default configuration
+ * @param faults the faults, in order of injection
+ */
+record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
+		List<InjectedFault> faults) implements FaultScenario {
+
+	static final String PREFIX = "nodes/";
+
+	private static final int MAX_MEMBERS = 200;
+
+	private static final int MAX_FAULTS = 8;
+
+	/**
+	 * The cost of a scenario grows with the square of its size, so most scenarios stay
+	 * within this size.
+	 */
+	private static final int MAX_MEMBERS_IF_SMALL = 30;
+
+	private static final int ONE_LARGE_IN = 25;
+
+	private static final int MAX_FAULTS_IF_LARGE = 3;
+
+	private static final int MAX_DELAY_MILLIS = 10_000;
+
+	/** The maximum backoff between attempts to contact seeds that do not respond. */
+	private static final Duration MAX_SEED_BACKOFF = Duration.ofSeconds(30);
+
+	/**
+	 * The factor by which the suspect timeout is extended if only one member suspects.
+	 */
+	private static final int MAX_SUSPICION_MULTIPLIER = 6;
+
+	/**
+	 * These faults are chosen more often than others, because they are the hardest test
+	 * of accuracy.
+	 */
+	private static final List<InjectedFault.Kind> MIDDLEBOX_FAULTS = List.of(InjectedFault.Kind.REJECT,
+			InjectedFault.Kind.REJECT_AND_RESET, InjectedFault.Kind.PROXY, InjectedFault.Kind.PROXY_UDP_DROPPED,
+			InjectedFault.Kind.PROXY_UDP_REJECTED);
+
+	/** Generates the scenario for a random seed. Most scenarios are small. */
+	static NodeFaultScenario random(long seed) {
+		SplittableRandom random = new SplittableRandom(seed);
+		boolean isLarge = random.nextInt(ONE_LARGE_IN) == 0;
+		int size = isLarge ? logUniform(MAX_MEMBERS_IF_SMALL, MAX_MEMBERS, random)
+				: logUniform(2, MAX_MEMBERS_IF_SMALL, random);
+		Set<ScenarioSetting> settings = EnumSet.noneOf(ScenarioSetting.class);
+		addRandomSetting(random, settings, 6, ScenarioSetting.WAN, ScenarioSetting.LOCAL);
+		addRandomSetting(random, settings, 6, ScenarioSetting.HALF, ScenarioSetting.SOME, ScenarioSetting.TARANTOOL);
+		addRandomSetting(random, settings, 4, ScenarioSetting.GCM, ScenarioSetting.CBC);
+		addRandomSetting(random, settings, 4, ScenarioSetting.NAMED, ScenarioSetting.LOOKED_UP);
+		addRandomSetting(random, settings, 8, ScenarioSetting.TIGHT, ScenarioSetting.CROWDED);
+		addRandomSetting(random, settings, 3, ScenarioSetting.FORGETFUL);
+		addRandomSetting(random, settings, 8, ScenarioSetting.RESTRICTED);
+		List<InjectedFault> faults = new ArrayList<>();
+		int count = random.nextInt(1, (isLarge ? MAX_FAULTS_IF_LARGE : MAX_FAULTS) + 1);
+		for (int i = 0; i < count; i++) {
+			List<InjectedFault.Kind> kinds = (random.nextInt(5) == 0) ? MIDDLEBOX_FAULTS
+					: List.of(InjectedFault.Kind.values());
+			faults.add(new InjectedFault(kinds.get(random.nextInt(kinds.size())), random.nextInt(100_000),
+					random.nextBoolean() ? random.nextInt(MAX_DELAY_MILLIS) : 0));
+		}
+		addRandomSetting(random, settings, 4, ScenarioSetting.LIFELINES, ScenarioSetting.LIFELINES,
+				ScenarioSetting.LIFELINES);
+		addRandomSetting(random, settings, 4, ScenarioSetting.EVENTS, ScenarioSetting.EVENTS, ScenarioSetting.EVENTS);
+		addRandomSetting(random, settings, 4, ScenarioSetting.OWNERS, ScenarioSetting.OWNERS, ScenarioSetting.OWNERS);
+		addRandomSetting(random, settings, 4, ScenarioSetting.ONE_SEED);
+		addRandomSetting(random, settings, 3, ScenarioSetting.ONE_BY_ONE);
+		addRandomSetting(random, settings, 3, ScenarioSetting.SHARED_HOSTS);
+		return new NodeFaultScenario(seed, size, List.copyOf(settings), List.copyOf(faults));
+	}
+
+	private static int logUniform(int min, int max, SplittableRandom random) {
+		return (int) Math.round(min * Math.pow((double) max / min, random.nextDouble()));
+	}
+
+	/**
+	 * Adds one of the mutually exclusive settings, or none. Each is chosen with a
+	 * probability of 1 in {@code outOf}.
+	 */
+	private static void addRandomSetting(SplittableRandom random, Set<ScenarioSetting> settings, int outOf,
+			ScenarioSetting... alternatives) {
+		int drawn = random.nextInt(outOf);
+		if (drawn < alternatives.length) {
+			settings.add(alternatives[drawn]);
+		}
+	}
+
+	static NodeFaultScenario parse(String text) {
+		String[] parts = text.split("/", -1);
+		if (parts.length != 5 || !text.startsWith(PREFIX)) {
+			throw new IllegalArgumentException(
+					"'" + text + "' is not of the form " + PREFIX + "seed/size/setting,setting/fault,fault");
+		}
+		return new NodeFaultScenario(Long.parseLong(parts[1]), Integer.parseInt(parts[2]),
+				list(parts[3], (setting) -> ScenarioSetting.valueOf(setting.toUpperCase(Locale.ROOT))),
+				list(parts[4], InjectedFault::parse));
+	}
+
+	private static <T> List<T> list(String text, Function<String, T> parse) {
+		return text.isEmpty() ? List.of() : Arrays.stream(text.split(",", -1)).map(parse).toList();
+	}
+
+	boolean has(ScenarioSetting setting) {
+		return this.settings.contains(setting);
+	}
+
+	/** Returns the options of a process, given its position in the start order. */
+	MembershipOptions options(int number) {
+		MembershipOptions preset = (has(ScenarioSetting.WAN) ? MembershipPreset.WAN
+				: has(ScenarioSetting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)
+			.options();
+		MembershipOptions.Builder options = preset.toBuilder()
+			.extensions(extensions(number))
+			.lifelines(has(ScenarioSetting.LIFELINES));
+		if (has(ScenarioSetting.FORGETFUL)) {
+			options.forgetAfter(Duration.ofSeconds(20));
+		}
+		if (has(ScenarioSetting.TIGHT) || has(ScenarioSetting.CROWDED)) {
+			options.maxMembers(Math.max(2, this.size + (has(ScenarioSetting.TIGHT) ? 2 : -2)));
+		}
+		return options.build();
+	}
+
+	/** Returns the options of a member that acts as a Tarantool node. */
+	MembershipOptions tarantoolOptions(int number) {
+		return options(number).toBuilder()
+			.extensions(Set.of())
+			.lifelines(false)
+			.suspectTimeout(TarantoolTimeoutChecker.SUSPECT_TIMEOUT)
+			.build();
+	}
+
+	private Set<MembershipExtension> extensions(int number) {
+		if (has(ScenarioSetting.HALF) && number % 2 == 1) {
+			return Set.of();
+		}
+		Set<MembershipExtension> extensions = EnumSet.allOf(MembershipExtension.class);
+		if (has(ScenarioSetting.SOME)) {
+			SplittableRandom random = new SplittableRandom(this.seed + number);
+			extensions.removeIf((extension) -> random.nextInt(4) == 0);
+		}
+		return extensions;
+	}
+
+	/** Removes faults, then settings, and then reduces the cluster size. */
+	@Override
+	public FaultScenario shrink(Predicate<FaultScenario> fails) {
+		List<InjectedFault> fewerFaults = FailingInputShrinker.shrink(this.faults,
+				(fewer) -> fails.test(new NodeFaultScenario(this.seed, this.size, this.settings, fewer)));
+		List<ScenarioSetting> fewerSettings = FailingInputShrinker.shrink(this.settings,
+				(fewer) -> fails.test(new NodeFaultScenario(this.seed, this.size, fewer, fewerFaults)));
+		return Stream.of(2, 3, 4, 6, 10, 20, 50, 100)
+			.filter((smaller) -> smaller < this.size)
+			.map((smaller) -> new NodeFaultScenario(this.seed, smaller, fewerSettings, fewerFaults))
+			.filter(fails)
+			.findFirst()
+			.orElseGet(() -> new NodeFaultScenario(this.seed, this.size, fewerSettings, fewerFaults));
+	}
+
+	@Override
+	public Duration run(Consumer<String> log) {
+		try (ScenarioCluster cluster = new ScenarioCluster(this, log)) {
+			List<Duration> times = new ArrayList<>();
+			for (InjectedFault fault : this.faults) {
+				fault.injectInto(cluster);
+				if (has(ScenarioSetting.ONE_BY_ONE)) {
+					cluster.run(Duration.ofMillis(fault.pauseMillis()));
+					times.add(recover(cluster, fault.seed()));
+				}
+			}
+			return times.stream().max(Duration::compareTo).orElseGet(() -> recover(cluster, this.seed));
+		}
+	}
+
+	private static Duration recover(ScenarioCluster cluster, long seed) {
+		cluster.recover();
+		Duration took = cluster.recovery().awaitRecovery();
+		cluster.checkers().forEach((checker) -> checker.checkAfterRecovery(new SplittableRandom(seed)));
+		cluster.checkers().forEach(GuaranteeChecker::checkInvariants);
+		return took;
+	}
+
+	/**
+	 * Returns the time that the cluster is given to converge. It is the sum of the
+	 * maximum seed backoff, the longest suspicion timeout, and a number of gossip rounds
+	 * that is logarithmic in the cluster size.
+	 * @param options the slowest options in use
+	 * @param members the number of known members, including dead members
+	 */
+	static Duration convergenceTimeout(MembershipOptions options, int members) {
+		double size = Math.max(2, members);
+		double scaling = options.suspicionScaling() ? Math.max(1, Math.log10(size)) : 1;
+		double seconds = seconds(MAX_SEED_BACKOFF)
+				+ MAX_SUSPICION_MULTIPLIER * scaling * seconds(options.suspectTimeout())
+				+ 3 * Math.log(size) / Math.log(2) * seconds(options.protocolPeriod());
+		return Duration.ofMillis(Math.round(1000 * seconds));
+	}
+
+	private static double seconds(Duration duration) {
+		return duration.toNanos() / 1e9;
+	}
+
+	@Override
+	public String toString() {
+		return PREFIX + this.seed + "/" + this.size + "/"
+				+ this.settings.stream()
+					.map((setting) -> setting.name().toLowerCase(Locale.ROOT))
+					.collect(Collectors.joining(","))
+				+ "/" + this.faults.stream().map(InjectedFault::toString).collect(Collectors.joining(","));
+	}
+
+}

@@ -1,0 +1,106 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Records the injected faults of a {@link ScenarioCluster}, to determine whether two
+ * members could exchange packets directly during a given time. A pair is evaluated only
+ * on request, so the cost does not grow with the square of the cluster size.
+ */
+final class ReachabilityHistory {
+
+	private final VirtualNetwork network;
+
+	/** The successive states of the network; the last one is the current state. */
+	private final List<State> history = new ArrayList<>();
+
+	/** For each member, the end of the last fault that affected the member itself. */
+	private final Map<ScenarioNode, Duration> impairedUntil = new HashMap<>();
+
+	ReachabilityHistory(VirtualNetwork network) {
+		this.network = network;
+	}
+
+	/**
+	 * Records the faults that are in effect for the next run. Scenarios inject faults
+	 * only between runs.
+	 * @param end the time until which the network is about to run
+	 */
+	void record(List<ScenarioNode> running, Duration end) {
+		Network faults = this.network.faults();
+		MiddleboxRules middleboxes = this.network.middleboxes();
+		State last = this.history.isEmpty() ? null : this.history.get(this.history.size() - 1);
+		if (last == null || last.faults().version() != faults.version()
+				|| last.middleboxes().version() != middleboxes.version()) {
+			this.history.add(new State(this.network.elapsed(), faults.copy(), middleboxes.copy()));
+		}
+		for (ScenarioNode node : running) {
+			if (node.host().isFrozen() || !isNameCorrect(node)) {
+				impair(node, end);
+			}
+		}
+	}
+
+	private boolean isNameCorrect(ScenarioNode node) {
+		String name = node.name();
+		return name == null || List.of(this.network.names().lookUp(name)).contains(node.host().address());
+	}
+
+	/** Records that a member is not reliably reachable until the given time. */
+	void impair(ScenarioNode node, Duration until) {
+		this.impairedUntil.merge(node, until, (one, other) -> (one.compareTo(other) > 0) ? one : other);
+	}
+
+	/**
+	 * Returns whether two members could reach each other in both directions, over UDP or
+	 * TCP, at all times from {@code since} until now.
+	 */
+	boolean isMutual(ScenarioNode one, ScenarioNode other, Duration since) {
+		if (isImpaired(one, since) || isImpaired(other, since) || one.keyGeneration() != other.keyGeneration()) {
+			return false;
+		}
+		int here = one.host().number();
+		int there = other.host().number();
+		// A TCP connection that has lost a packet stays stalled after the fault has ended
+		if (this.network.hasStalled(here, there, since) || this.network.hasStalled(there, here, since)) {
+			return false;
+		}
+		for (int i = this.history.size() - 1; i >= 0; i--) {
+			State state = this.history.get(i);
+			if (!state.delivers(here, there) || !state.delivers(there, here)) {
+				return false;
+			}
+			if (state.begin().compareTo(since) <= 0) {
+				break;
+			}
+		}
+		return true;
+	}
+
+	private boolean isImpaired(ScenarioNode node, Duration since) {
+		Duration until = this.impairedUntil.get(node);
+		return until != null && until.compareTo(since) >= 0;
+	}
+
+	private record State(Duration begin, Network faults, MiddleboxRules middleboxes) {
+
+		/**
+		 * Returns whether packets are delivered reliably over UDP or TCP. Rejected UDP
+		 * counts as a fault even if TCP works, because a sender cannot distinguish a
+		 * firewall's "port unreachable" from that of the recipient's host.
+		 */
+		boolean delivers(int from, int to) {
+			if (this.faults.isCut(from, to) || !this.faults.link(from, to).equals(Link.LAN)
+					|| this.middleboxes.rejectsUdp(from, to)) {
+				return false;
+			}
+			return !this.middleboxes.dropsUdp(from, to) || !this.middleboxes.blocksTcp(from, to);
+		}
+
+	}
+
+}

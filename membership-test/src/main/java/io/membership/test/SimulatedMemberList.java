@@ -1,0 +1,101 @@
+package io.membership.test;
+
+import java.util.Arrays;
+import java.util.Objects;
+
+import io.membership.MemberStatus;
+import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The member list of one simulated member, stored as an array that is indexed by member
+ * number. An entry costs 4 bytes, because all lists share interned rumors. The digest is
+ * updated incrementally, so lists can be compared in constant time.
+ */
+final class SimulatedMemberList {
+
+	private @Nullable Rumor[] known;
+
+	private long digest;
+
+	private int size;
+
+	private int alive;
+
+	SimulatedMemberList(int members) {
+		this.known = new Rumor[members + 1];
+	}
+
+	/** Returns the known state of a member, or {@code null} if the member is unknown. */
+	@Nullable Rumor known(int member) {
+		return (member < this.known.length) ? this.known[member] : null;
+	}
+
+	@Nullable MemberStatus status(int member) {
+		Rumor subject = known(member);
+		return (subject != null) ? subject.status() : null;
+	}
+
+	/** Returns the number of known members. */
+	int size() {
+		return this.size;
+	}
+
+	int alive() {
+		return this.alive;
+	}
+
+	/** Returns a hash of the alive and suspect members. */
+	long digest() {
+		return this.digest;
+	}
+
+	/**
+	 * Updates the entry of a member and returns its previous state, or {@code null} if
+	 * the member was unknown.
+	 */
+	@Nullable Rumor put(int member, Rumor subject) {
+		if (member >= this.known.length) {
+			this.known = Arrays.copyOf(this.known, Math.max(member + 1, this.known.length * 3 / 2));
+		}
+		Rumor before = remove(member);
+		this.known[member] = subject;
+		count(member, subject, 1);
+		return before;
+	}
+
+	/**
+	 * Updates the entry of a member and returns its previous state, or {@code null} if
+	 * the member was unknown.
+	 */
+	@Nullable Rumor remove(int member) {
+		Rumor before = known(member);
+		if (before != null) {
+			this.known[member] = null;
+			count(member, before, -1);
+		}
+		return before;
+	}
+
+	private void count(int member, Rumor subject, int sign) {
+		this.size += sign;
+		if (subject.status() == MemberStatus.ALIVE) {
+			this.alive += sign;
+		}
+		if (subject.status() == MemberStatus.ALIVE || subject.status() == MemberStatus.SUSPECT) {
+			this.digest += sign * hash(member, subject);
+		}
+	}
+
+	/** Hashes the payload. A missing payload and an empty payload have the same hash. */
+	private static int payloadHash(Rumor subject) {
+		return subject.content().isEmpty() ? 0 : Objects.hashCode(subject.payload());
+	}
+
+	private static long hash(int member, Rumor subject) {
+		long mixed = TrafficFingerprint.mix(member * 8L + subject.status().code());
+		mixed = TrafficFingerprint.mix(mixed ^ subject.incarnation());
+		return TrafficFingerprint.mix(mixed + payloadHash(subject));
+	}
+
+}

@@ -1,0 +1,239 @@
+package io.membership.test;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MembershipEvent;
+import io.membership.wire.PacketCipher;
+import io.membership.wire.PacketCodec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all components of a {@link SimulatedMesh} share: virtual time, network,
+ * members, listeners and counters.
+ */
+final class SimulationContext {
+
+	private final long seed;
+
+	private final String replay;
+
+	private final int size;
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final MemberDirectory directory;
+
+	private final Network network;
+
+	private final PacketRouter router;
+
+	private final PacketCodec plainCodec = new PacketCodec(PacketCipher.none());
+
+	private final TrafficCounters counters = new TrafficCounters();
+
+	private final InvariantChecker invariants;
+
+	private final InjectedFaultTracker health;
+
+	private final MemberClock[] clocks;
+
+	private final @Nullable SimulatedMember[] members;
+
+	private final BitSet deadHosts = new BitSet();
+
+	private final List<EventListener> listeners = new ArrayList<>();
+
+	private final List<PublishedListener> publishedListeners = new ArrayList<>();
+
+	private final List<Wiretap> wiretaps = new ArrayList<>();
+
+	private StatusChangeLog changes = new StatusChangeLog();
+
+	private boolean dirty;
+
+	private int running;
+
+	SimulationContext(SimulatedMeshBuilder setup, SplittableRandom random) {
+		this.seed = setup.seed;
+		this.replay = setup.replay.apply(setup.seed);
+		this.size = setup.size + setup.newcomers;
+		this.directory = new MemberDirectory(this.size, setup.uriLength);
+		this.network = new Network(setup.link, this::onFaultChanged);
+		this.router = new PacketRouter(this, random);
+		this.invariants = new InvariantChecker(this);
+		this.members = new SimulatedMember[this.size + 1];
+		this.clocks = new MemberClock[this.size + 1];
+		for (int member = 1; member <= this.size; member++) {
+			int number = member;
+			this.clocks[member] = new MemberClock(this.time, member, () -> onFaultChanged(number));
+		}
+		this.health = new InjectedFaultTracker(this, this.size, setup.grace);
+	}
+
+	int size() {
+		return this.size;
+	}
+
+	/** Returns the codec that all members without encryption share. */
+	PacketCodec plainCodec() {
+		return this.plainCodec;
+	}
+
+	VirtualTime time() {
+		return this.time;
+	}
+
+	MemberDirectory directory() {
+		return this.directory;
+	}
+
+	Network network() {
+		return this.network;
+	}
+
+	PacketRouter router() {
+		return this.router;
+	}
+
+	TrafficCounters counters() {
+		return this.counters;
+	}
+
+	InvariantChecker invariants() {
+		return this.invariants;
+	}
+
+	InjectedFaultTracker health() {
+		return this.health;
+	}
+
+	List<EventListener> listeners() {
+		return this.listeners;
+	}
+
+	/** Returns the listeners for published events. */
+	List<PublishedListener> publishedListeners() {
+		return this.publishedListeners;
+	}
+
+	List<Wiretap> wiretaps() {
+		return this.wiretaps;
+	}
+
+	MemberClock clock(int member) {
+		return this.clocks[member];
+	}
+
+	// Members
+
+	/** Returns the member with this number, or {@code null} if it is not running. */
+	@Nullable SimulatedMember member(int member) {
+		return (member < this.members.length) ? this.members[member] : null;
+	}
+
+	/**
+	 * Returns the member with this number, and throws an exception if it is not running.
+	 */
+	SimulatedMember requireMember(int member) {
+		SimulatedMember running = member(member);
+		if (running == null) {
+			throw new IllegalStateException("Member " + member + " is not running");
+		}
+		return running;
+	}
+
+	/** Returns the number of running members. */
+	int running() {
+		return this.running;
+	}
+
+	/**
+	 * Returns whether the host of a member is up. A host can be up while its member is
+	 * stopped.
+	 */
+	boolean isHostUp(int member) {
+		return !this.deadHosts.get(member);
+	}
+
+	void crashHost(int member) {
+		this.deadHosts.set(member);
+	}
+
+	void put(SimulatedMember member) {
+		if (member(member.number()) != null) {
+			throw new IllegalStateException("Member " + member.number() + " is already running");
+		}
+		this.deadHosts.clear(member.number());
+		this.members[member.number()] = member;
+		this.running++;
+		onFaultChanged(member.number());
+	}
+
+	void remove(SimulatedMember member) {
+		this.members[member.number()] = null;
+		this.running--;
+		onFaultChanged(member.number());
+	}
+
+	// Changes
+
+	/**
+	 * Records that the faults or the running state of a member have changed.
+	 * {@link Network#ALL_MEMBERS} stands for all members.
+	 */
+	void onFaultChanged(int member) {
+		this.dirty = true;
+		if (member != Network.ALL_MEMBERS) {
+			this.health.reevaluate(member);
+			return;
+		}
+		for (int each = 1; each <= this.size; each++) {
+			this.health.reevaluate(each);
+		}
+	}
+
+	/** Records a change in a member list that does not affect a status. */
+	void changed() {
+		this.dirty = true;
+	}
+
+	void changed(int observer, int subject, @Nullable MemberStatus status) {
+		this.dirty = true;
+		this.changes.add(this.time.nanos(), observer, subject, status);
+	}
+
+	/** Returns whether anything changed since the last call. */
+	boolean pollChanged() {
+		boolean was = this.dirty;
+		this.dirty = false;
+		return was;
+	}
+
+	/** Starts and returns a new log of status changes. */
+	StatusChangeLog newChanges() {
+		this.changes = new StatusChangeLog();
+		return this.changes;
+	}
+
+	void publish(int observer, Supplier<MembershipEvent> event) {
+		if (!this.listeners.isEmpty()) {
+			MembershipEvent created = event.get();
+			this.listeners.forEach((listener) -> listener.onEvent(observer, created));
+		}
+	}
+
+	SimulationError failure(String message, @Nullable Throwable cause) {
+		return new SimulationError(message + "\n  in " + this + "\n  replay: " + this.replay, cause);
+	}
+
+	@Override
+	public String toString() {
+		return "cluster of " + this.size + " members with seed " + this.seed + " after " + this.time.elapsed();
+	}
+
+}

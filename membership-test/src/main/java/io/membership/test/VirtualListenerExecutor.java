@@ -1,0 +1,75 @@
+package io.membership.test;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Calls listeners on the thread that advances virtual time, after the protocol task that
+ * caused the event. Listeners therefore receive each event at the same virtual time in
+ * every run. They must not block.
+ */
+final class VirtualListenerExecutor extends AbstractExecutorService {
+
+	private final VirtualNetwork network;
+
+	private final Queue<Runnable> calls = new ArrayDeque<>();
+
+	private volatile boolean stopped;
+
+	VirtualListenerExecutor(VirtualNetwork network) {
+		this.network = network;
+	}
+
+	@Override
+	public void execute(Runnable call) {
+		if (this.stopped) {
+			throw new RejectedExecutionException("The node has stopped");
+		}
+		this.network.locked(() -> {
+			this.network.after(0, this::callAll);
+			return this.calls.add(call);
+		});
+	}
+
+	private boolean callAll() {
+		for (Runnable call = this.calls.poll(); call != null; call = this.calls.poll()) {
+			call.run();
+		}
+		return this.stopped;
+	}
+
+	@Override
+	public void shutdown() {
+		this.stopped = true;
+	}
+
+	@Override
+	public List<Runnable> shutdownNow() {
+		shutdown();
+		return this.network.locked(() -> {
+			List<Runnable> pending = List.copyOf(this.calls);
+			this.calls.clear();
+			return pending;
+		});
+	}
+
+	@Override
+	public boolean isShutdown() {
+		return this.stopped;
+	}
+
+	@Override
+	public boolean isTerminated() {
+		return this.stopped && this.network.locked(this.calls::isEmpty);
+	}
+
+	@Override
+	public boolean awaitTermination(long timeout, TimeUnit unit) {
+		return this.network.locked(this::callAll);
+	}
+
+}

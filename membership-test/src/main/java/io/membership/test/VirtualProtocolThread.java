@@ -1,0 +1,232 @@
+package io.membership.test;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.membership.net.DatagramPort;
+import io.membership.net.LifelinePort;
+import io.membership.net.ProtocolThread;
+import io.membership.net.RefusalDetector;
+import io.membership.net.StreamPort;
+import io.membership.swim.Cancellable;
+
+/**
+ * The protocol thread of one node on a {@link VirtualNetwork}. No real thread exists:
+ * tasks run on the thread that advances virtual time or calls the node's API. Guarded by
+ * the network's lock.
+ */
+final class VirtualProtocolThread implements ProtocolThread {
+
+	private static final long MIN_RETRY_DELAY = Duration.ofMillis(10).toNanos();
+
+	private final VirtualNetwork network;
+
+	private final VirtualHost host;
+
+	private final Runnable afterEachTask;
+
+	private final Consumer<Throwable> onError;
+
+	private final List<Runnable> readers = new ArrayList<>();
+
+	private final Queue<Runnable> deferred = new ArrayDeque<>();
+
+	private volatile boolean stopped;
+
+	VirtualProtocolThread(VirtualNetwork network, VirtualHost host, Runnable afterEachTask,
+			Consumer<Throwable> onError) {
+		this.network = network;
+		this.host = host;
+		this.afterEachTask = afterEachTask;
+		this.onError = onError;
+	}
+
+	@Override
+	public void start() {
+		// There is no real thread to start
+	}
+
+	@Override
+	public boolean isCurrentThread() {
+		return this.network.current() == this;
+	}
+
+	/**
+	 * Runs the task immediately, or after the current task if the caller is already
+	 * running a node's task.
+	 */
+	@Override
+	public void execute(Runnable task) {
+		if (this.stopped) {
+			throw new RejectedExecutionException("The node has stopped");
+		}
+		this.network.locked(() -> {
+			if (this.network.current() != null) {
+				this.network.after(0, () -> runTask(task));
+			}
+			else {
+				runTask(task);
+			}
+			return true;
+		});
+	}
+
+	@Override
+	public Cancellable schedule(Duration delay, Runnable task) {
+		Timer timer = new Timer(task, delay.toNanos());
+		this.network.locked(() -> {
+			timer.start(0);
+			return true;
+		});
+		return timer;
+	}
+
+	/**
+	 * Runs a timer that is due. If the host was suspended meanwhile, its monotonic clock
+	 * lags behind, and the timer is rescheduled.
+	 */
+	private void expire(Timer timer, long due) {
+		long left = due - this.host.nanoTime();
+		if (this.host.isFrozen()) {
+			this.deferred.add(() -> expire(timer, due));
+		}
+		else if (left > 0) {
+			this.network.after(left, () -> expire(timer, due));
+		}
+		else {
+			runTask(timer);
+		}
+	}
+
+	/** Runs a task, or defers it while the host is frozen. */
+	private void runUnlessFrozen(Runnable task) {
+		if (this.host.isFrozen()) {
+			this.deferred.add(task);
+		}
+		else {
+			runTask(task);
+		}
+	}
+
+	/**
+	 * Resumes after a pause. Reads the buffered packets before running the deferred
+	 * tasks, as a real node does.
+	 */
+	void catchUp() {
+		this.readers.forEach(this::runTask);
+		for (Runnable task = this.deferred.poll(); task != null; task = this.deferred.poll()) {
+			runTask(task);
+		}
+	}
+
+	private void runTask(Runnable task) {
+		if (this.stopped) {
+			return;
+		}
+		VirtualProtocolThread before = this.network.current();
+		this.network.setCurrent(this);
+		try {
+			runGuarded(task);
+			runGuarded(this.afterEachTask);
+		}
+		finally {
+			this.network.setCurrent(before);
+		}
+	}
+
+	/** Runs a task and reports any error, so that the node keeps running. */
+	private void runGuarded(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			this.onError.accept(ex);
+		}
+	}
+
+	@Override
+	public void register(DatagramPort port, Runnable onReadable) {
+		this.network.locked(() -> {
+			this.readers.add(onReadable);
+			((VirtualUdpPort) port).listen(() -> {
+				if (!this.host.isFrozen()) {
+					runTask(onReadable);
+				}
+			});
+			return true;
+		});
+	}
+
+	@Override
+	public void close(DatagramPort port) {
+		port.close();
+	}
+
+	@Override
+	public StreamPort createStreams(Predicate<InetAddress> isAllowed) {
+		return new VirtualTcpPort(this.network, this::runUnlessFrozen, isAllowed);
+	}
+
+	@Override
+	public RefusalDetector createRefusalDetector() {
+		return new VirtualRefusalDetector(this.network, this::runUnlessFrozen);
+	}
+
+	@Override
+	public LifelinePort createLifelines(Predicate<InetAddress> isAllowed) {
+		return this.network.lifelines().port(this::runUnlessFrozen, isAllowed);
+	}
+
+	@Override
+	public void close() {
+		this.network.locked(() -> {
+			this.stopped = true;
+			this.host.onThreadClosed(this);
+			return true;
+		});
+	}
+
+	private final class Timer implements Runnable, Cancellable {
+
+		private final long delayNanos;
+
+		private Runnable task;
+
+		Timer(Runnable task, long delayNanos) {
+			this.task = task;
+			this.delayNanos = delayNanos;
+		}
+
+		void start(long minNanos) {
+			long wait = Math.max(minNanos, this.delayNanos);
+			long due = VirtualProtocolThread.this.host.nanoTime() + wait;
+			VirtualProtocolThread.this.network.after(wait, () -> expire(this, due));
+		}
+
+		@Override
+		public void run() {
+			try {
+				this.task.run();
+			}
+			catch (VirtualMachineError ex) {
+				start(MIN_RETRY_DELAY);
+				throw ex;
+			}
+		}
+
+		@Override
+		public void cancel() {
+			this.task = () -> {
+			};
+		}
+
+	}
+
+}

@@ -1,0 +1,218 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+import io.membership.Membership;
+import io.membership.MembershipObserver;
+import io.membership.MembershipOptions;
+import io.membership.Ownership;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests that an owner quickly detects the loss of its quorum by probing all members (a
+ * roll call), instead of relying on a stale member list. The random seed is 7.
+ */
+@Tag("slow")
+class OwnershipQuorumTests {
+
+	private static final List<String> KEYS = IntStream.range(0, 60).mapToObj((key) -> "key-" + key).toList();
+
+	private static final Duration TICK = Duration.ofMillis(250);
+
+	private static final Duration DETECTION_TIME = Duration.ofMillis(6800);
+
+	private final VirtualNetwork network = new VirtualNetwork(7, Instant.parse("2025-01-01T00:00:00Z"));
+
+	private final List<VirtualHost> hosts = new ArrayList<>();
+
+	private final List<Membership> nodes = new ArrayList<>();
+
+	private MembershipOptions options = MembershipOptions.DEFAULTS;
+
+	private int minimum = 1;
+
+	private int packets;
+
+	@AfterEach
+	void crashAll() {
+		this.nodes.forEach(Membership::crash);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "10, 1", "20, 1", "10, 4" })
+	void membersThatCannotSendGiveUpTheirKeysUntilHealed(int size, int minority) {
+		startWithMinimum(size);
+		IntStream.range(0, minority)
+			.forEach((mute) -> IntStream.range(minority, size)
+				.forEach((other) -> this.network.faults()
+					.cut(this.hosts.get(mute).number(), this.hosts.get(other).number())));
+		assertMinorityOwnsNothing(minority);
+		this.network.heal();
+		this.network.run(Duration.ofSeconds(20));
+		assertEachKeyHasOneOwner();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "3, 1", "20, 1", "9, 4" })
+	void degradedLocalHealthDoesNotDelayDetectingAPartition(int size, int minority) {
+		startWithMinimum(size);
+		pauseRepeatedly(this.hosts.subList(0, minority));
+		this.network.isolate(this.hosts.subList(0, minority));
+		assertMinorityOwnsNothing(minority);
+	}
+
+	@Test
+	void quorumLossIsDetectedWithoutExtensions() {
+		this.options = MembershipOptions.builder().extensions(Set.of()).build();
+		startWithMinimum(15);
+		this.network.isolate(this.hosts.subList(0, 1));
+		assertMinorityOwnsNothing(1);
+	}
+
+	@Test
+	void degradedMemberKeepsItsKeysWithLateIndirectAcks() {
+		startWithMinimum(5);
+		this.network.links(Link.LAN.withLatency(Latency.uniform(Duration.ofMillis(55), Duration.ofMillis(60))));
+		this.hosts.subList(2, 5).forEach((other) -> this.network.cut(this.hosts.get(0), other));
+		pauseRepeatedly(this.hosts.subList(0, 1));
+		this.network.run(Duration.ofSeconds(2));
+		during(Duration.ofSeconds(10), () -> assertThat(KEYS).anyMatch(job(0)::isMine));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "2, 5, true", "2, 70, true", "8, 70, true", "8, 70, false" })
+	void returningOnlySeedTakesNoMoreThanItsShare(int size, int secondsAway, boolean graceful) {
+		start(size);
+		stop(0, graceful);
+		this.network.run(Duration.ofSeconds(secondsAway));
+		start("h0");
+		during(Duration.ofSeconds(3), () -> assertThat(KEYS).allMatch((key) -> owners(key) <= 1));
+		assertEachKeyHasOneOwner();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void stoppedNodeReportsNoOwners(boolean graceful) {
+		start(3);
+		stop(2, graceful);
+		assertThat(KEYS).allSatisfy((key) -> {
+			assertThat(this.nodes.get(2).owner("work", key)).isEmpty();
+			assertThat(job(2).owners(key, 3)).isEmpty();
+		});
+	}
+
+	@Test
+	void healthyClusterSendsNoRollCall() {
+		startWithMinimum(5);
+		this.packets = 0;
+		this.network.run(Duration.ofSeconds(20));
+		assertThat(this.packets).as("a ping and an ACK for each member and period").isEqualTo(2 * 5 * 20);
+	}
+
+	@Test
+	void membersWithoutQuorumDoNotFloodACongestedNetwork() {
+		int size = 30;
+		startWithMinimum(size);
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(600))));
+		this.network.run(Duration.ofSeconds(10));
+		this.packets = 0;
+		this.network.run(Duration.ofSeconds(4));
+		assertThat(KEYS).allMatch((key) -> owners(key) == 0);
+		assertThat(this.packets / size / 4).as("packets per member and period").isLessThan(40);
+		this.network.links(Link.LAN);
+		this.network.run(Duration.ofSeconds(6));
+		assertEachKeyHasOneOwner();
+	}
+
+	private void startWithMinimum(int size) {
+		this.minimum = size / 2 + 1;
+		start(size);
+	}
+
+	private void start(int size) {
+		IntStream.range(0, size).forEach((number) -> start("h" + number));
+		this.network.run(Duration.ofMillis(15_300));
+		assertEachKeyHasOneOwner();
+		assertThat(KEYS).anyMatch(job(0)::isMine);
+	}
+
+	private void start(String name) {
+		VirtualHost host = this.network.host(name);
+		Membership node = Membership.builder()
+			.platform(host)
+			.seeds("h0:3301")
+			.options(this.options)
+			.observer(new MembershipObserver() {
+
+				@Override
+				public void sent(MessageType type, int bytes) {
+					OwnershipQuorumTests.this.packets++;
+				}
+
+			})
+			.build();
+		node.ownership("work").setMinimumMembers(this.minimum);
+		node.ownership("work").takePart();
+		node.start();
+		this.hosts.add(host);
+		this.nodes.add(node);
+	}
+
+	private void stop(int node, boolean graceful) {
+		if (graceful) {
+			this.nodes.get(node).leave();
+		}
+		else {
+			this.nodes.get(node).crash();
+		}
+	}
+
+	private void pauseRepeatedly(List<VirtualHost> targets) {
+		for (int pause = 0; pause < 35; pause++) {
+			targets.forEach(VirtualHost::freeze);
+			this.network.run(Duration.ofMillis(800));
+			targets.forEach(VirtualHost::thaw);
+			this.network.run(Duration.ofMillis(30));
+		}
+		assertThat(this.nodes.get(0).state().period()).as("period extended by local health")
+			.isGreaterThan(this.options.protocolPeriod());
+	}
+
+	private void assertMinorityOwnsNothing(int minority) {
+		this.network.run(DETECTION_TIME);
+		during(Duration.ofSeconds(15),
+				() -> IntStream.range(0, minority).forEach((node) -> assertThat(KEYS).noneMatch(job(node)::isMine)));
+	}
+
+	private void assertEachKeyHasOneOwner() {
+		assertThat(KEYS).allMatch((key) -> owners(key) == 1);
+	}
+
+	private void during(Duration duration, Runnable check) {
+		for (long tick = 0; tick < duration.dividedBy(TICK); tick++) {
+			this.network.run(TICK);
+			check.run();
+		}
+	}
+
+	private long owners(String key) {
+		return this.nodes.stream().filter((node) -> node.ownership("work").isMine(key)).count();
+	}
+
+	private Ownership job(int node) {
+		return this.nodes.get(node).ownership("work");
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.membership.test.cost;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+/**
+ * Compares the packets, bytes and allocations per member and protocol period with
+ * recorded values. After an intended change, copy the new values from the failure
+ * message. The costs are counted in simulated clusters, so they do not depend on the
+ * speed of the machine.
+ */
+@Tag("slow")
+class CostRegressionTests {
+
+	/**
+	 * Larger than the effect of different random targets, and smaller than the effect of
+	 * one more rumor per packet.
+	 */
+	private static final Percentage TRAFFIC_TOLERANCE = withinPercentage(5);
+
+	/**
+	 * The ciphers of JDK 17 and JDK 25 allocate different amounts. The recorded values
+	 * lie between the two, and each deviates by almost this tolerance.
+	 */
+	private static final Percentage ALLOCATION_TOLERANCE = withinPercentage(10);
+
+	/**
+	 * Disables the optimizing compiler, whose escape analysis removes different
+	 * allocations in each run. A small heap fixes the size of object references. Every
+	 * run then allocates the same number of bytes.
+	 */
+	private static final List<String> DETERMINISTIC_JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+			"-Xmx256m");
+
+	private static final Map<CostWorkload, ResourceCost> COSTS = new EnumMap<>(CostWorkload.class);
+
+	@BeforeAll
+	static void measure() throws IOException, InterruptedException {
+		String java = ProcessHandle.current().info().command().orElse("java");
+		String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+		List<String> command = new ArrayList<>(List.of(java, "-cp", classPath));
+		command.addAll(DETERMINISTIC_JVM_OPTIONS);
+		command.add(CostMeasurementMain.class.getName());
+		Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+		try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+			output.lines()
+				.map((line) -> line.split(" ", 2))
+				.forEach((words) -> COSTS.put(CostWorkload.valueOf(words[0]), ResourceCost.parse(words[1])));
+		}
+		assertThat(process.waitFor()).isZero();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "IDLE, 2.00 72.4 3047", "IDLE_ENCRYPTED, 2.00 160.4 12210",
+			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.9 14807", "BUSY, 14.35 980.3 28975", "GATHERING, 5.04 693.8 16826" })
+	void costPerMemberMatchesTheRecordedValues(CostWorkload workload, String recorded) {
+		ResourceCost before = ResourceCost.parse(recorded);
+		ResourceCost now = COSTS.get(workload);
+		String figures = "packets, bytes sent and bytes allocated: recorded " + before + ", measured " + now;
+		assertThat(now.packets()).as(figures).isCloseTo(before.packets(), TRAFFIC_TOLERANCE);
+		assertThat(now.bytes()).as(figures).isCloseTo(before.bytes(), TRAFFIC_TOLERANCE);
+		assertThat(now.allocated()).as(figures).isCloseTo(before.allocated(), ALLOCATION_TOLERANCE);
+	}
+
+}

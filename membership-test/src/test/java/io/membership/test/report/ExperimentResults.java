@@ -1,0 +1,144 @@
+package io.membership.test.report;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The measurements of an experiment, by metric and by group of experimental conditions,
+ * together with failures and running time. Results can be saved to a file, so that
+ * experiments can run separately.
+ */
+public final class ExperimentResults {
+
+	private static final String TIME = "#time";
+
+	private static final String FAILURE = "#failure";
+
+	private static final String COMMAND = "#command";
+
+	private final List<Row> rows = new ArrayList<>();
+
+	private final Map<String, List<Double>> byKey = new LinkedHashMap<>();
+
+	private final List<String> failures = new ArrayList<>();
+
+	private final Set<String> commands = new LinkedHashSet<>();
+
+	private double wallSeconds;
+
+	private double cpuSeconds;
+
+	public void add(String group, String metric, double value) {
+		Row row = new Row(group, metric, value);
+		this.rows.add(row);
+		this.byKey.computeIfAbsent(row.key(), (key) -> new ArrayList<>()).add(value);
+	}
+
+	public void addFailure(String message) {
+		this.failures.add(message.replaceAll("\\s+", " ").strip());
+	}
+
+	/** Records a command that reproduces these results. */
+	public void addCommand(String command) {
+		this.commands.add(command);
+	}
+
+	public void addTime(double wall, double cpu) {
+		this.wallSeconds += wall;
+		this.cpuSeconds += cpu;
+	}
+
+	/** Returns all values of a metric in one group, which may be none. */
+	public Distribution sample(String group, String metric) {
+		return Distribution.of(this.byKey.getOrDefault(new Row(group, metric, 0).key(), List.of()));
+	}
+
+	/** Returns all values of a metric in several groups. */
+	public Distribution sample(List<String> groups, String metric) {
+		return Distribution.of(groups.stream()
+			.flatMap((group) -> this.byKey.getOrDefault(new Row(group, metric, 0).key(), List.of()).stream())
+			.toList());
+	}
+
+	/** Returns the metric names of a group in insertion order. */
+	public List<String> metrics(String group) {
+		return this.rows.stream().filter((row) -> row.group.equals(group)).map(Row::metric).distinct().toList();
+	}
+
+	/** Returns the group names in insertion order. */
+	public List<String> groups() {
+		return this.rows.stream().map(Row::group).distinct().toList();
+	}
+
+	public boolean isEmpty() {
+		return this.rows.isEmpty();
+	}
+
+	/** Returns the messages of the failed runs. */
+	public List<String> failures() {
+		return this.failures;
+	}
+
+	/** Returns the commands that reproduce these results. */
+	public Set<String> commands() {
+		return this.commands;
+	}
+
+	/** Returns the sum of the wall-clock times of all jobs. */
+	public double wallSeconds() {
+		return this.wallSeconds;
+	}
+
+	public double cpuSeconds() {
+		return this.cpuSeconds;
+	}
+
+	public void addAll(ExperimentResults others) {
+		others.rows.forEach((row) -> add(row.group, row.metric, row.value));
+		this.failures.addAll(others.failures);
+		this.commands.addAll(others.commands);
+		addTime(others.wallSeconds, others.cpuSeconds);
+	}
+
+	public void save(Path file) throws IOException {
+		Files.createDirectories(file.toAbsolutePath().getParent());
+		Stream<String> time = Stream.of(TIME + "\t" + this.wallSeconds + "\t" + this.cpuSeconds);
+		Stream<String> commandLines = this.commands.stream().map((command) -> COMMAND + "\t" + command);
+		Stream<String> failed = this.failures.stream().map((failure) -> FAILURE + "\t" + failure);
+		Stream<String> figures = this.rows.stream().map((row) -> row.group + "\t" + row.metric + "\t" + row.value);
+		Files.write(file, Stream.of(time, commandLines, failed, figures).flatMap((lines) -> lines).toList());
+	}
+
+	public static ExperimentResults load(Path file) throws IOException {
+		ExperimentResults results = new ExperimentResults();
+		if (Files.exists(file)) {
+			for (String line : Files.readAllLines(file)) {
+				String[] fields = line.split("\t", 3);
+				switch (fields[0]) {
+					case TIME -> results.addTime(Double.parseDouble(fields[1]), Double.parseDouble(fields[2]));
+					case COMMAND -> results.addCommand(fields[1]);
+					case FAILURE -> results.addFailure(fields[1]);
+					default -> results.add(fields[0], fields[1], Double.parseDouble(fields[2]));
+				}
+			}
+		}
+		return results;
+	}
+
+	private record Row(String group, String metric, double value) {
+
+		String key() {
+			return this.group + "\t" + this.metric;
+		}
+
+	}
+
+}

@@ -1,0 +1,114 @@
+package io.membership.test.upgrade;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.membership.Binary;
+import io.membership.Encryption;
+import io.membership.EncryptionKey;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.Membership;
+import io.membership.MembershipBuilder;
+import io.membership.MembershipCipher;
+import io.membership.MembershipOptions;
+import io.membership.net.Platform;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A minimal application that runs a node on any released engine or on the current one. It
+ * uses only the API of earlier releases, and its constructor takes only JDK types, which
+ * all class loaders share.
+ */
+public final class UpgradeTestApplication implements VersionIndependentNode {
+
+	/** Caches the keys, because key derivation is slow. */
+	private static final Map<String, EncryptionKey> KEYS = new ConcurrentHashMap<>();
+
+	private final Membership membership;
+
+	/**
+	 * Starts the node, with lifelines (idle TCP connections for crash detection) if the
+	 * engine supports them.
+	 * @param platform a {@link Platform} from the class loader of this application's
+	 * engine
+	 * @param clusterName the cluster name
+	 * @param seed the URI of the seed, which may be this node
+	 * @param cipher the name of a {@link MembershipCipher}
+	 * @param key the key, with one character per byte
+	 * @param payload the metadata of the node
+	 * @param onSuspicion called whenever a member becomes suspect or dead
+	 */
+	public UpgradeTestApplication(Object platform, String clusterName, String seed, String cipher, String key,
+			Map<String, Object> payload, Consumer<String> onSuspicion) {
+		MembershipBuilder builder = Membership.builder()
+			.platform((Platform) platform)
+			.clusterName(clusterName)
+			.seeds(seed);
+		if (!cipher.equals(MembershipCipher.NONE.name())) {
+			builder.encryption(Encryption.of(MembershipCipher.valueOf(cipher), KEYS.computeIfAbsent(key,
+					(bytes) -> EncryptionKey.ofBytes(bytes.getBytes(StandardCharsets.ISO_8859_1)))));
+		}
+		if (Stream.of(MembershipOptions.class.getMethods())
+			.anyMatch((method) -> method.getName().equals("lifelines"))) {
+			builder.options(MembershipOptions.builder().lifelines(true).build());
+		}
+		payload.forEach(builder::payload);
+		builder.listener((event) -> {
+			if (event instanceof MemberStatusChangedEvent change
+					&& (change.status() == MemberStatus.SUSPECT || change.status() == MemberStatus.DEAD)) {
+				onSuspicion.accept(change.toString());
+			}
+		});
+		this.membership = builder.start();
+	}
+
+	@Override
+	public Map<String, String> members() {
+		Map<String, String> members = new TreeMap<>();
+		for (Member member : this.membership) {
+			members.put(member.uri().toString(), member.status() + " " + text(member.payload()));
+		}
+		return members;
+	}
+
+	/** Formats a payload value in the same way for all engine versions. */
+	static String text(@Nullable Object value) {
+		if (value instanceof Map<?, ?> map) {
+			Map<String, String> texts = new TreeMap<>();
+			map.forEach((key, element) -> texts.put(String.valueOf(key), text(element)));
+			return texts.toString();
+		}
+		if (value instanceof List<?> list) {
+			return list.stream().map(UpgradeTestApplication::text).toList().toString();
+		}
+		return (value instanceof byte[] bytes) ? text(Binary.of(bytes)) : String.valueOf(value);
+	}
+
+	@Override
+	public boolean listen(Consumer<String> listener) {
+		boolean supported = Stream.of(Membership.class.getMethods())
+			.anyMatch((method) -> method.getName().equals("publish"));
+		if (supported) {
+			this.membership.addPublishedEventListener((event) -> listener.accept(event.name()));
+		}
+		return supported;
+	}
+
+	@Override
+	public void publish(String name) {
+		this.membership.publish(name, null);
+	}
+
+	@Override
+	public void stop() {
+		this.membership.close();
+	}
+
+}

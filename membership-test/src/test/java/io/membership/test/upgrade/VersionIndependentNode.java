@@ -1,0 +1,33 @@
+package io.membership.test.upgrade;
+
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The test's handle to a running node. All engine versions share this interface.
+ */
+public interface VersionIndependentNode {
+
+	/**
+	 * Returns the node's member list.
+	 * @return the status and payload of each member, by URI
+	 */
+	Map<String, String> members();
+
+	/**
+	 * Adds a listener for published events, if the engine supports them.
+	 * @param listener receives the name of each event
+	 * @return whether the engine supports events
+	 */
+	boolean listen(Consumer<String> listener);
+
+	/**
+	 * Publishes an event without a value.
+	 * @param name the name of the event
+	 */
+	void publish(String name);
+
+	/** Leaves the cluster gracefully and stops the node. */
+	void stop();
+
+}
