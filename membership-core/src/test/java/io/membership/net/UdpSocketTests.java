@@ -50,7 +50,7 @@ class UdpSocketTests {
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	void portOfAnotherProgramIsReportedWithoutJvmAdvice() throws Exception {
-		try (DatagramSocket peer = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+		try (DatagramSocket peer = new DatagramSocket(0, InetAddress.getByAddress(new byte[] { 127, 0, 0, 1 }))) {
 			peer.setSoTimeout(20_000);
 			// The shell opens a UDP socket, reveals its port by sending, and waits
 			String script = "exec 3<>/dev/udp/127.0.0.1/" + peer.getLocalPort() + "; echo >&3; read";

@@ -113,7 +113,7 @@ class StartupFailureTests {
 	void interfaceThatThisHostDoesNotHave() {
 		FailureAnalysis analysis = failureOf("membership.advertise.interface=nowhere7");
 		assertThat(analysis.getDescription()).contains("Property 'membership.advertise.interface' is invalid",
-				"Value: nowhere7", "no address of the interface 'nowhere7'", "127.0.0.1");
+				"Value: nowhere7", "no address on the interface 'nowhere7'", "127.0.0.1");
 		assertThat(analysis.getAction()).contains("Set 'membership.advertise.interface'",
 				"'membership.advertise.host'");
 	}
