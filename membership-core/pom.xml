@@ -162,9 +162,12 @@
 								<!-- Internal members, whose signatures use the engine's internal types -->
 								<excludes>
 									<exclude>io.membership.swim.SwimProtocol#SwimProtocol(io.membership.swim.Environment, io.membership.MembershipOptions, io.membership.MemberUri)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#SwimProtocol(io.membership.swim.Environment, io.membership.MembershipOptions, io.membership.MemberUri, java.util.function.Function)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#appear(long, io.membership.message.Payload)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#checkFits(io.membership.message.Payload, io.membership.MemberUri, io.membership.message.WireFormat, io.membership.MembershipOptions)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#checkPublishable(io.membership.message.Payload, io.membership.MemberUri, io.membership.message.WireFormat, io.membership.MembershipOptions)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#inbox()</exclude>
+									<exclude>io.membership.swim.SwimProtocol#overlay()</exclude>
 									<exclude>io.membership.swim.SwimProtocol#payload()</exclude>
 									<exclude>io.membership.swim.SwimProtocol#publish(io.membership.message.Payload)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#receive(io.membership.message.Message)</exclude>
