@@ -166,6 +166,11 @@
 									<accessModifier>protected</accessModifier>
 									<breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
 									<breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+									<!-- Internal supertypes of the released jars' internal classes, which have other names now -->
+									<ignoreMissingClassesByRegularExpressions>
+										<ignoreMissingClassesByRegularExpression>io\.membership\.swim\.Environment</ignoreMissingClassesByRegularExpression>
+										<ignoreMissingClassesByRegularExpression>io\.membership\.spring\.boot\.autoconfigure\.internal\..*</ignoreMissingClassesByRegularExpression>
+									</ignoreMissingClassesByRegularExpressions>
 									<includeExclusively>true</includeExclusively>
 									<noAnnotations>true</noAnnotations>
 									<!-- japicmp ignores package-private classes only when it writes a report -->
