@@ -2,6 +2,7 @@ package io.membership.test;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -36,7 +37,7 @@ class LifelineScenarioTests {
 
 	private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
 
-	private final VirtualNetwork network = new VirtualNetwork(7);
+	private final VirtualNetwork network = new VirtualNetwork(7, Instant.parse("2026-01-01T00:00:00Z"));
 
 	private final VirtualLifelines lifelines = this.network.lifelines();
 
@@ -249,10 +250,11 @@ class LifelineScenarioTests {
 
 	/**
 	 * A host sends a burst of only six refusals, so any further processes need the
-	 * suspect timeout.
+	 * suspect timeout. Among 60 members, the time varies between 3.8 and 4.6 s with the
+	 * wall-clock time at which the cluster starts.
 	 */
 	@ParameterizedTest
-	@CsvSource({ "18, 2, 1000", "10, 6, 4500", "45, 15, 4500" })
+	@CsvSource({ "18, 2, 1000", "10, 6, 4500", "45, 15, 5000" })
 	void simultaneousCrashesOnOneHostAreDetectedAsFastAsTheIcmpLimitAllows(int others, int killed, long millis) {
 		this.network.limitRefusals();
 		for (int i = 0; i < others + killed; i++) {
