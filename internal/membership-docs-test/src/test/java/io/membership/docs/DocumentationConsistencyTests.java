@@ -48,6 +48,10 @@ class DocumentationConsistencyTests {
 	private static final Pattern STATED_DEFAULT = Pattern
 		.compile("`(membership\\.[a-z.-]+)`(?:\\s\\(default\\s| \\| )`([^`]+)`");
 
+	/** A table that is generated from the configuration metadata. */
+	private static final Pattern PROPERTY_TABLE = Pattern
+		.compile("(?s)<!-- begin: properties(.*?)<!-- end: properties");
+
 	private static final Pattern RAW_TABLE = Pattern.compile("\\]\\((benchmarks/[\\w-]+\\.tsv)\\)");
 
 	private static final Pattern NUMBER = Pattern.compile("(\\d[\\d,]*(?:\\.\\d+)?)");
@@ -113,20 +117,17 @@ class DocumentationConsistencyTests {
 			.filter((block) -> block.contains("(default") || block.contains("| default |"))
 			.flatMap((block) -> STATED_DEFAULT.matcher(block).results())
 			.toList();
+		String generated = String.join("\n", find(PROPERTY_TABLE, this.pages.get("docs/configuration.md")));
 		assertThat(stated).isNotEmpty()
-			.allSatisfy((found) -> assertThat(this.pages.get("docs/configuration.md")).as(found.group())
-				.containsPattern(Pattern.quote("* `" + found.group(1) + "` (") + "[^)]*"
-						+ Pattern.quote("`" + found.group(2) + "`)")));
+			.allSatisfy((found) -> assertThat(generated).as(found.group())
+				.contains("| `" + found.group(1) + "` | `" + found.group(2) + "`"));
 	}
 
 	@Test
 	void defaultsAreStatedOnlyInFormsThatAreCompared() {
-		assertThat(this.pages.get("docs/configuration.md")).containsPattern(DEFAULT);
+		assertThat("Set `membership.port` (`3301`).").containsPattern(DEFAULT);
 		this.pages.forEach((page,
-				text) -> assertThat(
-						find(DEFAULT, text.replaceAll("(?s)<!-- begin: properties.*<!-- end: properties", "")))
-					.as(page)
-					.isEmpty());
+				text) -> assertThat(find(DEFAULT, PROPERTY_TABLE.matcher(text).replaceAll(""))).as(page).isEmpty());
 	}
 
 	@Test

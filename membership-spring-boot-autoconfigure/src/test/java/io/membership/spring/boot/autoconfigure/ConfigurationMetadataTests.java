@@ -5,57 +5,37 @@ import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import com.jayway.jsonpath.JsonPath;
 import io.membership.MembershipOptions;
 import io.membership.MembershipPreset;
+import io.membership.spring.boot.autoconfigure.ConfigurationPage.Property;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.Conventions;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests for the configuration metadata, and for the list of properties in the manual that
- * is generated from it. Run with {@code -Dmembership.docs.update=true} to regenerate that
- * list.
+ * Tests for the configuration metadata, and for the tables in the manual that
+ * {@link ConfigurationPage} generates from it. Run with
+ * {@code -Dmembership.docs.update=true} to regenerate those tables.
  */
 class ConfigurationMetadataTests {
 
-	private static final String BEGIN = "<!-- begin: properties, made from the metadata by ConfigurationMetadataTests -->";
-
-	private static final String END = "<!-- end: properties -->";
-
-	private static final Path GUIDE = Path.of("..", "docs", "configuration.md");
-
-	private static final List<String> USUAL = List.of("cluster-name", "encryption.key", "port", "advertise.host",
-			"payload", "jdbc.enabled", "dashboard.enabled", "readiness.minimum-members", "preset", "max-packet-size",
-			"enabled");
-
-	/**
-	 * The introductions for groups of properties that are documented together, keyed by a
-	 * name pattern.
-	 */
-	private static final Map<String, String> FAMILIES = new TreeMap<>(
-			Map.of("membership\\.extensions\\..*", "These refreshable switches are for the [extensions](extensions.md)",
-					"management\\..*\\.(access|time-to-live)",
-					"Each endpoint has Spring Boot's settings for access (none/read-only/unrestricted) and caching"));
+	private static final Path PAGE = Path.of("..", "docs", "configuration.md");
 
 	@Test
 	void everyPropertyHasATypeAndADescription() throws IOException {
@@ -112,88 +92,54 @@ class ConfigurationMetadataTests {
 		assertThat(properties.getMaxDatagramsPerSource()).isEqualTo(lan.maxDatagramsPerSource());
 	}
 
+	/**
+	 * The annotation processor misses a default that is a constant of another class.
+	 */
 	@Test
-	void manualListsEveryProperty() throws IOException {
-		String guide = Files.readString(GUIDE);
-		int begin = guide.indexOf(BEGIN) + BEGIN.length();
-		int end = guide.indexOf(END);
-		String table = table();
+	void everyInitialValueIsTheDocumentedDefault() throws IOException {
+		assertThat(properties()).filteredOn((property) -> property.sourceType().endsWith("Properties"))
+			.hasSizeGreaterThan(20)
+			.allSatisfy((property) -> {
+				BeanWrapperImpl bean = new BeanWrapperImpl(ClassUtils.resolveClassName(property.sourceType(), null));
+				String field = Conventions.attributeNameToPropertyName(StringUtils.unqualify(property.name()));
+				Object initial = bean.getPropertyValue(field);
+				if (initial != null && !ObjectUtils.isEmpty(initial)) {
+					assertThat(property.defaultValue()).as(property.name()).isNotEmpty();
+					Object documented = new Binder(
+							new MapConfigurationPropertySource(Map.of("value", property.defaultValue())))
+						.bind("value", initial.getClass())
+						.get();
+					assertThat(documented).as(property.name()).isEqualTo(initial);
+				}
+			});
+	}
+
+	@Test
+	void manualListsEveryPropertyUnderItsFeature() throws IOException {
+		String page = Files.readString(PAGE);
+		String generated = ConfigurationPage.generate(page, properties());
 		if (Boolean.getBoolean("membership.docs.update")) {
-			Files.writeString(GUIDE, guide.substring(0, begin) + table + guide.substring(end));
+			Files.writeString(PAGE, generated);
 			return;
 		}
-		assertThat(guide.substring(begin, end)).isEqualTo(table);
+		assertThat(page).isEqualTo(generated);
 	}
 
 	@Test
-	void manualListsThePresetValues() throws IOException {
-		List<MatchResult> rows = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| (\\w+) \\| (\\w+) \\|$")
-			.matcher(Files.readString(GUIDE))
-			.results()
-			.toList();
-		assertThat(rows).isNotEmpty();
-		Map.of(2, MembershipPreset.WAN, 3, MembershipPreset.LOCAL).forEach((column, preset) -> rows.forEach((row) -> {
-			Object value = new DirectFieldAccessor(preset.options())
-				.getPropertyValue(Conventions.attributeNameToPropertyName(row.group(1)));
-			Object shown = ApplicationConversionService.getSharedInstance()
-				.convert(row.group(column), value.getClass());
-			assertThat(shown).as(row.group()).isEqualTo(value);
-		}));
-	}
+	void propertyWithoutAFeatureIsRejected() throws IOException {
+		String page = Files.readString(PAGE);
+		List<Property> properties = new ArrayList<>(properties());
+		properties.add(new Property("membership.unassigned", "java.lang.String", "New property.", "", ""));
 
-	private static String table() throws IOException {
-		Map<String, Property> remaining = new TreeMap<>();
-		properties().forEach((property) -> remaining.put(property.name(), property));
-		StringBuilder table = new StringBuilder("\n\n## Needed\n\n");
-		table.append(item(remaining.remove("membership.seeds"))).append("\n## Usual\n\n");
-		USUAL.forEach((name) -> table.append(item(remaining.remove("membership." + name))));
-		table.append("\n## Rare\n\n");
-		StringBuilder families = new StringBuilder();
-		FAMILIES.forEach((pattern, title) -> {
-			List<Property> family = remaining.values()
-				.stream()
-				.filter((property) -> property.name().matches(pattern))
-				.toList();
-			remaining.values().removeAll(family);
-			families.append(family.stream()
-				.map(ConfigurationMetadataTests::nameAndDefault)
-				.collect(Collectors.joining(",\n", "\n" + title + ":\n", ".\n")));
-		});
-		remaining.values().forEach((property) -> table.append(item(property)));
-		return table.append(families).append('\n').toString();
-	}
-
-	private static String item(Property property) {
-		return "* `%s` (%s%s): %s\n".formatted(property.name(), type(property.type()),
-				property.defaultValue().isEmpty() ? "" : ", `" + property.defaultValue() + "`", property.description());
-	}
-
-	/**
-	 * Returns a readable name for a type. An enum is shown as the list of its values.
-	 */
-	private static String type(String name) {
-		String[] parts = name.split("[<>]", -1);
-		Class<?> type = ClassUtils.resolveClassName(parts[0], null);
-		if (type.isEnum()) {
-			return Stream.of(type.getEnumConstants())
-				.map((value) -> ((Enum<?>) value).name().toLowerCase(Locale.ROOT).replace('_', '-'))
-				.collect(Collectors.joining("/"));
-		}
-		if (Collection.class.isAssignableFrom(type)) {
-			return parts[1].equals(String.class.getName()) ? "list" : "list of " + type(parts[1]);
-		}
-		return (type == DataSize.class) ? "size" : type.getSimpleName().toLowerCase(Locale.ROOT);
-	}
-
-	private static String nameAndDefault(Property property) {
-		return "`" + property.name() + "`"
-				+ (property.defaultValue().isEmpty() ? "" : " (`" + property.defaultValue() + "`)");
+		assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> ConfigurationPage.generate(page, properties))
+			.withMessageContaining("membership.unassigned");
 	}
 
 	private static List<Property> properties() throws IOException {
 		return read("META-INF/spring-configuration-metadata.json", "$.properties[*]").stream()
 			.map((property) -> new Property(text(property.get("name")), text(property.get("type")),
-					text(property.get("description")), text(property.get("defaultValue"))))
+					text(property.get("description")), text(property.get("defaultValue")),
+					text(property.get("sourceType"))))
 			.toList();
 	}
 
@@ -206,10 +152,6 @@ class ConfigurationMetadataTests {
 		try (InputStream input = Files.newInputStream(file)) {
 			return JsonPath.read(input, path);
 		}
-	}
-
-	private record Property(String name, String type, String description, String defaultValue) {
-
 	}
 
 }
