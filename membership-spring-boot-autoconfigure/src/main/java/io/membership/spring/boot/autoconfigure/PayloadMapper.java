@@ -8,6 +8,7 @@ import io.membership.Binary;
 import io.membership.InvalidPayloadException;
 import io.membership.Member;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.KotlinTypeGuard;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +25,9 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>
  * Integers keep their exact value over the whole range of the wire format, from
  * −2<sup>63</sup> to 2<sup>64</sup>−1. This class is thread-safe.
+ * <p>
+ * Kotlin classes require {@code jackson-module-kotlin}. Without it, the methods of this
+ * class throw an {@link IllegalStateException} instead of losing values.
  */
 public final class PayloadMapper {
 
@@ -38,7 +42,19 @@ public final class PayloadMapper {
 	 */
 	public PayloadMapper(Membership membership, JsonMapper jsonMapper) {
 		this.membership = membership;
-		this.jsonMapper = jsonMapper;
+		this.jsonMapper = KotlinTypeGuard.guard(jsonMapper);
+	}
+
+	/**
+	 * Checks that a type needs no Kotlin module that the Jackson mapper lacks. Call this
+	 * method at startup to fail before the first conversion. It follows the declared
+	 * types of properties and elements; subtypes are checked when they are converted.
+	 * @param type the type of a payload entry or an event
+	 * @throws IllegalStateException if the type is or contains a Kotlin class, and the
+	 * mapper has no Kotlin module
+	 */
+	public void checkKotlinSupport(Class<?> type) {
+		KotlinTypeGuard.check(this.jsonMapper, type);
 	}
 
 	/**
@@ -79,7 +95,7 @@ public final class PayloadMapper {
 	 * type
 	 */
 	public <T> T read(Object value, Class<T> type) {
-		return this.jsonMapper.convertValue(unwrapBinaries(value), type);
+		return KotlinTypeGuard.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(value), type));
 	}
 
 	/**
@@ -89,7 +105,7 @@ public final class PayloadMapper {
 	 * @throws tools.jackson.core.JacksonException if the object cannot be converted
 	 */
 	public Object toValue(Object object) {
-		return this.jsonMapper.convertValue(unwrapBinaries(object), Object.class);
+		return KotlinTypeGuard.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(object), Object.class));
 	}
 
 	/**
@@ -116,7 +132,8 @@ public final class PayloadMapper {
 	public void write(Object value) {
 		JavaType map = this.jsonMapper.getTypeFactory()
 			.constructMapType(LinkedHashMap.class, String.class, Object.class);
-		Map<String, @Nullable Object> entries = this.jsonMapper.convertValue(unwrapBinaries(value), map);
+		Map<String, @Nullable Object> entries = KotlinTypeGuard
+			.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(value), map));
 		this.membership.setPayload(entries);
 	}
 

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.event.ClusterEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Maps event names to this application's {@link ClusterEvent} types, so that received
  * events can be deserialized. The types are scanned when a context starts, and an invalid
- * name fails the startup. Thread-safe.
+ * name or an unsupported Kotlin type fails the startup. Thread-safe.
  */
 final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 
@@ -99,6 +100,7 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 			ClusterEvent annotation = (type != null) ? annotation(type) : null;
 			if (type != null && annotation != null) {
 				ClusterEventName name = ClusterEventName.of(type, annotation, source.getEnvironment());
+				checkKotlinSupport(type);
 				this.names.put(type, name);
 				add(name.name(), type);
 			}
@@ -125,6 +127,19 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 					+ " configuration class.", type.getName(), type.getPackageName());
 		}
 		return name;
+	}
+
+	private void checkKotlinSupport(Class<?> type) {
+		PayloadMapper mapper = this.context.getBeanProvider(PayloadMapper.class).getIfAvailable();
+		try {
+			if (mapper != null) {
+				mapper.checkKotlinSupport(type);
+			}
+		}
+		catch (IllegalStateException ex) {
+			throw new IllegalStateException("Cannot use the @ClusterEvent " + type.getName() + ". " + ex.getMessage(),
+					ex);
+		}
 	}
 
 	private void add(String name, Class<?> type) {

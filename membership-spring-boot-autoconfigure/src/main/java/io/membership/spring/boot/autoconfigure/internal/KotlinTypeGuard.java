@@ -1,0 +1,147 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Makes a {@link JsonMapper} that lacks Jackson's Kotlin module refuse Kotlin classes.
+ * Such a mapper applies the JavaBeans conventions, and so loses values without an error:
+ * it writes {@code val isEnabled} as {@code enabled}, but reads it as {@code isEnabled}.
+ * <p>
+ * The check runs whenever Jackson is about to map a class by its properties. It therefore
+ * covers classes at any depth, and spares enums, collections and classes that have their
+ * own serializer and deserializer.
+ */
+public final class KotlinTypeGuard {
+
+	private static final String NAME = KotlinTypeGuard.class.getName();
+
+	private static final String METADATA = "kotlin.Metadata";
+
+	private static final String MODULE = "tools.jackson.module.kotlin.KotlinModule";
+
+	private KotlinTypeGuard() {
+	}
+
+	/**
+	 * Returns a copy of a mapper that refuses Kotlin classes, or the mapper itself if it
+	 * has the Kotlin module or the application has no Kotlin.
+	 */
+	public static JsonMapper guard(JsonMapper mapper) {
+		if (!ClassUtils.isPresent(METADATA, null) || mapper.registeredModules()
+			.stream()
+			.anyMatch((module) -> module.getClass().getName().equals(MODULE))) {
+			return mapper;
+		}
+		SimpleModule guard = new SimpleModule(NAME);
+		guard.setSerializerModifier(new SerializerCheck());
+		guard.setDeserializerModifier(new DeserializerCheck());
+		return mapper.rebuild().addModule(guard).enable(DeserializationFeature.EAGER_DESERIALIZER_FETCH).build();
+	}
+
+	/**
+	 * Checks a type and the declared types of its properties, without creating a value.
+	 * @param mapper a result of {@link #guard}
+	 * @throws IllegalStateException if the mapper refuses one of these types
+	 */
+	public static void check(JsonMapper mapper, Class<?> type) {
+		if (mapper.registeredModules().stream().noneMatch((module) -> NAME.equals(module.getModuleName()))) {
+			return;
+		}
+		try {
+			mapper.readerFor(type);
+		}
+		catch (RuntimeException ex) {
+			// Other mapping problems are reported when a value is converted
+			throwIfRefused(ex);
+		}
+	}
+
+	/**
+	 * Runs a conversion with a guarded mapper.
+	 * @throws IllegalStateException if the mapper refuses a Kotlin class
+	 */
+	public static <T> T convert(Supplier<T> conversion) {
+		try {
+			return conversion.get();
+		}
+		catch (RuntimeException ex) {
+			throwIfRefused(ex);
+			throw ex;
+		}
+	}
+
+	private static void throwIfRefused(RuntimeException failure) {
+		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof Refusal refusal) {
+			throw new IllegalStateException(refusal.getMessage());
+		}
+	}
+
+	private static void refuseKotlin(Class<?> type) {
+		for (Class<?> next = type; next != null; next = next.getSuperclass()) {
+			if (Stream.of(next.getDeclaredAnnotations())
+				.anyMatch((annotation) -> annotation.annotationType().getName().equals(METADATA))) {
+				throw new Refusal(next);
+			}
+		}
+	}
+
+	private static final class SerializerCheck extends ValueSerializerModifier {
+
+		private static final long serialVersionUID = 1;
+
+		@Override
+		public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription.Supplier bean,
+				List<BeanPropertyWriter> properties) {
+			refuseKotlin(bean.getBeanClass());
+			return properties;
+		}
+
+	}
+
+	private static final class DeserializerCheck extends ValueDeserializerModifier {
+
+		private static final long serialVersionUID = 1;
+
+		@Override
+		public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier bean,
+				BeanDeserializerBuilder builder) {
+			refuseKotlin(bean.getBeanClass());
+			return builder;
+		}
+
+	}
+
+	/** Carries the message through Jackson, which may wrap this exception. */
+	private static final class Refusal extends RuntimeException {
+
+		private static final long serialVersionUID = 1;
+
+		Refusal(Class<?> type) {
+			super("Jackson may lose values of the Kotlin class " + type.getName()
+					+ ", because the JsonMapper has no Kotlin module. "
+					+ (ClassUtils.isPresent(MODULE, type.getClassLoader())
+							? "The dependency tools.jackson.module:jackson-module-kotlin is present, but the module is not"
+									+ " registered. Use the JsonMapper of Spring Boot with"
+									+ " 'spring.jackson.find-and-add-modules=true', or add KotlinModule to your own mapper."
+							: "Add the dependency tools.jackson.module:jackson-module-kotlin."));
+		}
+
+	}
+
+}
