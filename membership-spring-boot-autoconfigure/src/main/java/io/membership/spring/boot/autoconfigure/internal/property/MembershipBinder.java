@@ -24,11 +24,12 @@ public final class MembershipBinder implements ConfigurationPropertiesBindHandle
 
 	MembershipBinder(ConfigurableEnvironment environment) {
 		PropertyNameChecker.ofMetadata().check(environment);
+		MisplacedPropertyChecker.check(environment);
 	}
 
 	@Override
 	public BindHandler apply(BindHandler parent) {
-		return new ValueCheckingBindHandler(parent);
+		return new ValueCheckingBindHandler(new YamlTypingBindHandler(parent));
 	}
 
 	/**

@@ -1,0 +1,64 @@
+package io.membership.spring.boot.autoconfigure.internal.property;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.boot.origin.TextResourceOrigin;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Warns about properties below {@code spring.membership} or
+ * {@code spring.cloud.membership}, where they have no effect. Values are never logged.
+ */
+final class MisplacedPropertyChecker {
+
+	private static final Logger logger = LoggerFactory.getLogger(MisplacedPropertyChecker.class);
+
+	/**
+	 * Matches the start of a misplaced property or environment variable. The match ends
+	 * before a value that a syntax error has made part of the name.
+	 */
+	private static final Pattern MISPLACED = Pattern
+		.compile("(?i)\ufeff?(spring[._](?:cloud[._])?(membership[._][\\w.\\[\\]/-]+))");
+
+	/** Matches the variables that Kubernetes injects for a service of that name. */
+	private static final Pattern KUBERNETES_VARIABLE = Pattern.compile(
+			"[A-Z0-9_]+_(?:SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+)=.*|[A-Z0-9_]+_PORT=(?:tcp|udp|sctp)://.*");
+
+	private MisplacedPropertyChecker() {
+	}
+
+	static void check(ConfigurableEnvironment environment) {
+		for (PropertySource<?> source : environment.getPropertySources()) {
+			if (source instanceof EnumerablePropertySource<?> enumerable) {
+				for (String name : enumerable.getPropertyNames()) {
+					check(name, source);
+				}
+			}
+		}
+	}
+
+	private static void check(String name, PropertySource<?> source) {
+		Matcher misplaced = MISPLACED.matcher(name);
+		if (misplaced.lookingAt() && !KUBERNETES_VARIABLE.matcher(name + "=" + source.getProperty(name)).matches()) {
+			logger.warn(
+					"Property '{}' ({}) is ignored, because 'membership' is a top-level prefix and does not belong"
+							+ " below 'spring'. Rename it to '{}'.",
+					misplaced.group(1), location(name, source), misplaced.group(2));
+		}
+	}
+
+	private static String location(String name, PropertySource<?> source) {
+		return (OriginLookup.getOrigin(source, name) instanceof TextResourceOrigin origin
+				&& origin.getResource() != null && origin.getLocation() != null)
+						? origin.getResource().getDescription() + ", line " + (origin.getLocation().getLine() + 1)
+						: source.getName();
+	}
+
+}
