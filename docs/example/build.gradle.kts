@@ -5,14 +5,26 @@ plugins {
 
 repositories {
 	mavenCentral()
-	mavenLocal()
+	// The starter was installed here
+	mavenLocal {
+		content { includeGroup("io.membership") }
+	}
 }
 
 dependencies {
 	implementation(platform("org.springframework.boot:spring-boot-dependencies:4.2.0"))
+	implementation(platform("org.springframework.cloud:spring-cloud-dependencies:2026.0.0"))
 	implementation(platform("io.membership:membership-bom:0.1.0-SNAPSHOT"))
+
+	// The only dependency that a cluster needs
 	implementation("io.membership:membership-spring-boot-starter")
+	// The controllers and the dashboard
 	implementation("org.springframework.boot:spring-boot-starter-webmvc")
+	// Health, endpoints and metrics
 	implementation("org.springframework.boot:spring-boot-starter-actuator")
-	implementation("io.micrometer:micrometer-registry-prometheus")
+	// Calls by service name
+	implementation("org.springframework.cloud:spring-cloud-starter-loadbalancer")
+	// The database for the job and its lock
+	implementation("org.springframework.boot:spring-boot-starter-jdbc")
+	runtimeOnly("com.h2database:h2")
 }

@@ -1,4 +1,3 @@
-<!-- Install the starter as the README says, then: mvn package && java -jar target/orders-1.jar -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
 	<modelVersion>4.0.0</modelVersion>
 	<parent>
@@ -8,7 +7,7 @@
 		<relativePath/>
 	</parent>
 	<groupId>com.example</groupId>
-	<artifactId>orders</artifactId>
+	<artifactId>shop</artifactId>
 	<version>1</version>
 	<dependencyManagement>
 		<dependencies>
@@ -19,7 +18,6 @@
 				<type>pom</type>
 				<scope>import</scope>
 			</dependency>
-			<!-- Only for discovery and the bus -->
 			<dependency>
 				<groupId>org.springframework.cloud</groupId>
 				<artifactId>spring-cloud-dependencies</artifactId>
@@ -30,28 +28,39 @@
 		</dependencies>
 	</dependencyManagement>
 	<dependencies>
-		<!-- All that a mesh needs -->
+		<!-- The only dependency that a cluster needs -->
 		<dependency>
 			<groupId>io.membership</groupId>
 			<artifactId>membership-spring-boot-starter</artifactId>
 		</dependency>
-		<!-- HTTP for the live page and the endpoint; WebFlux works too -->
+		<!-- The controllers and the dashboard -->
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-webmvc</artifactId>
 		</dependency>
-		<!-- The endpoint, health and metrics -->
+		<!-- Health, endpoints and metrics -->
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-actuator</artifactId>
 		</dependency>
-		<!-- /actuator/prometheus -->
+		<!-- Calls by service name -->
 		<dependency>
-			<groupId>io.micrometer</groupId>
-			<artifactId>micrometer-registry-prometheus</artifactId>
+			<groupId>org.springframework.cloud</groupId>
+			<artifactId>spring-cloud-starter-loadbalancer</artifactId>
+		</dependency>
+		<!-- The database for the job and its lock -->
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>com.h2database</groupId>
+			<artifactId>h2</artifactId>
+			<scope>runtime</scope>
 		</dependency>
 	</dependencies>
 	<build>
+		<finalName>shop</finalName>
 		<plugins>
 			<plugin>
 				<groupId>org.springframework.boot</groupId>

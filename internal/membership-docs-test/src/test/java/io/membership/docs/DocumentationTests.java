@@ -43,7 +43,6 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "example/pom.xml, xml", "example/build.gradle.kts, kotlin",
-			"example/src/main/java/com/example/orders/OrdersApplication.java, java",
 			"example/src/main/resources/application.yaml, yaml", "monitoring/prometheus.yml, yaml" })
 	void filesToCopyWork(String name, String language) throws Exception {
 		Path file = DocumentationFiles.ROOT.resolve("docs").resolve(name);
@@ -73,9 +72,9 @@ class DocumentationTests {
 	/** Checks the table whose first column quotes fragments of log messages. */
 	@Test
 	void quotedLogMessagesExistInSources() {
-		String guide = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/guide.md"));
-		int begin = guide.indexOf("| line |");
-		String table = guide.substring(begin, guide.indexOf("\n\n", begin));
+		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/troubleshooting.md"));
+		int begin = page.indexOf("| line |");
+		String table = page.substring(begin, page.indexOf("\n\n", begin));
 		List<String> quotes = Pattern.compile("(?m)^\\|([^|]+)\\|")
 			.matcher(table)
 			.results()

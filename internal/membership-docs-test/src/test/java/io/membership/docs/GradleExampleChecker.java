@@ -20,12 +20,16 @@ final class GradleExampleChecker {
 		if (script.contains("id(\"org.springframework.boot\")") && !script.contains(boot)) {
 			return List.of("The Spring Boot plugin does not manage versions: add " + boot);
 		}
-		return COORDINATES.matcher(script.replace(boot, ""))
+		return COORDINATES.matcher(script)
 			.results()
-			.filter((found) -> !AvailableArtifacts.contains(found.group(1), found.group(2),
+			.filter((found) -> !isAvailable(found.group(1), found.group(2),
 					Objects.requireNonNullElse(found.group(3), "")))
 			.map((found) -> "The build does not have " + found.group())
 			.toList();
+	}
+
+	private static boolean isAvailable(String group, String artifact, String version) {
+		return AvailableArtifacts.contains(group, artifact, version) || PomChecker.isImported(group, artifact, version);
 	}
 
 }

@@ -93,16 +93,22 @@ final class PomChecker {
 		return problems;
 	}
 
+	private static boolean isImported(Dependency bom) {
+		return bom.getType().equals("pom")
+				&& isImported(bom.getGroupId(), bom.getArtifactId(), Objects.requireNonNullElse(bom.getVersion(), ""));
+	}
+
 	/**
 	 * Whether the root POM imports the given BOM. A BOM never appears on the class path.
 	 */
-	private static boolean isImported(Dependency bom) {
+	static boolean isImported(String group, String artifact, String version) {
 		return root().getDependencyManagement()
 			.getDependencies()
 			.stream()
 			.filter((dependency) -> "import".equals(dependency.getScope()))
-			.filter((dependency) -> dependency.getManagementKey().equals(bom.getManagementKey()))
-			.anyMatch((dependency) -> resolved(dependency.getVersion()).equals(bom.getVersion()));
+			.filter((dependency) -> dependency.getGroupId().equals(group)
+					&& dependency.getArtifactId().equals(artifact))
+			.anyMatch((dependency) -> resolved(dependency.getVersion()).equals(version));
 	}
 
 	private static String resolved(String version) {

@@ -1,0 +1,4 @@
+CREATE TABLE IF NOT EXISTS report (
+	trigger_time VARCHAR(30) PRIMARY KEY,
+	written_by VARCHAR(100) NOT NULL
+);
