@@ -28,7 +28,10 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class DatabaseServer implements AutoCloseable {
 
-	/** Creates the user and the database of the JDBC URL on MariaDB and MySQL. */
+	/**
+	 * The startup script for MariaDB and MySQL. It creates the user and the database that
+	 * the JDBC URL names.
+	 */
 	private static final String INIT_FILE = """
 			SET sql_log_bin = 0;
 			CREATE USER IF NOT EXISTS root@'%';
@@ -114,7 +117,10 @@ public final class DatabaseServer implements AutoCloseable {
 			.findFirst();
 	}
 
-	/** MariaDB also installs a program with the name {@code mysqld}. */
+	/**
+	 * Returns whether a program is MySQL's server. The name is not enough, because
+	 * MariaDB also installs a {@code mysqld}.
+	 */
 	private static boolean isMySql(Path program) {
 		try {
 			Process process = new ProcessBuilder(program.toString(), "--no-defaults", "--version")

@@ -22,7 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests that an application's test can revoke and restore locks with {@link TestMesh}.
+ * Tests that {@link TestMesh} lets an application's tests take exclusive locks away and
+ * give them back.
  */
 @SpringBootTest(classes = ExclusiveWorkOnTestMeshTests.Payouts.class)
 @AutoConfigureTestMembership

@@ -64,8 +64,8 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for the recovery of Spring Batch jobs and Spring Modulith publications on
- * PostgreSQL. An application pauses in a task, its session is ended, and it later
- * resumes.
+ * PostgreSQL. In each test, an application pauses in a task, is marked as dead in the
+ * database, and later resumes.
  */
 @Tag("slow")
 @Timeout(180)
@@ -111,8 +111,8 @@ class TaskRecoveryTests {
 	}
 
 	/**
-	 * Waits for open sessions, because a task that begins under an ended session would be
-	 * recovered too.
+	 * Waits until each application is registered as alive in the database again. A task
+	 * that began while its application was marked as dead would be recovered at once.
 	 */
 	@BeforeEach
 	void awaitOpenSessions() {
@@ -150,7 +150,9 @@ class TaskRecoveryTests {
 		assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).hasSize(ITEMS).doesNotHaveDuplicates();
 	}
 
-	/** The second application has never used the lock before it recovers the job. */
+	/**
+	 * The second application recovers the job under a lock that it has never used before.
+	 */
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void recoveredJobRunsUnderTheLockOfTheRunThatStartedIt(CapturedOutput output) throws Exception {

@@ -23,8 +23,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Verifies that a run without a connection is recorded as interrupted, so that it can be
- * repeated, regardless of how the application obtains connections.
+ * Verifies that a run that loses its database connection, or cannot get one, is recorded
+ * as interrupted so that it can be repeated. This must hold for each way in which an
+ * application obtains connections.
  */
 abstract class ConnectionLossContract extends DatabaseContract {
 

@@ -25,8 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * An application with exclusive jobs and without a cluster. Its lease and commit timeout
- * are long enough not to expire on a slow machine.
+ * A test application with exclusive jobs and without a cluster. Its lease and commit
+ * timeout are long enough not to expire on a slow machine.
  */
 final class ContractApplication implements AutoCloseable {
 
@@ -79,7 +79,10 @@ final class ContractApplication implements AutoCloseable {
 		return this.context.getBean(ExclusiveWork.class);
 	}
 
-	/** Returns the bean that stops when a shutdown begins, in any version. */
+	/**
+	 * Returns the lifecycle bean that stops when a shutdown begins. This works with both
+	 * library versions.
+	 */
 	Lifecycle lifecycle() {
 		return (Lifecycle) this.context.getBean(this.version.load(ExclusiveWork.class));
 	}
@@ -88,7 +91,7 @@ final class ContractApplication implements AutoCloseable {
 		this.context.getBean(ExclusiveWorkSwitch.class).setAllowed(true);
 	}
 
-	/** Returns transactions on the application's data source. */
+	/** Returns a helper that runs JDBC transactions on the application's data source. */
 	TestTransactions jdbc() {
 		return jdbc("jdbc", this.dataSource);
 	}
@@ -102,7 +105,8 @@ final class ContractApplication implements AutoCloseable {
 	}
 
 	/**
-	 * Initializes a new transaction manager as a bean, which installs the fencing check.
+	 * Initializes a new transaction manager as a bean. That makes the manager verify the
+	 * lock before each commit.
 	 */
 	private TestTransactions manage(String name, AbstractPlatformTransactionManager manager) {
 		this.context.getAutowireCapableBeanFactory().initializeBean(manager, name);
@@ -110,8 +114,8 @@ final class ContractApplication implements AutoCloseable {
 	}
 
 	/**
-	 * Runs a job on this thread. Retries, because a call is skipped while a renewal is
-	 * late.
+	 * Runs a job on this thread. The call is retried, because it is skipped whenever the
+	 * lease renewal is late.
 	 */
 	void run(String lockName, Consumer<Lease> job) {
 		DatabaseContract.eventually().until(() -> work().run(lockName, job));
@@ -144,8 +148,8 @@ final class ContractApplication implements AutoCloseable {
 	}
 
 	/**
-	 * Waits until the end of the last run is stored, possibly by a heartbeat, and returns
-	 * the run.
+	 * Waits until the end of the last run has been stored, and returns the run. The end
+	 * may be stored in the background.
 	 */
 	JobRun awaitEnd(String lockName) {
 		return DatabaseContract.eventually().until(() -> lastRun(lockName), (run) -> run.end() != null);

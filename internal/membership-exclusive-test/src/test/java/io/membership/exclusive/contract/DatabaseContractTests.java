@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Runs the contracts on each database. A server that is not installed is skipped.
+ * Runs the contract tests for exclusive jobs on each supported database. A database that
+ * is not installed is skipped.
  */
 class DatabaseContractTests {
 
@@ -53,7 +54,10 @@ class DatabaseContractTests {
 
 	}
 
-	/** MySQL cannot limit the idle time of a transaction. */
+	/**
+	 * Omits the commit timeout tests, because MySQL cannot limit the idle time of a
+	 * transaction.
+	 */
 	@Nested
 	@Tag("slow")
 	class OnMySql extends OnServer {

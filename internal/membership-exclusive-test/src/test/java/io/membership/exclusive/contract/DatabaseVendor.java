@@ -36,7 +36,8 @@ enum DatabaseVendor {
 
 	/**
 	 * Returns the class path location of a schema script.
-	 * @param part {@code runs-} for the run history, or an empty string for the locks
+	 * @param part {@code runs-} for the tables that record runs, or an empty string for
+	 * the lock tables
 	 */
 	String script(String part) {
 		return "io/membership/spring/boot/autoconfigure/exclusive/schema-" + part + this.platform + ".sql";

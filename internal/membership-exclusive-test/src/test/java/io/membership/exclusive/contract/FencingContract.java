@@ -30,7 +30,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Verifies which transactions in the lock's database commit before and after a takeover.
+ * Verifies fencing: a job can commit while its instance holds the lock, and cannot commit
+ * after another instance has taken the lock over. The transactions run in the database
+ * that stores the lock.
  */
 abstract class FencingContract extends DatabaseContract {
 
@@ -92,7 +94,10 @@ abstract class FencingContract extends DatabaseContract {
 			.containsExactly("interrupted", "lease-lost", false);
 	}
 
-	/** The first commit also marks the run, so its check uses a different statement. */
+	/**
+	 * Tests two commits, because they verify the lock with different SQL: the first
+	 * commit also marks the run as committed.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "JDBC, READ_COMMITTED", "JDBC, REPEATABLE_READ", "JPA, READ_COMMITTED", "JPA, REPEATABLE_READ",
 			"SECOND_POOL, READ_COMMITTED", "SECOND_POOL, REPEATABLE_READ" })

@@ -17,7 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Verifies that an application with Flyway can add the run history as a second migration.
+ * Verifies that an application that created the lock tables with Flyway can add the
+ * tables for recorded runs as a second migration.
  */
 abstract class FlywayContract extends DatabaseContract {
 
@@ -31,7 +32,8 @@ abstract class FlywayContract extends DatabaseContract {
 		migrate(own, migrations, "V1__locks.sql",
 				new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader));
 		assertThat(runAndList(own)).isEmpty();
-		// Flyway also validates the checksum of the first script
+		// Replace the first migration with the current script. Flyway fails if its
+		// checksum has changed.
 		Files.write(migrations.resolve("V1__locks.sql"),
 				new ClassPathResource(this.vendor.script("")).getContentAsByteArray());
 		migrate(own, migrations, "V2__runs.sql", new ClassPathResource(this.vendor.script("runs-")));

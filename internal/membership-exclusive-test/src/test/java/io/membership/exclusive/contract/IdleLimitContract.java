@@ -24,12 +24,16 @@ abstract class IdleLimitContract extends DatabaseContract {
 
 	IdleLimitContract(TestDatabaseFactory databases) {
 		super(databases);
-		// The session's own timeout must be restored, not the server's default
+		// Give each connection a non-default timeout, to verify that this value is
+		// restored rather than the server's default
 		this.instance.pool.setConnectionInitSql((this.vendor == DatabaseVendor.POSTGRESQL)
 				? "SET idle_in_transaction_session_timeout = '777s'" : "SET idle_transaction_timeout = 777");
 	}
 
-	/** The takeover waits for the row lock until the database closes the connection. */
+	/**
+	 * The paused transaction has locked the lock's row, so the takeover waits until the
+	 * database closes the idle connection.
+	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void holderThatPausesAfterTheCheckCommitsNothingAndDoesNotBlockATakeover(boolean usesJpa) {
@@ -61,7 +65,8 @@ abstract class IdleLimitContract extends DatabaseContract {
 		run((lease) -> {
 			for (Runnable commit : List.<Runnable>of(transactions::write,
 					() -> transactions.writeAnd(this::takeOver))) {
-				// One of Hibernate's modes can neither commit nor roll back without JTA
+				// Ignore failures, because one of Hibernate's connection handling modes
+				// can neither commit nor roll back without JTA
 				Throwable unused = catchThrowable(commit::run);
 			}
 			assertThat(lease.isValid()).isFalse();

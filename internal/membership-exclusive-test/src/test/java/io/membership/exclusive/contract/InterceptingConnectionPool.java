@@ -35,7 +35,10 @@ final class InterceptingConnectionPool extends HikariDataSource {
 		this.observer = next;
 	}
 
-	/** Runs an action before each fencing check that the current thread makes. */
+	/**
+	 * Runs an action before each statement with which the current thread verifies a lock
+	 * before a commit.
+	 */
 	void beforeCheck(Runnable action) {
 		Thread thread = Thread.currentThread();
 		beforeStatement((sql) -> {
@@ -45,7 +48,10 @@ final class InterceptingConnectionPool extends HikariDataSource {
 		});
 	}
 
-	/** Returns how many statements the fencing checks of an action need. */
+	/**
+	 * Runs an action, and returns how many statements it executed to verify a lock before
+	 * a commit.
+	 */
 	int countChecks(Runnable action) {
 		AtomicInteger count = new AtomicInteger();
 		beforeCheck(count::incrementAndGet);
@@ -75,7 +81,8 @@ final class InterceptingConnectionPool extends HikariDataSource {
 
 	@Override
 	public Connection getConnection() throws SQLException {
-		// A running pool applies a change of its timeout only after a delay
+		// Pass a short timeout directly, because a running pool applies a changed timeout
+		// setting only after a delay
 		ProxyFactory observed = new ProxyFactory(
 				this.isExhausted ? ((HikariPool) getHikariPoolMXBean()).getConnection(10) : super.getConnection());
 		observed.addAdvice((MethodInterceptor) (call) -> {

@@ -20,7 +20,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * Verifies that the fencing check does not change the behavior of a JPA transaction.
+ * Verifies that checking the job's lock before a commit does not change the behavior of a
+ * JPA transaction.
  */
 abstract class JpaContract extends DatabaseContract {
 
@@ -75,7 +76,8 @@ abstract class JpaContract extends DatabaseContract {
 	}
 
 	/**
-	 * The excluded mode has no transaction that spans statements, unless JTA provides it.
+	 * Skips the mode that releases the connection after each statement. Without JTA, that
+	 * mode cannot keep a transaction open across statements.
 	 */
 	@ParameterizedTest
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DELAYED_ACQUISITION_AND_RELEASE_AFTER_STATEMENT")

@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
- * The version of the library that an {@link ContractApplication} runs.
+ * The version of this library that a {@link ContractApplication} runs.
  */
 enum LibraryVersion {
 
-	/** The release without a run history, from the directory {@code compatibility}. */
+	/**
+	 * An older release of this library, which does not record runs. Its jars are in the
+	 * directory {@code compatibility}.
+	 */
 	RELEASED(
 			new URLClassLoader(
 					new URL[] { jar("membership-core"), jar("membership-spring-boot-autoconfigure"),
@@ -24,7 +27,7 @@ enum LibraryVersion {
 
 	CURRENT(LibraryVersion.class.getClassLoader());
 
-	@SuppressWarnings("ImmutableEnumChecker") // Loading a class does not change a version
+	@SuppressWarnings("ImmutableEnumChecker") // The class loader only caches classes
 	final ClassLoader loader;
 
 	LibraryVersion(ClassLoader loader) {
@@ -50,8 +53,9 @@ enum LibraryVersion {
 	}
 
 	/**
-	 * Hides this project's classes and exposes the rest, so that both versions share
-	 * Spring and the JDBC drivers.
+	 * A parent class loader that provides only third-party classes. Both library versions
+	 * thus share Spring and the JDBC drivers, but load their own {@code io.membership}
+	 * classes.
 	 */
 	private static final class LibrariesOnly extends ClassLoader {
 

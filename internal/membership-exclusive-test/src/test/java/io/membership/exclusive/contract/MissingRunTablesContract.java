@@ -23,8 +23,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * Verifies that an application with only the lock tables behaves like the release that
- * had no run history. The tests also run against that release, to confirm the expected
+ * Verifies an application that has the lock tables, but not the optional tables that
+ * record runs. It must behave like the older release of this library, which did not have
+ * those tables. The tests also run against that older release, to confirm the expected
  * behavior.
  */
 @ExtendWith(OutputCaptureExtension.class)
@@ -122,7 +123,10 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 		assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isEqualTo(missed.toInstant().toEpochMilli());
 	}
 
-	/** Creates the released tables, and returns a factory for unstarted applications. */
+	/**
+	 * Creates the tables of the older release, and returns a factory for applications
+	 * that are not started yet.
+	 */
 	private Supplier<ContractApplication> applications(Setup setup, TestDatabase own) {
 		own.execute(new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader));
 		if (setup == Setup.UNREADABLE_TABLES) {
@@ -131,7 +135,8 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 		if (setup == Setup.NO_CREATE_PRIVILEGE || setup == Setup.UNREADABLE_TABLES) {
 			String url = own.urlOfRestrictedUser(TABLES);
 			if (setup == Setup.UNREADABLE_TABLES && this.vendor == DatabaseVendor.POSTGRESQL) {
-				// The script then succeeds, because it finds nothing to create
+				// Allow CREATE, so that the schema script succeeds without effect
+				// although the existing tables are unreadable
 				own.jdbc.execute("GRANT CREATE ON SCHEMA public TO PUBLIC");
 			}
 			return () -> newInstance(LibraryVersion.CURRENT, url);
@@ -143,7 +148,7 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 
 	enum Setup {
 
-		/** The released version, with {@code initialize-schema=never}. */
+		/** The older release of this library, with {@code initialize-schema=never}. */
 		RELEASED,
 
 		INITIALIZE_SCHEMA_NEVER,

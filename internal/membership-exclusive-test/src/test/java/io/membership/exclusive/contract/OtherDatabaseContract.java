@@ -29,8 +29,9 @@ import org.springframework.transaction.annotation.Isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that transactions without access to the lock tables are checked before they
- * commit.
+ * Verifies transactions in a database or schema that does not contain the lock tables,
+ * such as that of one tenant in a multi-tenant application. The job's lock must still be
+ * checked before they commit.
  */
 @ExtendWith(OutputCaptureExtension.class)
 abstract class OtherDatabaseContract extends DatabaseContract {
@@ -123,7 +124,8 @@ abstract class OtherDatabaseContract extends DatabaseContract {
 	void tenantDatabaseCommitsAndTheDefaultTargetIsStillFenced(boolean tenantHasTables) {
 		TestDatabase tenant = newDatabase();
 		if (tenantHasTables) {
-			// The tenant's row has the same name and epoch, and another session
+			// Create a decoy in the tenant's database: a row for the same lock that
+			// differs only in the process that holds it
 			newInstance(tenant).start().run(this.lockName, (lease) -> assertThat(lease.epoch()).isOne());
 		}
 		TestDatabase locks = newDatabase();
@@ -140,7 +142,10 @@ abstract class OtherDatabaseContract extends DatabaseContract {
 		assertThat(tenant.lines()).isOne();
 	}
 
-	/** With autosave, PostgreSQL's driver manages savepoints of its own. */
+	/**
+	 * Also tests the PostgreSQL driver's {@code autosave} option, whose savepoints could
+	 * interfere with those of the lock check.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "", "&autosave=always" })
 	void tenantSchemaCommitsAndTheDefaultSchemaIsStillFenced(String urlOptions) {

@@ -24,7 +24,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Verifies what the database records about runs, and when it refuses to record a start.
+ * Verifies what the database records about the runs of exclusive jobs, and when it
+ * refuses to record the start of a run.
  */
 abstract class RunHistoryContract extends DatabaseContract {
 
@@ -145,7 +146,8 @@ abstract class RunHistoryContract extends DatabaseContract {
 		application.run(this.lockName, this::idle);
 		List<String> statements = new CopyOnWriteArrayList<>();
 		application.pool.beforeStatement((sql) -> {
-			// Only the two heartbeat statements use this table
+			// Ignore the background lease renewal. Only its two statements use this
+			// table.
 			if (!sql.contains("MEMBERSHIP_SESSION")) {
 				statements.add(sql);
 			}
@@ -171,7 +173,10 @@ abstract class RunHistoryContract extends DatabaseContract {
 		assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isZero();
 	}
 
-	/** A start inserts a row, or overwrites the oldest one of a full history. */
+	/**
+	 * Tests both ways to store the start of a run: inserting a row, and overwriting the
+	 * oldest row once the history is full.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "EPOCH = EPOCH + 1, 1", "EPOCH = EPOCH + 1, " + HISTORY_SIZE, "SESSION_ID = 1, 1",
 			"SESSION_ID = 1, " + HISTORY_SIZE })
@@ -190,15 +195,17 @@ abstract class RunHistoryContract extends DatabaseContract {
 	}
 
 	/**
-	 * Takes the lock over just before the start is stored, so that only the database can
-	 * detect it.
+	 * Takes the lock over just before the start of a run is stored. The application has
+	 * not noticed the takeover at that point, so the SQL statement itself must refuse the
+	 * start.
 	 */
 	private void assertStartIsRefused(int earlierRuns, Runnable takeover) {
 		for (int i = 0; i < earlierRuns; i++) {
 			run(this::idle);
 		}
 		List<JobRun> before = this.instance.work().runs(this.lockName);
-		// A failed start would have ended the epoch and been retried unnoticed
+		// Check that the lock was acquired only once. A failure in the runs above would
+		// have been hidden by reacquiring the lock and retrying.
 		assertThat(before).extracting(JobRun::epoch).containsOnly(1L);
 		AtomicBoolean hasTried = new AtomicBoolean();
 		this.instance.pool.beforeStatement((sql) -> {

@@ -17,7 +17,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  */
 final class ScheduledJobs {
 
-	/** The name of the lock of each job. */
+	/** The name of the lock that all these jobs use. */
 	static final String LOCK = "payouts";
 
 	private ScheduledJobs() {

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that lock statements do not make unrelated {@code SERIALIZABLE} jobs conflict.
- * Each job only inserts a row, so any conflict would come from those statements.
+ * Verifies that this library's own SQL does not cause serialization conflicts between
+ * unrelated {@code SERIALIZABLE} jobs. Each job only inserts a row, so any conflict would
+ * come from the library's SQL.
  */
 abstract class SerializableContract extends DatabaseContract {
 
@@ -28,12 +29,12 @@ abstract class SerializableContract extends DatabaseContract {
 			.forEach((lock) -> this.instance.run(lock, (lease) -> this.instance.jdbc().write()));
 		this.database.jdbc.update("DELETE FROM line");
 		if (this.vendor == DatabaseVendor.POSTGRESQL) {
-			// With statistics, PostgreSQL scans the small tables and locks them as a
-			// whole
+			// Once it has statistics, PostgreSQL reads small tables with full scans,
+			// which makes conflicts more likely
 			this.database.jdbc.execute("ANALYZE");
 		}
-		// All jobs wait for a failover before their checks, and for another one after
-		// them
+		// Each transaction waits twice: before it verifies its lock, and afterward. At
+		// both points, the unrelated lock fails over.
 		Phaser together = new Phaser(locks.size()) {
 			@Override
 			protected boolean onAdvance(int phase, int parties) {

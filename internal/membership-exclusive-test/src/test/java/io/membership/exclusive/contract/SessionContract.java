@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies sessions on a database server, which has its own clock and time zone.
+ * Verifies lock acquisition and lease renewal on a database server, which has its own
+ * clock and time zone.
  */
 abstract class SessionContract extends DatabaseContract {
 

@@ -55,7 +55,8 @@ final class TestDatabase implements AutoCloseable {
 		String user = "user_" + this.name;
 		this.jdbc.execute(this.vendor.createUser.formatted(user));
 		if (this.vendor == DatabaseVendor.POSTGRESQL) {
-			// This is the default from PostgreSQL 15 on
+			// Older servers allow everyone to create tables. Apply the stricter default
+			// of PostgreSQL 15.
 			this.jdbc.execute("REVOKE CREATE ON SCHEMA public FROM PUBLIC");
 		}
 		for (String table : tables) {
@@ -77,7 +78,10 @@ final class TestDatabase implements AutoCloseable {
 		assertThat(this.jdbc.update("UPDATE MEMBERSHIP_WORK SET " + assignments + " WHERE NAME = ?", lockName)).isOne();
 	}
 
-	/** Whether a takeover would have to wait for a transaction. */
+	/**
+	 * Returns whether a transaction has locked the lock's row, so that a takeover would
+	 * have to wait.
+	 */
 	boolean isLocked(String lockName) {
 		return this.jdbc.queryForList("SELECT 1 FROM MEMBERSHIP_WORK WHERE NAME = ? FOR UPDATE SKIP LOCKED", lockName)
 			.isEmpty();

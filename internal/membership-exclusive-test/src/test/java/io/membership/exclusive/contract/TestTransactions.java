@@ -30,7 +30,9 @@ final class TestTransactions {
 		this.template = new TransactionTemplate(manager);
 	}
 
-	/** Returns transactions of the same manager that have another propagation. */
+	/**
+	 * Returns a helper for the same transaction manager that uses another propagation.
+	 */
 	TestTransactions with(Propagation propagation) {
 		TestTransactions other = new TestTransactions(this.manager);
 		other.template.setPropagationBehavior(propagation.value());
@@ -46,12 +48,12 @@ final class TestTransactions {
 		this.template.executeWithoutResult((status) -> action.run());
 	}
 
-	/** Commits one line. */
+	/** Inserts one row and commits. */
 	void write() {
 		execute(this::insert);
 	}
 
-	/** Inserts a line. With JPA, the statement is sent only at the flush. */
+	/** Inserts a row. With JPA, the statement is sent only at the flush. */
 	private void insert() {
 		if (this.manager instanceof JdbcTransactionManager jdbc) {
 			new JdbcTemplate(Objects.requireNonNull(jdbc.getDataSource())).update("INSERT INTO line VALUES (1)");
@@ -61,7 +63,7 @@ final class TestTransactions {
 		}
 	}
 
-	/** Writes a line, runs an action in the same transaction, and commits. */
+	/** Inserts a row, runs an action in the same transaction, and commits. */
 	void writeAnd(Runnable beforeCheck) {
 		execute(() -> {
 			insert();
@@ -69,14 +71,17 @@ final class TestTransactions {
 		});
 	}
 
-	/** Commits one line, and runs an action between the fencing check and the commit. */
+	/**
+	 * Inserts a row and commits. The action runs after the job's lock has been verified,
+	 * just before the commit.
+	 */
 	void writeAndAfterCheck(Runnable action) {
 		afterCheck(action, this::write);
 	}
 
 	/**
-	 * Runs the given transactions, and executes an action after the fencing check of
-	 * each.
+	 * Runs the given transactions. In each one, the action runs after the job's lock has
+	 * been verified, just before the commit.
 	 */
 	void afterCheck(Runnable action, Runnable transactions) {
 		TransactionExecutionListener listener = new TransactionExecutionListener() {

@@ -25,8 +25,8 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that setups in which fencing would not work fail startup or cause a warning. H2
- * simulates the other databases.
+ * Tests setups in which a job could still commit after losing its lock. They must fail
+ * startup or cause a warning. H2 simulates the other databases.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class UnfencedSetupTests extends DatabaseContract {
@@ -51,7 +51,8 @@ class UnfencedSetupTests extends DatabaseContract {
 	}
 
 	/**
-	 * A database that passes this check fails startup later, because it has no tables.
+	 * Startup fails in every case. With supported replication settings, it fails at a
+	 * later step, because the tables are missing.
 	 */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """

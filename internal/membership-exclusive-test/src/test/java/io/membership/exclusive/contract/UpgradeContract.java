@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Verifies that the release without a run history and the current version can share
- * tables and jobs.
+ * Verifies that the current version of this library can share tables and jobs with an
+ * older release, which does not record runs.
  */
 abstract class UpgradeContract extends DatabaseContract {
 
@@ -131,7 +131,8 @@ abstract class UpgradeContract extends DatabaseContract {
 				}
 			}).start();
 			if (previous != null) {
-				// Both schedulers call the job for some trigger times
+				// Keep both versions running for two more runs, so that their schedulers
+				// compete for the job
 				int count = commits.size();
 				eventually().until(() -> commits.size() >= count + 2);
 				previous.close();

@@ -6,8 +6,9 @@ import java.util.Objects;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The table into which the jobs commit their steps. It has no unique key, so that a step
- * that is committed twice appears twice.
+ * The table into which the test jobs insert one row for each step, which is one
+ * transaction of a job. The table has no unique key, so a step that is committed twice
+ * appears twice.
  */
 final class CommittedStepTable {
 
@@ -17,7 +18,10 @@ final class CommittedStepTable {
 		this.jdbc = jdbc;
 	}
 
-	/** Returns the name under which a cluster's ShedLock job writes its steps. */
+	/**
+	 * Returns the lock name under which the ShedLock comparison job of a cluster writes
+	 * its steps.
+	 */
 	static String shedLock(String team) {
 		return "shedlock-" + team;
 	}
@@ -28,7 +32,10 @@ final class CommittedStepTable {
 				run.attempt(), step.number(), step.time().began(), step.time().ended());
 	}
 
-	/** Returns how many steps are committed for the trigger time of a run. */
+	/**
+	 * Returns how many steps have been committed by all attempts that have the same
+	 * scheduled time as the given run.
+	 */
 	static int countSteps(JdbcTemplate jdbc, String lock, RunId run) {
 		return Objects
 			.requireNonNull(jdbc.queryForObject("SELECT COUNT(*) FROM ledger WHERE lock_name = ? AND trigger_time = ?",

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Reads the order of takeovers and committed steps from PostgreSQL's write-ahead log or
- * MariaDB's binary log.
+ * Reads PostgreSQL's write-ahead log or MariaDB's binary log, to find the true order of
+ * lock takeovers and job commits. A step is one transaction of a test job.
  */
 final class DatabaseLogReader {
 
@@ -45,7 +45,9 @@ final class DatabaseLogReader {
 					+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
 						Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
 						if (found.find()) {
-							// MariaDB logs the statement, which names the previous epoch
+							// The epoch counts the acquisitions of a lock. MariaDB logs
+							// the UPDATE statement, whose WHERE clause has the value
+							// before the increment.
 							long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
 							epochs.merge(found.group(1), epoch, Math::max);
 						}
@@ -61,8 +63,8 @@ final class DatabaseLogReader {
 	/**
 	 * One committed step.
 	 *
-	 * @param epoch the epoch of the run that committed it
-	 * @param currentEpoch the latest epoch that had begun before the commit
+	 * @param epoch the lock's acquisition counter when the committing run began
+	 * @param currentEpoch the lock's acquisition counter at the time of the commit
 	 */
 	record Commit(long epoch, long currentEpoch) {
 	}

@@ -20,8 +20,9 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.Assert;
 
 /**
- * Injects random faults into processes that run exclusive jobs, and checks the results.
- * {@code .ci/exclusive} starts this class in its own namespaces, and lists the options.
+ * The main class of the fault injection test. It injects random faults into processes
+ * that run exclusive jobs, and checks the results. The script {@code .ci/exclusive}
+ * starts it in separate Linux namespaces, and documents the options.
  */
 public final class ExclusiveFaultRun {
 
@@ -68,7 +69,8 @@ public final class ExclusiveFaultRun {
 			CompletableFuture<Void> all = CompletableFuture.allOf(teams.stream()
 				.map((team) -> CompletableFuture.runAsync(() -> exercise(team), (task) -> new Thread(task).start()))
 				.toArray(CompletableFuture<?>[]::new));
-			// The evidence is also needed if a team did not recover
+			// Print the report even if a cluster did not recover. Its failure is rethrown
+			// afterward.
 			all.exceptionally((failure) -> null).join();
 			boolean hasViolations = report(teams, log.read());
 			all.join();

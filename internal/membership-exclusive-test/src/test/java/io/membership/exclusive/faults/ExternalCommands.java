@@ -22,7 +22,7 @@ final class ExternalCommands {
 				.onExit()
 				.join()
 				.exitValue();
-			Assert.state(status == 0, () -> "Failed: " + List.of(command));
+			Assert.state(status == 0, () -> "The command " + List.of(command) + " failed with exit status " + status);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 import io.membership.exclusive.faults.CommittedStepTable.Step;
 
 /**
- * Prints, for each kind of fault, how long the frequent job did not run, compared with
- * the same job under ShedLock.
+ * Prints, for each kind of fault, how long a job that normally runs several times per
+ * second did not run. The report compares {@code @Exclusive} with ShedLock.
  */
 final class FailoverGapReport {
 

@@ -9,13 +9,17 @@ import io.membership.exclusive.faults.FaultBreakpoint.Place;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults that are injected into a process, with their frequency in percent.
+ * The faults that the test injects into a process that runs exclusive jobs. The number of
+ * each constant is its probability in percent.
  */
 enum Fault {
 
 	KILL(6, null), KILL_IN_RUN(3, Place.RUN), KILL_IN_COMMIT(2, Place.COMMIT),
 
-	/** The process that repeats the interrupted run crashes too. */
+	/**
+	 * Kills the process during a run, and then also crashes the process that repeats the
+	 * run.
+	 */
 	KILL_IN_RUN_AND_RETRY(2, Place.RUN),
 
 	GRACEFUL_STOP(4, null), GRACEFUL_STOP_IN_RUN(3, Place.RUN),
@@ -23,15 +27,15 @@ enum Fault {
 	SIGSTOP(8, null), SIGSTOP_IN_RUN(8, Place.RUN), SIGSTOP_IN_COMMIT(9, Place.COMMIT),
 
 	/**
-	 * The process is paused, its idle TCP connections for crash detection are aborted,
-	 * and a firewall rejects its port. It is therefore replaced, and resumes soon
-	 * afterward.
+	 * Makes a live process look crashed. The process is paused, its TCP connections to
+	 * other members are aborted, and a firewall rejects packets to its port. Another
+	 * process takes over its lock, and the paused process then resumes.
 	 */
 	SEEMS_DEAD_IN_RUN(7, Place.RUN), SEEMS_DEAD_IN_COMMIT(7, Place.COMMIT),
 
 	/**
-	 * The same apparent crash between two steps of the loop job, which then finds its
-	 * lease invalid.
+	 * Makes a live process look crashed between two transactions of a job. The job checks
+	 * its lease before each transaction, so it should stop when the process resumes.
 	 */
 	SEEMS_DEAD_BETWEEN_STEPS(3, Place.BETWEEN_STEPS),
 
@@ -45,7 +49,10 @@ enum Fault {
 
 	private final int weight;
 
-	/** Where the fault hits a run, or {@code null} for any moment. */
+	/**
+	 * The point in a job's run at which the fault is injected, or {@code null} for a
+	 * random moment.
+	 */
 	final @Nullable Place place;
 
 	Fault(int weight, @Nullable Place place) {
@@ -62,7 +69,8 @@ enum Fault {
 	}
 
 	private boolean matches(String pattern) {
-		// MESH_CUT is the earlier name, which existing command lines use
+		// Also accept MESH_CUT, the former name of CLUSTER_CUT, so that existing command
+		// lines keep working
 		return name().matches(pattern) || (this == CLUSTER_CUT && "MESH_CUT".matches(pattern));
 	}
 

@@ -1,12 +1,12 @@
 package io.membership.exclusive.faults;
 
 /**
- * A point in a job at which a worker reports and delays its next run, so that a fault can
- * be injected exactly there.
+ * A point in a job at which a worker process notifies the test and pauses briefly, so
+ * that a fault can be injected exactly there.
  *
  * @param job the job
- * @param step the number of the step, starting at 0
- * @param place the place within that step
+ * @param step the number of the transaction within the job's run, starting at 0
+ * @param place the place relative to that transaction
  */
 record FaultBreakpoint(WorkerJobType job, int step, Place place) {
 
@@ -22,13 +22,16 @@ record FaultBreakpoint(WorkerJobType job, int step, Place place) {
 
 	enum Place {
 
-		/** Before the loop checks the lease, outside a transaction. */
+		/**
+		 * Before the transaction begins, and before the job checks whether its lease is
+		 * valid.
+		 */
 		BETWEEN_STEPS,
 
-		/** In the open transaction, before the fencing check. */
+		/** Inside the transaction, before the job's lock is verified. */
 		RUN,
 
-		/** Between the fencing check and the commit. */
+		/** After the job's lock has been verified, just before the commit. */
 		COMMIT
 
 	}

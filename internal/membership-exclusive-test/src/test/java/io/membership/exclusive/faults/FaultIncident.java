@@ -7,12 +7,13 @@ import io.membership.exclusive.faults.CommittedStepTable.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault, restart or start, lasting until the cluster has recovered.
+ * One disruption of a test cluster: an injected fault, a rolling restart or the start of
+ * a process. It lasts until the cluster has recovered.
  *
- * @param kind the label of its row in the {@link FailoverGapReport}
+ * @param kind the label of the incident's row in the {@link FailoverGapReport}
  * @param fault the injected fault, or {@code null} for a restart or start
- * @param time when it happened
- * @param exceptions how many runs threw an exception during it
+ * @param time when the incident happened
+ * @param exceptions how many runs threw an exception during the incident
  */
 record FaultIncident(String kind, @Nullable Fault fault, TimeInterval time, long exceptions) {
 
@@ -20,7 +21,10 @@ record FaultIncident(String kind, @Nullable Fault fault, TimeInterval time, long
 
 	static final String START = "(start)";
 
-	/** The kind of a fault that was not aimed at the frequent job or its holder. */
+	/**
+	 * The label for faults that were not aimed at the job whose downtime is measured, or
+	 * at the process that runs that job.
+	 */
 	static final String ELSEWHERE = "(at another job or process)";
 
 	boolean isRollingRestart() {
@@ -32,8 +36,9 @@ record FaultIncident(String kind, @Nullable Fault fault, TimeInterval time, long
 	}
 
 	/**
-	 * Returns the longest time between the ends of two steps, in milliseconds. A gap that
-	 * began more than a second before this incident belongs to an earlier one.
+	 * Returns the longest time between two consecutive commits of a job during this
+	 * incident, in milliseconds. A gap that began more than a second before this incident
+	 * is attributed to an earlier incident.
 	 */
 	long gap(List<Step> steps) {
 		return during(steps).mapToLong((i) -> end(steps, i) - end(steps, i - 1)).max().orElse(0);

@@ -16,8 +16,9 @@ import io.membership.exclusive.faults.JobEvidence.Run;
 import io.membership.exclusive.faults.JobEvidence.Trigger;
 
 /**
- * Applies each {@link GuaranteeCheck} to the evidence from all clusters. It prints the
- * violations, and counts that show which cases the faults have covered.
+ * The final report of the fault injection test. It applies each {@link GuaranteeCheck} to
+ * the data from all clusters and prints the violations. It also prints statistics that
+ * show which situations the faults have produced.
  */
 final class FaultRunReport {
 
@@ -31,7 +32,10 @@ final class FaultRunReport {
 
 	private final Map<GuaranteeCheck, List<String>> violations = new EnumMap<>(GuaranteeCheck.class);
 
-	/** Checks a history, and saves its runs in the working directory for a diagnosis. */
+	/**
+	 * Checks the data that was collected about one job. Also saves the job's runs to a
+	 * file in the working directory, for diagnosis.
+	 */
 	void add(String lock, JobEvidence history) throws IOException {
 		Files.write(Path.of(lock + ".runs"), history.runs().stream().map(Run::toString).toList());
 		count(history);

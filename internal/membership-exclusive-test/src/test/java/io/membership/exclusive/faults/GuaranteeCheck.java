@@ -19,9 +19,12 @@ import io.membership.exclusive.faults.JobEvidence.Trigger;
 import io.membership.exclusive.faults.RunHistoryReader.Row;
 
 /**
- * The guarantees that the fault injection test checks, each named after its violation. No
- * check limits how long a takeover may take, so an overloaded machine cannot fail a
- * check.
+ * The guarantees of exclusive jobs that the fault injection test checks. Each constant is
+ * named after the violation, and its comment states the guarantee. No check limits how
+ * long a takeover may take, so an overloaded machine cannot fail a check.
+ * <p>
+ * A step is one transaction of a job. A trigger time is the time for which a run was
+ * scheduled. The holder is the process that holds the job's lock.
  */
 enum GuaranteeCheck {
 
@@ -38,8 +41,8 @@ enum GuaranteeCheck {
 	},
 
 	/**
-	 * The database's log contains every committed step, and none after a newer epoch
-	 * began.
+	 * The database's transaction log contains every committed step, and no step was
+	 * committed after another process had taken the lock.
 	 */
 	LATE_COMMIT {
 		@Override
@@ -51,7 +54,10 @@ enum GuaranteeCheck {
 		}
 	},
 
-	/** Each invocation and each step belongs to a recorded run, which is invoked once. */
+	/**
+	 * Each call of a job method and each step belongs to a recorded run. The method is
+	 * called exactly once per run.
+	 */
 	UNRECORDED_RUN {
 		@Override
 		Stream<?> violations(JobEvidence history) {
@@ -92,7 +98,10 @@ enum GuaranteeCheck {
 		}
 	},
 
-	/** A completed trigger time has all its steps, and no step is committed twice. */
+	/**
+	 * If a job has completed for a trigger time, all its steps are committed. No step is
+	 * committed twice.
+	 */
 	LOST_OR_DOUBLE_STEP {
 		@Override
 		Stream<?> violations(JobEvidence history) {
@@ -127,8 +136,8 @@ enum GuaranteeCheck {
 	},
 
 	/**
-	 * A run is either the first for a later trigger time, or the next attempt after an
-	 * interrupted run that is safe to repeat.
+	 * A run is repeated only if it was interrupted and is safe to repeat. Every other run
+	 * is the first attempt for a later trigger time.
 	 */
 	UNSAFE_REPETITION {
 		@Override
@@ -146,7 +155,10 @@ enum GuaranteeCheck {
 		}
 	},
 
-	/** The retries are limited. Resuming after a shutdown does not count. */
+	/**
+	 * A run is not retried more often than allowed. Resuming after a shutdown does not
+	 * count as a retry.
+	 */
 	TOO_MANY_ATTEMPTS {
 		@Override
 		Stream<?> violations(JobEvidence history) {
@@ -164,8 +176,8 @@ enum GuaranteeCheck {
 		Stream<?> violations(JobEvidence history) {
 			return history.triggers().stream().filter((trigger) -> {
 				Run last = trigger.last();
-				// If the holder was declared dead, its successor may have decided before
-				// the holder recorded the stop
+				// If the holder was declared dead, the next holder may not have known
+				// that the run stopped cleanly, so it need not repeat the run
 				boolean isKnownStop = !last.wasDeclaredGone() && last.did(Event.STOPPED);
 				long retries = repeatedRuns(trigger).filter((run) -> !isKnownShutdown(run)).count();
 				return last.hasOutcome(RunHistoryReader.INTERRUPTED)
@@ -176,8 +188,8 @@ enum GuaranteeCheck {
 	},
 
 	/**
-	 * A cron job does not start before its trigger time, and a fixed delay passes after
-	 * the previous run on any instance.
+	 * A cron job does not start before its trigger time. A fixed-delay job waits for its
+	 * delay after the previous run, even if that run was on another instance.
 	 */
 	EARLY_START {
 		@Override
@@ -191,7 +203,10 @@ enum GuaranteeCheck {
 		}
 	},
 
-	/** A rolling restart makes no run throw, and each trigger time is completed. */
+	/**
+	 * During a rolling restart, no run throws an exception and the job completes for each
+	 * trigger time.
+	 */
 	UNFINISHED_IN_ROLLING_RESTART {
 		@Override
 		Stream<?> violations(JobEvidence history) {
@@ -208,7 +223,10 @@ enum GuaranteeCheck {
 		}
 	};
 
-	/** Allows for the error of an instance's estimate of the database's clock. */
+	/**
+	 * The tolerance for comparing times. Each instance only estimates the database's
+	 * clock.
+	 */
 	static final long CLOCK_TOLERANCE_MILLIS = 20;
 
 	/** Returns the evidence for each violation. */
@@ -263,8 +281,9 @@ enum GuaranteeCheck {
 	}
 
 	/**
-	 * Returns the end of a run as far as the next holder can know it. A holder that was
-	 * declared dead may have continued for longer, but could no longer commit.
+	 * Returns when a run ended from the next holder's point of view. If the run's process
+	 * was declared dead, that moment counts as the end, because the run could not commit
+	 * afterward.
 	 */
 	private static long knownEnd(Run run) {
 		long lastStep = run.steps().stream().mapToLong((step) -> step.time().ended()).max().orElse(0);

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Shows that each {@link GuaranteeCheck} detects its violation, and accepts the legal
- * histories that resemble it.
+ * Tests that each {@link GuaranteeCheck} detects its violation, and accepts similar
+ * sequences of runs that are valid.
  */
 class GuaranteeCheckTests {
 
@@ -245,7 +245,10 @@ class GuaranteeCheckTests {
 			.toList();
 	}
 
-	/** The evidence about one run. It is consistent until a test corrupts a field. */
+	/**
+	 * The test data for one run of a job. The data is valid until a test changes a field
+	 * to simulate a violation.
+	 */
 	private static final class Sample {
 
 		static final long DURATION = 100;

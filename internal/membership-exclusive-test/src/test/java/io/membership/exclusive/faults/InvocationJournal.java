@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The invocations of the job methods in one cluster. Workers report them through a pipe,
- * so the journal also includes runs that were killed or could not reach the database.
- * Thread-safe.
+ * Records the calls of the job methods in one test cluster. The worker processes report
+ * each call through a pipe, so the journal also includes runs that were killed or could
+ * not reach the database. Thread-safe.
  */
 final class InvocationJournal {
 

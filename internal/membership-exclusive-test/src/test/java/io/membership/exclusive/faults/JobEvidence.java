@@ -13,15 +13,16 @@ import io.membership.exclusive.faults.InvocationJournal.Event;
 import io.membership.exclusive.faults.RunHistoryReader.Row;
 
 /**
- * All evidence about one job in one cluster.
+ * All data that the fault injection test has collected about one job in one cluster. A
+ * step is one transaction of the job.
  *
  * @param job the job
- * @param rows the rows of the run history, ordered by start time
+ * @param rows the runs that the library has recorded, ordered by start time
  * @param steps the committed steps, ordered by start time
- * @param journal the invocations of the method
- * @param commits the steps according to the database's log
- * @param observed from the cluster's start until the end of its last fault; the end of
- * the test may have cut off a run for a later trigger time
+ * @param journal the calls of the job method, as reported by the worker processes
+ * @param commits the steps according to the database's transaction log
+ * @param observed the period to check, from the cluster's start until the end of its last
+ * fault. Later runs may have been cut off by the end of the test.
  * @param incidents the faults and restarts in the cluster
  */
 record JobEvidence(WorkerJobType job, List<Row> rows, List<Step> steps, List<Entry> journal, List<Commit> commits,
@@ -37,7 +38,10 @@ record JobEvidence(WorkerJobType job, List<Row> rows, List<Step> steps, List<Ent
 			.toList();
 	}
 
-	/** Returns the runs for each trigger time up to the end of the observation. */
+	/**
+	 * Returns the runs grouped by their scheduled time, up to the end of the observed
+	 * period.
+	 */
 	List<Trigger> triggers() {
 		Map<Long, List<Run>> attempts = new LinkedHashMap<>();
 		for (Run run : runs()) {
@@ -71,7 +75,10 @@ record JobEvidence(WorkerJobType job, List<Row> rows, List<Step> steps, List<Ent
 
 	}
 
-	/** A trigger time, with its runs in the order of their starts. */
+	/**
+	 * One scheduled time of the job, with all attempts to run it in the order of their
+	 * starts.
+	 */
 	record Trigger(long time, List<Run> attempts) {
 
 		Run first() {

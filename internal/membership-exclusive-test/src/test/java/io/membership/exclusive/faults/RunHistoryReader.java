@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Reads the run history that the library has recorded for one cluster.
+ * Reads the job runs that the library has recorded in the database for one test cluster.
  */
 final class RunHistoryReader {
 
@@ -36,9 +36,9 @@ final class RunHistoryReader {
 	}
 
 	/**
-	 * Installs a database trigger that records when a run gets the reason {@code
-	 * holder-gone}. The next holder acts on that state, but the former holder may
-	 * overwrite it afterward.
+	 * Installs a database trigger that logs when a run is marked as interrupted with the
+	 * reason {@code holder-gone}. The checks need that log, because the run's process may
+	 * still be alive and overwrite the mark with the real outcome.
 	 */
 	void auditTakeovers() {
 		execute("CREATE TABLE {}_GONE (JOB VARCHAR(255), SEQ BIGINT, ENDED BIGINT)");
@@ -55,7 +55,7 @@ final class RunHistoryReader {
 		}
 	}
 
-	/** Returns the URI of the holder of a job's lock, or an empty string. */
+	/** Returns the URI of the process that holds a job's lock, or an empty string. */
 	String holder(WorkerJobType job) {
 		return String.join("",
 				this.jdbc.queryForList(sql("SELECT URI FROM {}_SESSION JOIN {}_WORK ON ID = SESSION_ID WHERE NAME = ?"),
@@ -84,13 +84,14 @@ final class RunHistoryReader {
 	/**
 	 * One recorded run.
 	 *
-	 * @param id the run
-	 * @param missed the number of trigger times before this one that had no run
+	 * @param id identifies the run
+	 * @param missed how many scheduled times were missed before this run
 	 * @param committed whether the run is marked as having committed
 	 * @param time the recorded start and end; the end of an unfinished run is 0
 	 * @param outcome the outcome, or {@code null} for an unfinished run
 	 * @param reason the reason for the outcome
-	 * @param declaredGone when the holder was declared gone during this run, or 0
+	 * @param declaredGone when another process marked this run as interrupted because its
+	 * process seemed dead, or 0
 	 */
 	record Row(RunId id, int missed, boolean committed, TimeInterval time, @Nullable String outcome,
 			@Nullable String reason, long declaredGone) {

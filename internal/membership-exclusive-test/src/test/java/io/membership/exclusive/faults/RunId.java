@@ -1,11 +1,12 @@
 package io.membership.exclusive.faults;
 
 /**
- * Identifies a run of one job across all sources of evidence.
+ * Identifies one run of a job, so that the test can match the run's data from different
+ * sources.
  *
- * @param triggerTime the trigger time in milliseconds since 1970
+ * @param triggerTime the time for which the run was scheduled, in milliseconds since 1970
  * @param attempt the attempt for that time, starting at 1
- * @param epoch the epoch of the lock
+ * @param epoch how many times the job's lock had been acquired when the run began
  */
 record RunId(long triggerTime, int attempt, long epoch) {
 }

@@ -1,7 +1,8 @@
 package io.membership.exclusive.faults;
 
 /**
- * A span of time in epoch milliseconds. All processes share the clock of one machine.
+ * A span of time in milliseconds since 1970. Times from different processes are
+ * comparable, because all run on one machine.
  *
  * @param began the first moment
  * @param ended the last moment

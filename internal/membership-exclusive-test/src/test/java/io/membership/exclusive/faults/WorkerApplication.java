@@ -30,7 +30,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @ImportAutoConfiguration({ MembershipAutoConfiguration.class, MembershipExclusiveAutoConfiguration.class })
 public class WorkerApplication {
 
-	/** One thread for each scheduled method. */
+	/** The size of the scheduler's pool: one thread for each scheduled method. */
 	private static final int THREADS = WorkerJobType.values().length + 1;
 
 	public static void main(String[] args) throws Exception {

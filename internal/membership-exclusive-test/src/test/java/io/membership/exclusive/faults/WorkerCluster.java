@@ -21,12 +21,15 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.Assert;
 
 /**
- * A cluster of workers with its own locks and tables, into which one fault after another
- * is injected. Not thread-safe.
+ * A test cluster of worker processes with its own locks and tables. Faults are injected
+ * into it one after another. Not thread-safe.
  */
 final class WorkerCluster {
 
-	/** Half of the faults are aimed at the job whose gaps are measured. */
+	/**
+	 * The jobs at which faults are aimed. The frequent job is listed twice, because its
+	 * downtime is the one that is measured.
+	 */
 	private static final List<WorkerJobType> TARGETS = List.of(WorkerJobType.FREQUENT, WorkerJobType.FREQUENT,
 			WorkerJobType.LOOP, WorkerJobType.RESUMABLE);
 
@@ -114,7 +117,8 @@ final class WorkerCluster {
 			case PAIR_CUT -> filter("ip saddr " + pair + " ip daddr " + pair + " drop", wait);
 			case DATABASE_CUT, DATABASE_CUT_IN_RUN ->
 				filter("ip daddr " + victim.databaseHost + " drop; ip saddr " + victim.databaseHost + " drop", wait);
-			// The rule rejects what the database sends, so replies to commits are lost
+			// Reset the connections when the database replies, so that a commit can
+			// succeed although its reply is lost
 			case CONNECTIONS_RESET, CONNECTIONS_RESET_IN_COMMIT ->
 				filter("ip saddr " + victim.databaseHost + " tcp flags & rst == 0 reject with tcp reset",
 						() -> ExternalCommands.sleep(1000));
@@ -126,7 +130,7 @@ final class WorkerCluster {
 	}
 
 	private void killInRunAndRetry(WorkerProcess victim, WorkerJobType target) {
-		// A third process has to survive
+		// Crash the retry only if a third process remains to run the job afterward
 		if (this.workers.size() > 2) {
 			this.workers.stream().filter((worker) -> worker != victim).forEach((worker) -> worker.crashInRetry(target));
 		}
@@ -155,7 +159,10 @@ final class WorkerCluster {
 		}
 	}
 
-	/** Restarts the application context of each worker, during a run of the loop. */
+	/**
+	 * Restarts the application context of each worker in turn. A worker that holds the
+	 * lock of {@link WorkerJobType#LOOP} is restarted during a run of that job.
+	 */
 	void rollingRestart() {
 		observe(FaultIncident.ROLLING_RESTART, null, FaultIncident.ROLLING_RESTART, () -> {
 			for (WorkerProcess worker : this.workers) {
@@ -191,7 +198,10 @@ final class WorkerCluster {
 		awaitRun(WorkerJobType.FREQUENT, now + restMillis);
 	}
 
-	/** Waits until each job has committed a step for a trigger time after this call. */
+	/**
+	 * Waits until each job has committed a transaction in a run that was scheduled after
+	 * this call.
+	 */
 	void awaitAllJobs() {
 		long now = System.currentTimeMillis();
 		Stream.of(WorkerJobType.values()).forEach((job) -> awaitRun(job, now));
@@ -216,7 +226,7 @@ final class WorkerCluster {
 		return List.copyOf(this.incidents);
 	}
 
-	/** Collects the evidence about a job. The workers must have ended. */
+	/** Collects all data about a job for the checks. The workers must have ended. */
 	JobEvidence history(WorkerJobType job, Map<String, List<Commit>> commits) {
 		String lock = job.lock(this.name);
 		return new JobEvidence(job, this.runTable.rows(job), this.ledger.steps(lock, 0), this.journal.entries(job),

@@ -3,8 +3,8 @@ package io.membership.exclusive.faults;
 import java.util.Locale;
 
 /**
- * The exclusive jobs of a {@link WorkerApplication}. Each has its own lock, and commits
- * one transaction for each step.
+ * The exclusive jobs of a {@link WorkerApplication}. Each job has its own lock, and
+ * consists of a fixed number of transactions, called steps.
  */
 enum WorkerJobType {
 
@@ -13,12 +13,16 @@ enum WorkerJobType {
 	 */
 	FREQUENT(1, WorkerJobType.FREQUENT_DELAY),
 
-	/** A cron job whose loop stops when the lease is no longer valid. */
+	/**
+	 * A cron job that checks its lease before each step, and stops if the lease is no
+	 * longer valid.
+	 */
 	LOOP(4, WorkerJobType.LOOP_SECONDS * 1000),
 
 	/**
-	 * A resumable job that ignores the lease. Its fixed delay is longer than a takeover,
-	 * so a new holder could start it early.
+	 * A resumable job that never checks its lease. Its fixed delay is longer than a
+	 * takeover, so the test can detect a process that starts the job too early after
+	 * taking over.
 	 */
 	RESUMABLE(3, WorkerJobType.RESUMABLE_DELAY);
 
@@ -28,7 +32,10 @@ enum WorkerJobType {
 
 	static final int RESUMABLE_DELAY = 2000;
 
-	/** The default of {@code Exclusive.retries()}, which all jobs keep. */
+	/**
+	 * How often an interrupted run is retried. All jobs use the default of {@code
+	 * Exclusive.retries()}.
+	 */
 	static final int RETRIES = 1;
 
 	final int steps;

@@ -24,8 +24,8 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The scheduled methods of a worker: each {@link WorkerJobType}, and the frequent job
- * once more under ShedLock.
+ * The scheduled methods of a worker process. There is one for each {@link WorkerJobType},
+ * and a copy of the frequent job that uses ShedLock for comparison.
  */
 class WorkerJobs {
 
@@ -54,8 +54,8 @@ class WorkerJobs {
 	}
 
 	/**
-	 * Returns a transaction manager that treats the name of a transaction as the
-	 * breakpoint before its commit.
+	 * Returns a transaction manager that can pause just before a commit. It pauses if the
+	 * transaction's name equals the current breakpoint.
 	 */
 	@SuppressWarnings("serial")
 	static JdbcTransactionManager transactionManager(DataSource pool) {
@@ -125,7 +125,8 @@ class WorkerJobs {
 	private Event commitSteps(WorkerJobType job, RunId run, Lease lease) {
 		for (int step = firstStep(job, run); step < job.steps; step++) {
 			if (delayAtBreakpoint(new FaultBreakpoint(job, step, Place.BETWEEN_STEPS).format())) {
-				// After a pause, the heartbeat needs a moment to notice the takeover
+				// If the process was suspended here, give its background thread time to
+				// notice that the lock is lost
 				ExternalCommands.sleep(300);
 			}
 			if (job == WorkerJobType.LOOP && !lease.isValid()) {
@@ -139,8 +140,8 @@ class WorkerJobs {
 
 	/**
 	 * Returns the step at which a run starts. Only a retry of a job with several steps
-	 * resumes earlier progress, so any other run that should not have started commits a
-	 * step twice, which a check detects.
+	 * continues after the committed steps. Every other run starts at step 0. A run that
+	 * was wrongly repeated therefore commits a step twice, which the checks detect.
 	 */
 	private int firstStep(WorkerJobType job, RunId run) {
 		return (run.attempt() > 1 && job.steps > 1) ? CommittedStepTable.countSteps(this.jdbc, job.lock(this.team), run)

@@ -44,8 +44,9 @@ final class WorkerProcess {
 				"-Xlog:disable", "-cp", System.getProperty("java.class.path"), WorkerApplication.class.getName(),
 				"--spring.main.banner-mode=off", "--logging.level.com.zaxxer=error",
 				"--logging.level.net.javacrumbs=off", "--team=team" + team,
-				// Every process runs the ShedLock job, so scale its delay to match the
-				// frequent job's rate
+				// Every process runs the ShedLock job. Multiply its delay by the number
+				// of processes, so that it runs about as often as the exclusive job it is
+				// compared with.
 				"--shedlock-delay=" + teamSize * WorkerJobType.FREQUENT_DELAY,
 				"--url=" + database.url(this.databaseHost) + "&socketTimeout=" + timeout,
 				"--membership.address=" + this.host, "--membership.advertise.host=" + this.host,
@@ -54,7 +55,10 @@ final class WorkerProcess {
 				"--membership.exclusive.table-prefix=team" + team + "_");
 	}
 
-	/** Writes a class data archive, which halves the CPU time of each later start. */
+	/**
+	 * Writes a JVM class data sharing archive, which halves the CPU time of each later
+	 * start.
+	 */
 	void archiveClasses() {
 		start("-XX:ArchiveClassesAtExit=worker.jsa");
 		ExternalCommands.sleep(1000);
@@ -66,8 +70,8 @@ final class WorkerProcess {
 	}
 
 	private void start(String archive) {
-		// Linux shares CPU time between sessions, so setsid keeps a starting worker from
-		// starving this process
+		// Linux divides CPU time evenly between sessions. Starting each worker in its own
+		// session keeps it from starving this process.
 		ProcessBuilder builder = new ProcessBuilder("setsid", System.getProperty("java.home") + "/bin/java", archive);
 		builder.command().addAll(this.arguments);
 		try {
@@ -139,9 +143,9 @@ final class WorkerProcess {
 	}
 
 	/**
-	 * Pauses the process and aborts the other members' TCP connections to it. A member
-	 * ignores a closed port while its lifeline (an idle TCP connection for crash
-	 * detection) is intact.
+	 * Makes the process look crashed: pauses it, and aborts the other members' TCP
+	 * connections to it. The abort is needed because a member does not treat a closed
+	 * port as a crash while such a connection is still open.
 	 */
 	void feignCrash(long millis) {
 		signal("STOP");

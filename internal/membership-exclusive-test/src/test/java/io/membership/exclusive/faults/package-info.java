@@ -3,9 +3,9 @@
  * database.
  * <p>
  * {@code ExclusiveFaultRun} starts clusters of worker processes, and injects one fault
- * after another. It then compares the library's run history with three independent
- * sources: the table of committed steps, the journal of method invocations and the
- * database's own log.
+ * after another. It then compares the runs that the library has recorded with three
+ * independent sources: the rows that the jobs wrote, the method calls that the workers
+ * reported, and the database's transaction log.
  */
 @NullMarked
 package io.membership.exclusive.faults;

@@ -44,8 +44,8 @@ public @interface Exclusive {
 	String value();
 
 	/**
-	 * Whether the lock holder runs the job late for the most recent missed cron time, and
-	 * repeats an interrupted run.
+	 * Whether the job may run late. If so, a missed cron time is made up for (only the
+	 * latest, if there are several), and an interrupted run may be repeated.
 	 * @return {@code false} for a job that must not run late
 	 */
 	boolean catchUp() default true;
@@ -59,9 +59,9 @@ public @interface Exclusive {
 	boolean resumable() default false;
 
 	/**
-	 * The maximum number of times that an interrupted run is repeated for one trigger
-	 * time, counted across all instances. A run that stops for a shutdown, because
-	 * {@link Lease#isValid()} returned {@code false}, is resumed without using a retry.
+	 * The maximum number of times that an interrupted run is repeated for one scheduled
+	 * time, counted across all instances. A run does not use up a retry if it stops
+	 * during a shutdown because {@link Lease#isValid()} returned {@code false}.
 	 * @return the number of retries, zero or more
 	 */
 	int retries() default 1;

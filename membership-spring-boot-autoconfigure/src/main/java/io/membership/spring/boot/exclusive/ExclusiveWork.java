@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * });
  * </pre>
  * <p>
- * Each acquisition of the lock begins a new {@linkplain Lease#epoch() epoch}. From then
- * on, the former holder's run cannot commit a Spring-managed transaction in the lock's
- * database. Side effects such as emails and HTTP calls may happen twice, so send the
- * epoch with them as a fencing token.
+ * Each acquisition of the lock increments a counter, the {@linkplain Lease#epoch()
+ * epoch}. From then on, a job on the instance that held the lock before cannot commit a
+ * Spring-managed transaction in the lock's database. Side effects such as emails and HTTP
+ * calls may happen twice, so send the epoch with them as a fencing token.
  *
  * @see Exclusive
  */
@@ -51,8 +51,9 @@ public interface ExclusiveWork {
 	long processId();
 
 	/**
-	 * Returns the holder and the jobs of each lock. The result comes from the latest
-	 * heartbeat, so this method does not query the database.
+	 * Returns, for each lock, the instance that holds it and the state of its jobs. This
+	 * method does not query the database, but uses data that is read in the background
+	 * every second.
 	 * @return the locks that this instance uses or that other instances hold, sorted by
 	 * name; an empty list if this instance has no exclusive jobs
 	 */

@@ -17,10 +17,10 @@ public interface Heir {
 
 	/**
 	 * Called on one instance after another process was killed, shut down or let its lease
-	 * expire. The call runs under a lock of {@link ExclusiveWork}, so its transactions
-	 * are fenced. The call is repeated if any {@code Heir} bean throws an exception, or
-	 * if this process ends before the completed recovery is recorded. Implementations
-	 * must therefore be idempotent.
+	 * expire. The call runs under a lock of {@link ExclusiveWork}, so it cannot commit a
+	 * transaction after this instance has lost that lock. The call is repeated if any
+	 * {@code Heir} bean throws an exception, or if this process ends before the completed
+	 * recovery is recorded. Implementations must therefore be idempotent.
 	 * @param processId the value that {@link ExclusiveWork#processId()} returned in the
 	 * ended process
 	 * @param uri the member URI of the ended process

@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param triggerTime the time for which the run was scheduled, or the time of the call
  * @param cause {@code schedule}, {@code request} (started by an operator) or {@code call}
  * (called by the application)
- * @param attempt 1 for the first run for the trigger time, and more for a repeated one
- * @param missedTriggers how many trigger times between the previous run and this one had
- * no run of their own
+ * @param attempt 1 for the first attempt, 2 for the first repetition, and so on
+ * @param missedTriggers how many scheduled times were missed between the previous run and
+ * this one
  * @param holder the URI of the instance that ran the job
- * @param epoch the {@linkplain Lease#epoch() epoch} of the run
+ * @param epoch the lock's {@linkplain Lease#epoch() epoch} during the run, a counter that
+ * increases each time the lock is acquired
  * @param start when the run began, by the database's clock
  * @param end when the run ended or its interruption was detected, or {@code null} if
  * neither has been recorded
- * @param outcome {@code running}, {@code completed}, {@code failed} or
- * {@code interrupted}
- * @param reason the class name of the exception of a failed run; for an interrupted run
- * {@code stopped-for-shutdown}, {@code stopped}, {@code shutdown}, {@code lease-lost},
- * {@code no-connection} or {@code holder-gone}; otherwise {@code null}
- * @param committed whether the run has committed a transaction that passed the fencing
- * check
+ * @param outcome {@code running}, {@code completed}, {@code failed} or {@code
+ * interrupted}
+ * @param reason for a failed run, the class name of the exception. For an interrupted
+ * run, {@code stopped-for-shutdown}, {@code stopped}, {@code shutdown}, {@code
+ * lease-lost}, {@code no-connection} or {@code holder-gone}. Otherwise {@code null}.
+ * @param committed whether the run has committed a transaction after verifying that it
+ * still held the lock
  */
 public record JobRun(String job, Instant triggerTime, String cause, int attempt, int missedTriggers, String holder,
 		long epoch, Instant start, @Nullable Instant end, String outcome, @Nullable String reason, boolean committed) {

@@ -19,8 +19,9 @@ public class LeaseLostException extends ConcurrencyFailureException {
 	 * @param lease the lease that was lost
 	 */
 	public LeaseLostException(Lease lease) {
-		super("The commit was refused, because epoch " + lease.epoch() + " of the lock '" + lease.work()
-				+ "' has ended. Earlier commits of this run remain, including implicit commits by statements such as TRUNCATE.");
+		super("The commit was refused, because this instance no longer holds the lock '" + lease.work() + "' (epoch "
+				+ lease.epoch()
+				+ "). Earlier commits of this run remain, including implicit commits by statements such as TRUNCATE.");
 	}
 
 }

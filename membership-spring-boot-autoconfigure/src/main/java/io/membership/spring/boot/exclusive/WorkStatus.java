@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param work the name of the lock
  * @param holder the URI of the instance that holds the lock, or {@code null}
- * @param epoch the latest {@linkplain Lease#epoch() epoch}, or 0 if the lock was never
- * acquired
- * @param since when that epoch began, by the database's clock
- * @param reason why the epoch began: the lock was {@code new} or {@code released}, or the
- * session of the previous holder ended as {@code refused} (its port was closed), {@code
- * left}, {@code disconnected} (from the database), {@code restarted} or {@code silent}
- * (its lease expired)
+ * @param epoch a {@linkplain Lease#epoch() counter} that increases each time the lock is
+ * acquired, or 0 if it was never acquired
+ * @param since when the lock was last acquired, by the database's clock
+ * @param reason why the lock was available at that time. Either the lock was {@code new}
+ * or {@code released}, or the previous holder lost it: {@code refused} (its port was
+ * closed), {@code left} (the cluster), {@code disconnected} (from the database), {@code
+ * restarted} or {@code silent} (its lease expired).
  * @param next the URI of the instance that would take over, or {@code null}
  * @param waiting a human-readable explanation of why the next instance does not hold the
  * lock
@@ -29,7 +29,7 @@ public record WorkStatus(String work, @Nullable String holder, long epoch, @Null
 	 * Creates a status, and copies the list of jobs.
 	 */
 	public WorkStatus {
-		// JSON written by an earlier version lacks this field
+		// JSON written by an older release of this library lacks this field
 		jobs = (jobs != null) ? List.copyOf(jobs) : List.of();
 	}
 
@@ -37,9 +37,9 @@ public record WorkStatus(String work, @Nullable String holder, long epoch, @Null
 	 * Creates a status without jobs.
 	 * @param work the name of the lock
 	 * @param holder the URI of the instance that holds the lock, or {@code null}
-	 * @param epoch the latest epoch, or 0
-	 * @param since when that epoch began
-	 * @param reason why that epoch began
+	 * @param epoch how many times the lock has been acquired
+	 * @param since when the lock was last acquired
+	 * @param reason why the lock was available at that time
 	 * @param next the URI of the instance that would take over, or {@code null}
 	 * @param waiting why the next instance does not hold the lock
 	 */

@@ -45,8 +45,8 @@ final class ExclusiveChildContextInitializer implements ApplicationContextInitia
 	}
 
 	/**
-	 * Fails the startup of a child context that has exclusive methods but no
-	 * post-processor.
+	 * Fails the startup of a child context whose {@code @Exclusive} methods would have no
+	 * effect, because the context lacks the post-processor that proxies them.
 	 */
 	static final class ChildContextValidator implements ApplicationListener<ContextRefreshedEvent> {
 

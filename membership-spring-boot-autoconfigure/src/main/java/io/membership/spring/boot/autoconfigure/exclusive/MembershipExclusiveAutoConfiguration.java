@@ -66,9 +66,12 @@ public final class MembershipExclusiveAutoConfiguration {
 	}
 
 	/**
-	 * Configures the locks if JDBC is on the class path. Each application context has its
-	 * own session. These beans look up {@link JdbcExclusiveWork} instead of injecting it,
-	 * because an injection makes it connect to the database at startup.
+	 * Configures the database locks if JDBC is on the class path. Each application
+	 * context competes for the locks separately.
+	 * <p>
+	 * These beans look up {@link JdbcExclusiveWork} instead of injecting it. That bean
+	 * treats an injection as a sign that the application uses it, and would connect to
+	 * the database at startup.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)

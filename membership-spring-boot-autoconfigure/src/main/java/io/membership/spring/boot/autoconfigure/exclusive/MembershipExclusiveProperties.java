@@ -24,8 +24,9 @@ public class MembershipExclusiveProperties {
 	private Duration lease = Duration.ofSeconds(15);
 
 	/**
-	 * How long a process may pause between the fencing check and the commit before
-	 * PostgreSQL or MariaDB closes its connection. Must be less than the lease.
+	 * How long a process may pause between verifying its lock and committing a
+	 * transaction. After that time, PostgreSQL or MariaDB closes the connection. Must be
+	 * less than the lease.
 	 */
 	private Duration commitTimeout = Duration.ofSeconds(5);
 
@@ -35,7 +36,8 @@ public class MembershipExclusiveProperties {
 	private int historySize = 100;
 
 	/**
-	 * How long after its trigger time a job that has not started is reported as overdue.
+	 * How long after its scheduled time a job that has not started is reported as
+	 * overdue.
 	 */
 	private Duration overdueAfter = Duration.ofSeconds(30);
 

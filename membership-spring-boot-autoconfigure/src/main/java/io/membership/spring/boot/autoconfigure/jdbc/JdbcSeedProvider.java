@@ -23,16 +23,18 @@ import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.UncategorizedSQLException;
 
 /**
- * Discovers seeds through a database table. Each lookup first registers or renews this
- * node's row, and then reads the unexpired rows of all nodes.
+ * Discovers seed nodes through a database table. Each lookup first registers or renews
+ * this node's row, and then reads the unexpired rows of all nodes.
  * <p>
- * Clock skew does not prevent discovery. A node whose clock is behind sees the rows of
- * other nodes as recent and contacts those nodes, so at least one of any two nodes finds
- * the other.
+ * Clock skew does not prevent discovery. Of any two nodes, the one whose clock is behind
+ * sees the other's row as recent, and contacts that node.
  */
 final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 
-	/** The age at which a row is ignored: four times the longest renewal interval. */
+	/**
+	 * The age at which a row is ignored. It is four times the longest interval at which a
+	 * node renews its row.
+	 */
 	static final Duration EXPIRY = Duration.ofMinutes(2);
 
 	/**
@@ -110,7 +112,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			.flatMap(this::parse)
 			.toList();
 		if (previous == null) {
-			logger.info("Registered this node in the seed {}: otherNodes={}", this.table,
+			logger.info("Registered this node in the seed table {}: otherNodes={}", this.table.name(),
 					seeds.stream().filter((seed) -> !seed.equals(current)).count());
 		}
 		return seeds;
@@ -122,14 +124,15 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			return Stream.of(Seed.parse(text));
 		}
 		catch (IllegalArgumentException ex) {
-			logger.debug("Ignored a row with an invalid seed address in the {}", this.table, ex);
+			logger.debug("Ignored a row with an invalid seed address in the table {}", this.table.name(), ex);
 			return Stream.empty();
 		}
 	}
 
 	/**
-	 * Deletes this node's row, so that other nodes stop contacting it. The wait is
-	 * limited, so that an unresponsive database does not block the shutdown.
+	 * Deletes this node's row, so that other nodes stop contacting this node. The method
+	 * waits only briefly for the deletion, so that an unresponsive database does not
+	 * block the shutdown.
 	 */
 	@Override
 	public void destroy() throws InterruptedException {
@@ -147,7 +150,8 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			this.table.remove(this.clusterName, last.toString());
 		}
 		catch (DataAccessException ex) {
-			logger.debug("Could not delete this node's row from the {}. The row will expire.", this.table, ex);
+			logger.debug("Could not delete this node's row from the seed table {}. The row will expire.",
+					this.table.name(), ex);
 		}
 	}
 

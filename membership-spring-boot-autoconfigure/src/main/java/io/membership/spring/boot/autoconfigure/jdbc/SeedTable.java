@@ -15,9 +15,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Reads and writes the table in which each node registers its URI and the time of its
- * last renewal. Each statement runs in its own transaction, regardless of the auto-commit
- * setting. A node's row is therefore visible before the node reads the table, so at least
- * one of two nodes that start together finds the other.
+ * last renewal.
+ * <p>
+ * Each statement runs in its own transaction, regardless of the auto-commit setting. A
+ * node's row is therefore committed before the node reads the table. If two nodes start
+ * together, at least one of them finds the other.
  */
 final class SeedTable {
 

@@ -49,8 +49,10 @@ final class SeedTableInitializer {
 					missing);
 		}
 		if (script.isInMemory()) {
-			logger.warn("The {} is in an in-memory database, so other processes cannot discover this node through it."
-					+ " Set spring.datasource.url to a shared database.", this.table);
+			logger.warn(
+					"The table {} is in an in-memory database, so other processes cannot discover this node through it."
+							+ " Set spring.datasource.url to a shared database.",
+					this.table.name());
 		}
 		run(script);
 	}
@@ -70,7 +72,7 @@ final class SeedTableInitializer {
 	private void run(SchemaScript script) {
 		try {
 			script.run(SeedTable.DEFAULT_NAME, this.table.name());
-			logger.info("Created the seed {}", this.table);
+			logger.info("Created the seed table {}", this.table.name());
 		}
 		catch (DataAccessException ex) {
 			// Another node that started at the same time may have created the table

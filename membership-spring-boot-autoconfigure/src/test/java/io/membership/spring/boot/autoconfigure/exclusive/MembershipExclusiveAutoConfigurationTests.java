@@ -540,8 +540,8 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	/**
-	 * Is public, because a proxy in another class loader cannot extend a package-private
-	 * class.
+	 * This class is public, because a proxy in another class loader cannot extend a
+	 * package-private class.
 	 */
 	public static class PublicJob {
 

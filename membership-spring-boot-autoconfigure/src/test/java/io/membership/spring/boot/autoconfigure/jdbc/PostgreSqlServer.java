@@ -29,8 +29,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 final class PostgreSqlServer implements AutoCloseable {
 
 	/**
-	 * Debian installs each version in its own directory, which is not on the {@code
-	 * PATH}.
+	 * The directory under which Debian installs each PostgreSQL version. It is not on the
+	 * {@code PATH}.
 	 */
 	private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs or skips one call of an exclusive job, on the caller's thread. Thread-safe.
+ * Runs or skips one call of an exclusive job, on the calling thread. Thread-safe.
  */
 public final class JobRunner {
 
@@ -50,8 +50,9 @@ public final class JobRunner {
 	}
 
 	/**
-	 * Runs the job's code if this instance holds the lock and the call is due.
-	 * @param call {@code null} for a run that is not recorded
+	 * Runs the job's code if this instance holds the lock and a run is due.
+	 * @param call the call of the job, or {@code null} if the run should not be recorded
+	 * in the database
 	 * @return whether the code ran
 	 */
 	public <X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall call, Body<X> body) throws X {
@@ -59,8 +60,9 @@ public final class JobRunner {
 		if (outer != null) {
 			this.coordinator.claim(lock);
 		}
-		// Only the first call of a scheduled method's invocation waits for a lock
-		// handover; its later calls are skipped without waiting
+		// A scheduled method may call the job several times in one invocation. Only the
+		// first call waits for the lock. Later calls are skipped at once if it is not
+		// held.
 		if (call == null || !call.job().isLaterCall(call) || lock.isHeld()) {
 			this.coordinator.requestLock(lock, (call != null) ? call.job() : null);
 		}
@@ -138,8 +140,8 @@ public final class JobRunner {
 	}
 
 	/**
-	 * Records the end of a run, and returns {@code false} if the heartbeat must follow
-	 * up.
+	 * Records the end of a run. Returns {@code false} if work remains for the next
+	 * database heartbeat, such as storing the outcome or releasing the lock.
 	 */
 	private boolean finish(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome end) {
 		if (end.equals(RunOutcome.NO_CONNECTION)) {
@@ -152,8 +154,9 @@ public final class JobRunner {
 		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
 		boolean isSaved = this.recorder.finish(lock, call.job(), record);
 		if (record.isRepeatable()) {
-			// End the epoch, because only the next epoch can tell whether an
-			// unacknowledged commit took effect
+			// Give up the lock before the retry. A commit whose response was lost may
+			// still take effect, and its result is certain only once the lock has been
+			// acquired again.
 			run.heldLease().end();
 		}
 		return isSaved;
@@ -163,8 +166,9 @@ public final class JobRunner {
 		ExclusiveJob job = call.job();
 		RunRecord earlier = job.skipped(call);
 		if (earlier != null) {
-			// A scheduled caller has made only some of its calls. Record the run as
-			// interrupted and committed, so that those calls are not repeated.
+			// The scheduled method called the job several times: the earlier calls ran,
+			// but this one was skipped. Record the run as interrupted and committed, so
+			// that the earlier calls are not repeated.
 			RunOutcome end = this.coordinator.acceptsScheduledRuns() ? RunOutcome.LEASE_LOST : RunOutcome.SHUTDOWN;
 			this.recorder.finish(lock, job, earlier.finish(end, this.clock.millis(), true));
 			this.coordinator.wake();

@@ -46,9 +46,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the locks of this process between startup and shutdown. It creates the
- * session and runs the heartbeat, which renews the session, acquires and releases locks,
- * and schedules catch-ups. Thread-safe.
+ * Coordinates the database locks of this process between startup and shutdown.
+ * Thread-safe.
+ * <p>
+ * The process has a session: a database row that shows that the process is alive. This
+ * class runs a heartbeat about once per second. Each heartbeat renews the session,
+ * acquires and releases locks, and schedules missed runs.
  */
 public final class LeaseCoordinator {
 
@@ -198,7 +201,7 @@ public final class LeaseCoordinator {
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.warn(
-					"The end of a run could not be recorded, so the next lock holder will report it as interrupted: {}",
+					"The end of an exclusive job's run could not be recorded, so the next lock holder will report it as interrupted: {}",
 					LeaseSession.describe(ex));
 		}
 		this.session.close();
@@ -216,8 +219,9 @@ public final class LeaseCoordinator {
 
 	private boolean isOffered(LocalLockState lock) {
 		if (!acceptsRuns() || lock.hasRunWithoutLease()) {
-			// A run that has lost the lock may hang, and would block all further runs
-			// here
+			// A run that is still going after losing the lock may be hanging. It would
+			// block every further run on this instance, so leave the lock to other
+			// instances.
 			return false;
 		}
 		return !lock.isBackingOff() || this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
@@ -229,35 +233,39 @@ public final class LeaseCoordinator {
 		return this.locks.stream().anyMatch(LocalLockState::isRunning);
 	}
 
-	/** Returns the URI that the last heartbeat published. */
+	/** Returns the member URI of this process, as last written to the database. */
 	String uri() {
 		return this.uri;
 	}
 
-	/** Whether runs may begin. */
+	/** Returns whether new runs may begin. */
 	boolean acceptsRuns() {
 		return !this.draining && this.allowed.getAsBoolean();
 	}
 
 	/**
-	 * Whether scheduled runs may begin. A shutdown stops them earlier than direct calls.
+	 * Returns whether new scheduled runs may begin. During a shutdown, scheduled runs are
+	 * refused earlier than runs that application code calls directly.
 	 */
 	boolean acceptsScheduledRuns() {
 		return acceptsRuns() && !this.shuttingDown;
 	}
 
 	/**
-	 * Whether a run should stop for a shutdown. The run continues instead if the next
-	 * holder may lack the run history that is needed to resume it.
+	 * Returns whether a running job should stop because the application is shutting down.
+	 * The next lock holder resumes a stopped run from the run history tables. The job is
+	 * therefore not stopped if an instance that does not use those tables could get the
+	 * lock.
 	 */
 	boolean shouldStopRuns(String lockName) {
 		return this.shuttingDown && this.runs.isAvailable() && !this.session.snapshot().isOfferedUnrecorded(lockName);
 	}
 
 	/**
-	 * Claims an idle lock for a call nested in another run, and waits briefly for it.
-	 * Only the holder of the outer lock makes that call, so no other instance would run
-	 * it.
+	 * Asks the holder of an idle lock to hand it over, and waits a few seconds for that.
+	 * This is used when one exclusive job calls another job that has a different lock.
+	 * Only this instance runs the outer job, so the inner job would otherwise run
+	 * nowhere.
 	 */
 	void claim(LocalLockState lock) {
 		LeaseSnapshot snapshot = this.session.snapshot();
@@ -273,8 +281,8 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Requests a lock if this instance is the preferred holder, and waits for a heartbeat
-	 * if that may allow the call to run.
+	 * Requests a lock if the cluster prefers this instance as its holder. Then waits for
+	 * the next heartbeat, if that heartbeat could make it possible to run the job.
 	 */
 	void requestLock(LocalLockState lock, @Nullable ExclusiveJob job) {
 		if (!acceptsRuns() || this.session.problem() != null || (lock.isHeld() && isPrepared(lock, job))) {
@@ -339,7 +347,7 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Stops new runs, and releases each lock when its run has ended.
+	 * Prevents new runs, and releases each lock as soon as no job is running under it.
 	 * @param callback called when all runs have ended
 	 */
 	public void drain(Runnable callback) {

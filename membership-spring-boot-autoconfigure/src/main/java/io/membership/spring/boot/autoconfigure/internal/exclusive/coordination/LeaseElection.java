@@ -23,12 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects the holder of each lock. Runs on the heartbeat thread, and applies three rules:
+ * Decides which process holds each database lock. Each process has a session, which is a
+ * row that it renews in a heartbeat every second. Every heartbeat applies three rules:
  * <ul>
- * <li>Any process ends the session of a process that has stopped renewing it.</li>
- * <li>The preferred candidate acquires a lock that no open session holds.</li>
- * <li>A holder releases a lock that it no longer offers, or that another process
- * requests.</li>
+ * <li>If another process has stopped renewing its session, end that session.</li>
+ * <li>If a lock is free and the cluster prefers this process, acquire the lock.</li>
+ * <li>If this process holds a lock that it no longer wants, or that another process
+ * requests, release the lock.</li>
  * </ul>
  */
 public final class LeaseElection {
@@ -63,7 +64,7 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Applies the rules to the session's latest snapshot.
+	 * Applies the election rules to the table content that was read last.
 	 * @return the milliseconds until the next heartbeat
 	 */
 	long elect(Collection<LocalLockState> locks) throws SQLException {
@@ -92,8 +93,8 @@ public final class LeaseElection {
 	private boolean endIfExpired(SessionRow other, LeaseSnapshot snapshot) throws SQLException {
 		long age = snapshot.age(other);
 		if (other.ended() != null) {
-			// Keep the row for two leases, so that the next holder can report why the
-			// lock was free
+			// Keep the row of an ended session for twice the lease duration. The next
+			// holder reads from it why the lock became free.
 			if (other.profile().recoveryLock() == null && age > 2 * this.lease.toMillis()) {
 				this.storage.deleteSession(other.id());
 			}
@@ -109,12 +110,14 @@ public final class LeaseElection {
 			return false;
 		}
 		if (!this.session.isConnectionStable() && this.hints.isAlive(other)) {
-			// This process has only just reconnected. The database may have been down for
-			// all processes, so give the other one time to renew.
+			// This process has only just reconnected to the database. The outage may have
+			// affected all processes, so give the other process time to renew its
+			// session.
 			return false;
 		}
 		if (this.storage.endSession(other.id(), other.renewed(), endReason)) {
-			logger.info("Ended the session of a process that stopped renewing its lease: uri={} reason={} silent={}ms",
+			logger.info(
+					"Another process stopped renewing its lease, so its exclusive locks are now free: uri={} reason={} silent={}ms",
 					other.uri(), endReason, age);
 		}
 		return true;
@@ -160,8 +163,9 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Derives the local lease from the lock's row, and releases the lock if required.
-	 * Only the row is reliable, because the response to a statement may have been lost.
+	 * Updates this process's state of a lock from the lock's database row, and releases
+	 * the lock if required. The row is the source of truth: an attempt to acquire the
+	 * lock may have succeeded even though its response was lost.
 	 */
 	private boolean keepOrRelease(LocalLockState lock, LeaseSnapshot snapshot) throws SQLException {
 		String lockName = lock.name();
@@ -184,8 +188,8 @@ public final class LeaseElection {
 		else if (isHandoverRequested(lockName, holder, row, snapshot)) {
 			lock.handOver();
 		}
-		// Store the end of the last run before releasing, because the next holder decides
-		// from that record whether to retry
+		// Do not release the lock until the outcome of the last run is stored. The next
+		// holder needs that outcome to decide whether to repeat the run.
 		if (!heldLease.hasEnded() || !lock.unsavedRuns().isEmpty() || checkRowLock(lockName)) {
 			return false;
 		}
@@ -194,9 +198,14 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Whether the holder should hand a lock over. The preferred candidate requests the
-	 * lock with any call. Any other process can claim it for a job that the holder is not
-	 * running, but a new holder first gets time to run that job.
+	 * Returns whether another process has asked for a lock. There are two ways to ask:
+	 * <ul>
+	 * <li>The process that the cluster prefers requests the lock whenever its job is
+	 * called.</li>
+	 * <li>Any process can claim the lock because the holder is not running a due job. A
+	 * claim is ignored in the first seconds after an acquisition, so that the new holder
+	 * has time to start the job.</li>
+	 * </ul>
 	 */
 	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row, LeaseSnapshot snapshot) {
 		SessionRow preferred = preferred(lockName, snapshot);
@@ -208,7 +217,8 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Returns the first process that claims a free lock, or else the preferred candidate.
+	 * Returns the process that should acquire a free lock. A process that has claimed the
+	 * lock for a waiting job comes first, then the process that the cluster prefers.
 	 */
 	private @Nullable SessionRow nextHolder(String lockName, LeaseSnapshot snapshot) {
 		return claimants(lockName, snapshot).findFirst().orElse(preferred(lockName, snapshot));
@@ -220,7 +230,9 @@ public final class LeaseElection {
 			.filter((other) -> other.profile().wants().contains(LeaseSnapshot.claimEntry(lockName)));
 	}
 
-	/** Returns the preferred candidate for a lock. Thread-safe. */
+	/**
+	 * Returns the process that the cluster prefers as the holder of a lock. Thread-safe.
+	 */
 	@Nullable SessionRow preferred(String lockName, LeaseSnapshot snapshot) {
 		return this.hints.candidates(lockName, snapshot, this.session.id()).stream().findFirst().orElse(null);
 	}

@@ -18,8 +18,8 @@ import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link WorkStatus} of each lock from the latest snapshot, without querying
- * the database.
+ * Builds the {@link WorkStatus} of each lock from the table content that was read last.
+ * It does not query the database.
  */
 public final class LockStatusReport {
 

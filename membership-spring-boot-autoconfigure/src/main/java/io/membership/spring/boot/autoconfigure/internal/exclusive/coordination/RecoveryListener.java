@@ -3,18 +3,24 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.coordination;
 import java.sql.SQLException;
 
 /**
- * Connects the {@link LeaseCoordinator} to the recovery of tasks that ended processes
- * have left unfinished. The coordinator calls it on the heartbeat thread.
+ * The hook through which the {@link LeaseCoordinator} triggers task recovery, which
+ * finishes the tasks that a dead process left behind. The methods are called on the
+ * thread that renews the lease.
  */
 public interface RecoveryListener {
 
-	/** Returns the name of the lock whose holder recovers the tasks of this process. */
+	/**
+	 * Returns the name of the recovery lock. If this process dies, the instance that
+	 * holds the recovery lock recovers its tasks.
+	 */
 	String lockName();
 
 	/** Starts any recovery that is due, without waiting for it to finish. */
 	void onHeartbeat(LeaseCoordinator coordinator) throws SQLException;
 
-	/** Returns whether a lock has an unfinished task that recovery will restart. */
+	/**
+	 * Returns whether a task that began under a lock is unfinished and will be restarted.
+	 */
 	boolean hasRestartableTask(String lockName);
 
 }

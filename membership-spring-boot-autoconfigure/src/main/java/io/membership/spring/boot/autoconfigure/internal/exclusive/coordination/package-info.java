@@ -1,7 +1,8 @@
 /**
- * The heartbeat that renews the session and elects lock holders, and the runner that
- * executes or skips each call. It reaches the recovery only through
- * {@code RecoveryListener}. Not API.
+ * Coordinates the database locks of exclusive jobs. A periodic heartbeat renews this
+ * process's lease and elects the lock holders, and a runner executes or skips each call
+ * of a job. This package calls the {@code recovery} package only through {@code
+ * RecoveryListener}. Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.exclusive.coordination;

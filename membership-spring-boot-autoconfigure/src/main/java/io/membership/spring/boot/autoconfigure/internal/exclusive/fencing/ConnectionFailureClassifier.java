@@ -39,9 +39,10 @@ final class ConnectionFailureClassifier {
 	}
 
 	/**
-	 * Pools share no exception type or SQL state for exhaustion, so this method looks for
+	 * Returns whether an exception is a connection failure. Connection pools report
+	 * exhaustion with different exception types and SQL states, so this method looks for
 	 * {@code getConnection} in the stack trace. It also checks the message, because
-	 * HikariCP sets no SQL state when a connection that it has closed is used.
+	 * HikariCP's "Connection is closed" has no SQL state.
 	 */
 	private static boolean isConnectionFailure(SQLException ex) {
 		return SQL_STATES.matcher(String.valueOf(ex.getSQLState())).matches()

@@ -16,9 +16,9 @@ import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one run in progress: its lease, and whether it has committed or was
- * interrupted. Any thread may call the methods of {@link Lease}. Only the run's own
- * thread may call the other methods.
+ * The state of one run of an exclusive job that is in progress: its lease, and whether it
+ * has committed or was interrupted. Any thread may call the methods of {@link Lease}.
+ * Only the thread that runs the job may call the other methods.
  */
 public final class ExclusiveRun implements Lease {
 
@@ -51,8 +51,8 @@ public final class ExclusiveRun implements Lease {
 
 	/**
 	 * Creates a run.
-	 * @param start {@code null} for a run of the recovery callbacks, which is not
-	 * recorded
+	 * @param start the record of the run's start, or {@code null} for task recovery,
+	 * whose runs are not recorded
 	 * @param shuttingDown returns whether the job should stop for a shutdown
 	 */
 	public ExclusiveRun(HeldLease heldLease, FencingCheck fence, ExclusiveJob.@Nullable PendingRun start,
@@ -125,23 +125,25 @@ public final class ExclusiveRun implements Lease {
 	}
 
 	/**
-	 * Returns the record that the next commit must mark as committed, or {@code null}.
+	 * Returns the run's database record if it still has to be marked as committed, and
+	 * otherwise {@code null}. The run's first commit sets that mark.
 	 */
 	@Nullable RunRecord recordToMark() {
 		return (this.start != null && !this.committed) ? this.start.run() : null;
 	}
 
 	/**
-	 * Whether the first commit also marks the trigger time as done in the {@code CRON}
-	 * table.
+	 * Returns whether the run's first commit must also store the run's scheduled time in
+	 * the {@code CRON} table, which marks that time as done.
 	 */
 	boolean marksCronRow() {
 		return this.hasCronRow && this.start != null && this.start.run().trigger().cause().equals(RunTrigger.SCHEDULE);
 	}
 
 	/**
-	 * Records a commit.
-	 * @param isFenced whether the transaction locked the lock's row until the commit
+	 * Records that the run has committed a transaction.
+	 * @param isFenced whether the transaction kept the lock's database row locked until
+	 * the commit, so that no other instance could take over in between
 	 */
 	void committed(boolean isFenced) {
 		this.committed = true;
@@ -182,7 +184,8 @@ public final class ExclusiveRun implements Lease {
 			return RunOutcome.STOPPED_FOR_SHUTDOWN.equals(requestedStop) ? RunOutcome.SHUTDOWN : RunOutcome.LEASE_LOST;
 		}
 		if (failure == null) {
-			// If the connection was lost, the job has caught that exception
+			// The job returned normally, but it may have caught and ignored a connection
+			// failure
 			return (this.lostConnection && !this.committed) ? RunOutcome.NO_CONNECTION : RunOutcome.COMPLETED;
 		}
 		if (this.lostConnection || ConnectionFailureClassifier.isCausedByConnection(failure)) {

@@ -20,14 +20,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 
 /**
- * Executes the fencing check before a commit. The check finds the lock's row only if the
- * run's epoch is still current, and locks that row. Either the commit precedes the next
- * epoch, or it is refused. The first check of a run also marks the run as committed, in
- * the same transaction. Thread-safe.
+ * Verifies before a commit that this process still holds the job's lock. Thread-safe.
+ * <p>
+ * The lock's database row has an epoch, a counter that increases each time the lock is
+ * acquired. The check selects the row by the epoch in which the run began, and keeps the
+ * row locked until the commit. If another process has taken over, no row is found and the
+ * commit is refused. Otherwise, a takeover has to wait for the commit.
+ * <p>
+ * The first check of a run also marks the run as committed, in the same transaction.
  */
 public final class FencingCheck {
 
-	/** How many heartbeats a check waits for the dedicated connection to recover. */
+	/**
+	 * How often a check is retried if the connection that is reserved for the locks
+	 * fails. Each retry first waits for a lease renewal, which reconnects.
+	 */
 	private static final int MAX_CHECK_RETRIES = 3;
 
 	private static final String SAVEPOINT = "SAVEPOINT membership_fence";
@@ -57,10 +64,10 @@ public final class FencingCheck {
 	}
 
 	/**
-	 * Locks the lock's row in the transaction of a connection, and returns whether the
-	 * row was found. The connection may have been routed to a tenant's database or
-	 * schema. In that case the tables are missing, or no row has this session's random
-	 * id.
+	 * Locks the lock's database row within the connection's current transaction, and
+	 * returns whether the row was found. In a multi-tenant application, the connection
+	 * may lead to another database or schema. The result is then {@code false} too,
+	 * because the table or the row does not exist there.
 	 */
 	boolean lockRow(Connection connection, ExclusiveRun run) throws SQLException {
 		if (SqlDialect.of(connection.getMetaData()) != dialect()) {
@@ -83,7 +90,9 @@ public final class FencingCheck {
 		}
 	}
 
-	/** Executes a statement. Any savepoint is sent with it, which saves a round trip. */
+	/**
+	 * Executes a statement. If a savepoint is needed, it is set in the same round trip.
+	 */
 	private boolean execute(Connection connection, boolean needsSavepoint, String template, List<Object> values)
 			throws SQLException {
 		String sql = (needsSavepoint ? SAVEPOINT + "; " : "") + this.storage.sql(template);
@@ -103,22 +112,25 @@ public final class FencingCheck {
 				statement.execute("ROLLBACK TO " + SAVEPOINT);
 			}
 			catch (SQLException ex) {
-				// With autosave=always, the driver has already rolled back past the
-				// savepoint, and this query succeeds. After any other failure, the query
-				// fails too.
+				// With the driver option autosave=always, the driver has already rolled
+				// back and the savepoint is gone. The transaction is still usable then.
+				// This query succeeds in that case, and throws in any other.
 				statement.execute("SELECT 1");
 			}
 		}
 	}
 
 	/**
-	 * Returns whether the epoch is current, and marks the run as committed. The row does
-	 * not stay locked, so the epoch may end immediately afterward. This method uses the
-	 * dedicated connection, because the caller's transaction could read an old snapshot
-	 * or be routed to a tenant.
-	 * @param hasTriedToLock whether the caller's transaction has already failed to find
-	 * the row. After a takeover, MySQL has still locked the run's row in that attempt, so
-	 * this method reads first instead of blocking on the caller's lock.
+	 * Returns whether this process still holds the lock, and if so marks the run as
+	 * committed. The lock's row does not stay locked, so a takeover can happen
+	 * immediately afterward.
+	 * <p>
+	 * The check uses the connection that is reserved for the locks. The job's own
+	 * transaction could see outdated data, or could be in another database.
+	 * @param hasTriedToLock whether the job's transaction has already tried to lock the
+	 * row and did not find it. On MySQL, that failed attempt leaves the run's record
+	 * locked. This method then checks with a read first, because an update would block on
+	 * that record.
 	 */
 	boolean checkWithoutLock(ExclusiveRun run, boolean hasTriedToLock) throws SQLException {
 		boolean readsFirst = hasTriedToLock && run.recordToMark() != null;
@@ -155,8 +167,9 @@ public final class FencingCheck {
 		}
 		String select = "SELECT 1" + LeaseStorage.HELD_ROW + dialect().lockClause;
 		List<Object> key = run.heldLease().key();
-		// The update finds no row if the run is already marked or its history was
-		// deleted, so fall back to the plain check
+		// The update both checks the epoch and marks the run. It also matches no row if
+		// the run is already marked or its record was deleted, so confirm with a plain
+		// SELECT.
 		boolean isEpochCurrent = (record != null && executor.execute(
 				"UPDATE {RUN} SET COMMITTED = 1 WHERE JOB = ? AND SEQ = ? AND EXISTS (" + select + ")",
 				Stream.concat(Stream.of(record.job(), record.sequence()), key.stream()).toList()))
@@ -168,9 +181,11 @@ public final class FencingCheck {
 	}
 
 	/**
-	 * Locks the row and writes the marks in one statement. The marks are upserts, because
-	 * PostgreSQL would scan the small table for an {@code UPDATE}. Under {@code
-	 * SERIALIZABLE}, that scan would conflict with the marks of all other jobs.
+	 * Locks the lock's row and marks the run as committed, in one statement.
+	 * <p>
+	 * The marks are written as upserts, because PostgreSQL would execute an {@code
+	 * UPDATE} of such a small table as a full scan. Under {@code SERIALIZABLE} isolation,
+	 * a full scan conflicts with the writes of all other jobs.
 	 */
 	private boolean lockOnPostgreSql(HeldLease lease, @Nullable RunRecord record, @Nullable RunRecord cron,
 			StatementExecutor executor) throws SQLException {

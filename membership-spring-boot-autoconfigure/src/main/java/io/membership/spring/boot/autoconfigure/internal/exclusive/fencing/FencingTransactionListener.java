@@ -35,10 +35,11 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Refuses the commits of a run whose epoch has ended. A transaction in the lock's
- * database executes the {@link FencingCheck} on its own connection, which makes check and
- * commit atomic. For any other database, the epoch is only checked just before the
- * commit. Thread-safe.
+ * Refuses the commits of a job whose process has lost the job's lock. Thread-safe.
+ * <p>
+ * If the transaction is in the database that stores the lock, the {@link FencingCheck}
+ * runs inside the transaction, so check and commit are atomic. For any other database,
+ * the check runs separately just before the commit.
  */
 public final class FencingTransactionListener implements TransactionExecutionListener {
 
@@ -54,8 +55,8 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	private final @Nullable Method dataSourceGetter;
 
 	/**
-	 * The URLs of other databases: those that lacked the lock's row while the epoch was
-	 * current.
+	 * The JDBC URLs of databases that are known not to store the locks. A URL is added
+	 * when the lock's row was not found there although the lock was still held.
 	 */
 	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
 
@@ -77,8 +78,8 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	 */
 	public static synchronized boolean install(String name, Object bean) {
 		if (bean instanceof ScopedObject) {
-			// The scope may not be active. Each scoped target is post-processed as a
-			// separate bean.
+			// Skip a scoped proxy, because its scope may not be active. The transaction
+			// manager behind the proxy gets the listener when it is created.
 			return true;
 		}
 		Object target = AopProxyUtils.getSingletonTarget(bean);
@@ -96,7 +97,8 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 			listeners.add(new FencingTransactionListener(name, manager));
 			manager.setTransactionExecutionListeners(listeners);
 		}
-		// JTA does not expose the connections that it commits
+		// JTA is not supported, because it does not expose the connections on which the
+		// check would have to run
 		return !(manager instanceof JtaTransactionManager);
 	}
 
@@ -119,10 +121,11 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		}
 		catch (SQLException | TransactionException ex) {
 			runs.forEach((run) -> detectTakeover(run, ex));
-			// Wrap the exception: after a TransactionException Spring would skip the
-			// rollback, and restoring auto-commit would then commit
+			// Wrap the exception. After a TransactionException, Spring would skip the
+			// rollback and re-enable auto-commit, which commits the transaction.
 			throw new ConcurrencyFailureException(
-					"The commit was refused, because the fencing check could not be executed for the locks " + runs,
+					"The commit was refused, because it could not be verified that this process still holds the locks "
+							+ runs,
 					ex);
 		}
 	}
@@ -150,16 +153,17 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		}
 		if (!this.hasWarned.getAndSet(true)) {
 			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that stores the"
-					+ " lock '{}'. The epoch is checked before its commits, but may end between check and commit."
-					+ " If it only uses another schema, put the lock's schema into membership.exclusive.table-prefix.",
+					+ " lock '{}'. The lock is verified before each commit, but could be lost between that check and the commit."
+					+ " If the manager merely uses another schema of the same database, put the lock's schema into membership.exclusive.table-prefix.",
 					this.name, run.work());
 		}
 		return true;
 	}
 
 	/**
-	 * Sets MariaDB's idle timeout, provided that it can be restored before the connection
-	 * is released.
+	 * Makes MariaDB close the connection if it is idle for too long before the commit.
+	 * This is done only if the original timeout can be restored before the connection
+	 * returns to the pool.
 	 */
 	private void limitIdleTime(Connection connection, FencingCheck fence, PendingCommit commit) throws SQLException {
 		if (commit.idleLimit == null && fence.dialect() == SqlDialect.MARIADB && holdsConnection()) {
@@ -174,8 +178,9 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Checks whether a takeover caused a failed check. With snapshot isolation, a
-	 * takeover makes the statement fail instead of returning no row.
+	 * Finds out whether the fencing check threw an exception because another process has
+	 * taken the lock. With snapshot isolation, a takeover causes an SQL error instead of
+	 * an empty result.
 	 */
 	private static void detectTakeover(ExclusiveRun run, Exception failure) {
 		try {
@@ -221,9 +226,10 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Returns whether the connection is broken. A failed rollback hides the original
-	 * exception, so this method validates the connection. If the connection has already
-	 * returned to the pool, where it always looks closed, the exception decides instead.
+	 * Returns whether the transaction's connection is broken. The connection is tested
+	 * directly, because a failed rollback hides the original exception. A connection that
+	 * has returned to the pool cannot be tested, so in that case the result is based on
+	 * the exception.
 	 * @param failure the exception of the commit or the rollback
 	 */
 	private boolean hasLostConnection(@Nullable Throwable failure) {
@@ -235,12 +241,16 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 			return connection != null && !connection.isValid(VALIDATION_SECONDS);
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.debug("Could not validate the connection, so it counts as lost", ex);
+			logger.debug("Could not validate the database connection of an exclusive job, so it is treated as broken",
+					ex);
 			return true;
 		}
 	}
 
-	/** The state that is needed after a commit in progress has completed. */
+	/**
+	 * The state of a commit in progress, which is kept until the transaction has
+	 * completed.
+	 */
 	private static final class PendingCommit {
 
 		private final List<ExclusiveRun> fenced = new ArrayList<>();

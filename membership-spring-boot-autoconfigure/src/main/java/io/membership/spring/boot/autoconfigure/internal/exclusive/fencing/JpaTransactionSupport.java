@@ -14,8 +14,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * JPA-specific helpers for the fencing check. The methods have no effect if JPA is not on
- * the class path.
+ * JPA-specific support for the fencing check, which verifies before a commit that this
+ * process still holds the job's lock. The methods have no effect if JPA is not on the
+ * class path.
  */
 final class JpaTransactionSupport {
 
@@ -27,8 +28,9 @@ final class JpaTransactionSupport {
 	}
 
 	/**
-	 * Performs the flush that would otherwise happen during the commit. Entity listeners
-	 * and slow statements then run before the lock's row is locked.
+	 * Flushes the persistence context now instead of during the commit. The fencing check
+	 * locks a database row until the commit, so entity listeners and slow statements
+	 * should run before the check.
 	 */
 	static void flush(Object manager, TransactionExecution transaction) {
 		if (IS_PRESENT && !transaction.isRollbackOnly() && transaction instanceof TransactionStatus status

@@ -11,9 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes MariaDB close a connection that pauses between the fencing check and the commit.
- * MariaDB has no idle timeout for a single transaction, so this class changes the
- * session's setting, which must be restored before the connection returns to the pool.
+ * Makes MariaDB close a connection whose process pauses just before a commit. At that
+ * point the transaction has locked the row of the job's lock, which blocks a takeover.
+ * <p>
+ * MariaDB has no idle timeout for a single transaction, so this class changes a session
+ * variable. The variable must be restored before the connection returns to the pool.
  */
 final class MariaDbIdleTimeout {
 

@@ -1,6 +1,7 @@
 /**
- * The fencing check before each commit of a run. Together with {@code storage}, this
- * package alone guarantees that a former lock holder cannot commit. Not API.
+ * The fencing check, which verifies before each commit of an exclusive job that the
+ * process still holds the lock. The guarantee that a former holder cannot commit depends
+ * only on this package and {@code storage}. Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.exclusive.fencing;

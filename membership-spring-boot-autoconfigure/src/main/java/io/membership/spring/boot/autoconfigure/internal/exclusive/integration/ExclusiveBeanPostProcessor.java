@@ -104,8 +104,9 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 	}
 
 	/**
-	 * Runs or skips an intercepted call. A direct call by the application has no trigger
-	 * time, so it is never skipped as a duplicate.
+	 * Runs or skips an intercepted call. A call by the scheduler is skipped if its
+	 * scheduled time already has a run. That rule does not apply to calls by application
+	 * code.
 	 */
 	private @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Method method = method(invocation);

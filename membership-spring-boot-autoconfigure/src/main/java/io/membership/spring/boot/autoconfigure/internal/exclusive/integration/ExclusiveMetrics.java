@@ -99,7 +99,7 @@ public final class ExclusiveMetrics implements MeterBinder {
 			.tag("work", state.name())
 			.register(registry);
 		TimeGauge.builder("membership.exclusive.overdue", state, TimeUnit.MILLISECONDS, LocalLockState::overdueMillis)
-			.description("Time for which the most overdue job has been due")
+			.description("How long ago the most overdue job should have started")
 			.tag("work", state.name())
 			.register(registry);
 	}

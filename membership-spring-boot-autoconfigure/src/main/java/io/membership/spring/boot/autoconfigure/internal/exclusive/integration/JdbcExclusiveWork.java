@@ -116,10 +116,12 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	}
 
 	/**
-	 * Describes a call that application code makes, as opposed to the scheduler's direct
-	 * call of an exclusive method. A call nested in another run counts as unscheduled,
-	 * because only the outer job has a trigger.
-	 * @param callee the name of the exclusive method, or an empty string
+	 * Describes a call of an exclusive job that comes from application code, not directly
+	 * from the scheduler. If the calling code is a {@code @Scheduled} method, the job
+	 * gets that method's schedule. A call from within another exclusive job never gets a
+	 * schedule, because the schedule belongs to the outer job.
+	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
+	 * call of {@link ExclusiveWork}
 	 */
 	JobCall describeCall(String lockName, @Nullable ScheduledCallStack frames, String callee, RetryPolicy policy) {
 		ScheduledCaller caller = (frames != null && CurrentLease.get(Lease.class) == null)
@@ -130,8 +132,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	}
 
 	/**
-	 * Runs the job's code if this instance holds the lock and the call is due.
-	 * @param jobCall {@code null} for a run that is not recorded
+	 * Runs the job's code if this instance holds the lock and a run is due.
+	 * @param jobCall the call of the job, or {@code null} if the run should not be
+	 * recorded in the database
 	 * @return whether the code ran
 	 */
 	<X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall jobCall, JobRunner.Body<X> body) throws X {
@@ -182,9 +185,10 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	}
 
 	/**
-	 * Starts the coordinator, which opens the session, unless it is already running.
-	 * @return {@code null} before startup, in which case the coordinator starts with the
-	 * application
+	 * Returns the coordinator of the locks, and starts it if necessary. Starting it
+	 * connects to the database.
+	 * @return {@code null} if the application has not started yet. The coordinator then
+	 * starts with the application.
 	 */
 	@Nullable LeaseCoordinator ensureCoordinator() {
 		if (this.coordinator != null) {
@@ -229,9 +233,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	}
 
 	/**
-	 * Installs the fencing check on all transaction managers. This includes managers that
-	 * bypass post-processors: beans of parent contexts and manually registered
-	 * singletons.
+	 * Makes all transaction managers verify the lock before each commit. This includes
+	 * managers that bypass post-processors: beans of parent contexts and manually
+	 * registered singletons.
 	 */
 	private void installFencing() {
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
@@ -277,7 +281,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 			return current.runs().recent(name, (job, run) -> report.run(name, job, run));
 		}
 		catch (SQLException ex) {
-			throw new DataAccessResourceFailureException("The runs cannot be read: " + LeaseSession.describe(ex), ex);
+			throw new DataAccessResourceFailureException(
+					"The recorded runs of exclusive jobs cannot be read: " + LeaseSession.describe(ex), ex);
 		}
 	}
 
@@ -290,13 +295,13 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 						+ " The warning at startup names the script that creates them.");
 		String chosen = current.jobReport().resolveJobName(name, job);
 		Assert.state(!current.session().snapshot().isHeldUnrecorded(name),
-				"No run can be requested while an instance without a run history holds the lock. Upgrade or restart it.");
+				"No run can be requested, because the instance that holds the lock does not use the run history tables. Upgrade or restart that instance.");
 		try {
 			current.runs().request(name, chosen);
 		}
 		catch (SQLException ex) {
-			throw new DataAccessResourceFailureException("The request cannot be stored: " + LeaseSession.describe(ex),
-					ex);
+			throw new DataAccessResourceFailureException(
+					"The request to run the job cannot be stored in the database: " + LeaseSession.describe(ex), ex);
 		}
 		logger.info("A run of an exclusive job was requested: name={} job={}", name, chosen);
 		current.wake();
@@ -312,8 +317,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	}
 
 	/**
-	 * Opens the session if the application will need one. The session offers to hold
-	 * locks only after {@link #start()}.
+	 * Registers this process in the database if the application uses exclusive jobs or
+	 * task recovery. The process does not compete for locks until {@link #start()} is
+	 * called.
 	 */
 	void prepare() {
 		if (this.prepared) {
@@ -341,10 +347,12 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	}
 
 	/**
-	 * Returns whether a bean injects this one specifically. A bean that collects all
-	 * beans of a general type also receives the {@link SessionLifecycle}, and is ignored.
-	 * This works only while that class implements every Spring and JDK interface that
-	 * this class does.
+	 * Returns whether an application bean depends on this bean specifically.
+	 * <p>
+	 * A bean that injects, for example, all {@code SmartLifecycle} beans must not count.
+	 * Such a bean is recognized because it also depends on {@link SessionLifecycle}. That
+	 * class must therefore implement every Spring and JDK interface that this class
+	 * implements.
 	 */
 	private boolean isInjected() {
 		return !dependents(SessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));

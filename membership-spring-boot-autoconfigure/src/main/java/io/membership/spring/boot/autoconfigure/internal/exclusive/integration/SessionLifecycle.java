@@ -6,9 +6,13 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Opens the session before the web server and the executors start, and ends it after they
- * have stopped. Every task that they begin can therefore be recovered, and no instance
- * recovers a task that they are still finishing.
+ * Opens and ends this process's session, the database row that shows other instances that
+ * the process is alive. When a session ends, another instance recovers the unfinished
+ * tasks of the process.
+ * <p>
+ * The session opens before the web server and the executors start, so that all their
+ * tasks can be recovered. It ends after they have stopped, so that no task is recovered
+ * while it is still running.
  */
 public final class SessionLifecycle implements SmartLifecycle {
 
@@ -17,7 +21,8 @@ public final class SessionLifecycle implements SmartLifecycle {
 	private volatile boolean running;
 
 	/**
-	 * Takes a supplier, because a bean dependency would override the lifecycle phases.
+	 * Creates an instance. The parameter is a supplier, because Spring would order the
+	 * two beans by their dependency instead of by their lifecycle phases.
 	 */
 	public SessionLifecycle(Supplier<JdbcExclusiveWork> exclusiveWork) {
 		this.exclusiveWork = SingletonSupplier.of(exclusiveWork)::obtain;
@@ -41,8 +46,8 @@ public final class SessionLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Starts after and stops before connection pools, which are suspended for a JVM
-	 * checkpoint.
+	 * Returns a phase that starts after connection pools and stops before them. The order
+	 * matters because pools are suspended for a JVM checkpoint.
 	 */
 	@Override
 	public int getPhase() {

@@ -18,16 +18,20 @@ import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Schedules the runs that no regular trigger will start: retries, missed runs and runs
- * that an operator requested. They are submitted to the application's scheduler, so they
- * use its threads, its {@code TaskDecorator} and its error handler. Thread-safe.
+ * Schedules catch-ups, which are extra runs of a job outside its regular schedule:
+ * retries, missed runs and runs that an operator requested. Catch-ups are submitted to
+ * the application's scheduler, so they use its threads, its {@code TaskDecorator} and its
+ * error handler. Thread-safe.
  */
 public final class CatchUpScheduler {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.CronJob");
 
-	/** Runs that are due further ahead are left to a later heartbeat. */
+	/**
+	 * How far ahead catch-ups are submitted. A catch-up that is due later is picked up by
+	 * one of the next periodic checks.
+	 */
 	private static final long LOOK_AHEAD_MILLIS = 2 * Heartbeat.PERIOD_MILLIS;
 
 	private static final ThreadLocal<Invocation> CURRENT = new ThreadLocal<>();
@@ -53,8 +57,8 @@ public final class CatchUpScheduler {
 	}
 
 	/**
-	 * Submits the catch-ups that are due soon under a lock, if this instance holds the
-	 * lock.
+	 * Submits the catch-ups that are due soon for the jobs of a lock, if this instance
+	 * holds the lock.
 	 */
 	public void submit(LocalLockState lock) {
 		TaskScheduler scheduler = this.schedulerAccessor.scheduler();
@@ -77,15 +81,17 @@ public final class CatchUpScheduler {
 			invocation.future = scheduler.schedule(invocation, scheduler.getClock().instant().plusMillis(delay));
 		}
 		catch (RuntimeException ex) {
-			// A scheduler rejects tasks during its shutdown. After any other rejection,
-			// the job is eventually reported as overdue.
+			// A scheduler normally rejects tasks only during its shutdown. If it keeps
+			// rejecting them for another reason, the job will be reported as overdue.
 			this.submitted.remove(invocation.job, invocation);
-			logger.debug("The scheduler rejected a catch-up: job={}", invocation.job.definition().name(), ex);
+			logger.debug("The scheduler rejected a late, repeated or requested run of an exclusive job: job={}",
+					invocation.job.definition().name(), ex);
 		}
 	}
 
 	/**
-	 * Whether a catch-up of the job is queued or running. The scheduler may be blocked.
+	 * Returns whether a catch-up of the job is queued or running. It can stay queued for
+	 * a long time if all scheduler threads are busy.
 	 */
 	boolean isSubmitted(ExclusiveJob job) {
 		Invocation invocation = this.submitted.get(job);
@@ -124,7 +130,8 @@ public final class CatchUpScheduler {
 		}
 
 		/**
-		 * Records an exclusive call, and returns whether it is the job being caught up.
+		 * Records that the scheduled method has called an exclusive job. Returns whether
+		 * that is the job for which this catch-up was submitted.
 		 */
 		boolean enter(ExclusiveJob called) {
 			this.hasReachedJob |= called == this.job;
@@ -144,8 +151,8 @@ public final class CatchUpScheduler {
 			}
 			finally {
 				CatchUpScheduler.this.submitted.remove(this.job, this);
-				// If the run could not start, leave the next attempt to the next
-				// heartbeat
+				// Submit again at once only if this call was too early or has started a
+				// run. Otherwise wait for the next periodic check, to avoid a busy loop.
 				if (isEarly || !Objects.equals(before, this.job.history().last())) {
 					submit(this.lock);
 				}

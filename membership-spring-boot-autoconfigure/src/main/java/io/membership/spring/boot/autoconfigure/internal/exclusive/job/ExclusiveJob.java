@@ -19,16 +19,23 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseC
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the scheduling state of one job, and decides whether a call runs and for which
- * trigger. A call runs the first of these that is due: the retry of an interrupted run,
- * the call's own trigger time, a missed trigger time, or an operator's request.
+ * Holds the scheduling state of one job, and decides whether a call of the job runs.
  * Thread-safe.
+ * <p>
+ * Each run is for a trigger time, the time at which the schedule wanted it to start. A
+ * call runs for the first of these that is due: the retry of an interrupted run, the
+ * call's own trigger time, a missed trigger time, or an operator's request. A catch-up is
+ * an extra call that this library schedules when no regular call would start such a run.
+ * <p>
+ * A scheduled caller is a {@code @Scheduled} method that is not exclusive itself, but
+ * calls the job. The run history is a pair of optional database tables that record each
+ * run.
  */
 public final class ExclusiveJob {
 
 	/**
-	 * Tolerates a slightly early call, because a scheduler's timer drifts from the wall
-	 * clock.
+	 * How much earlier than its trigger time a call may arrive and still run. A
+	 * scheduler's timer drifts slightly from the wall clock.
 	 */
 	private static final long MAX_EARLY_MILLIS = 10;
 
@@ -43,7 +50,8 @@ public final class ExclusiveJob {
 	private boolean isRecorded;
 
 	/**
-	 * The lease under which the history was last read. Runs start only under that lease.
+	 * The lease that this process held when it last read the job's state. A run may start
+	 * only under that lease, because another instance may have run the job since.
 	 */
 	private @Nullable HeldLease lease;
 
@@ -51,13 +59,14 @@ public final class ExclusiveJob {
 	private long skipped;
 
 	/**
-	 * Earlier trigger times at which a scheduled caller was skipped and no instance ran.
+	 * The trigger times of earlier skipped calls by a scheduled caller, for which no
+	 * instance has run the job.
 	 */
 	private final Set<Long> skippedEarlier = new HashSet<>();
 
 	/**
-	 * When the scheduler started, by the schedule's clock, or 0 to skip catch-ups for
-	 * earlier times.
+	 * When this instance's scheduler started, by the schedule's clock. The value is 0 if
+	 * trigger times before that start should not be caught up.
 	 */
 	private long schedulerStart;
 
@@ -65,10 +74,16 @@ public final class ExclusiveJob {
 
 	private boolean hasCalled;
 
-	/** Whether a regular call by this instance's scheduler started the latest run. */
+	/**
+	 * Whether the latest run was started by a regular call from this instance's
+	 * scheduler. If so, the scheduler's timing matches the recorded runs.
+	 */
 	private boolean isInPhase;
 
-	/** Whether the last catch-up returned without calling the job. */
+	/**
+	 * Whether the last catch-up invoked the scheduled method, but that method did not
+	 * call the job.
+	 */
 	private boolean catchUpDeclined;
 
 	private ScheduledCallerInvocation invocation = new ScheduledCallerInvocation(null);
@@ -89,8 +104,9 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Returns the cluster-wide schedule, or {@code null}. Without a run history, only
-	 * cron methods have one.
+	 * Returns the schedule that all instances follow together, or {@code null} if there
+	 * is none. Without the run history tables, only an exclusive method with a cron
+	 * expression has such a schedule.
 	 */
 	public synchronized @Nullable JobSchedule schedule() {
 		return (this.isRecorded || this.definition.hasCronRow()) ? this.definition.schedule() : null;
@@ -108,10 +124,11 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Applies the state that a heartbeat has read. The lock holder keeps its own latest
-	 * run, which may be newer than the stored one.
+	 * Applies the job's state as read from the database. If this instance holds the lock,
+	 * it keeps its in-memory record of the latest run, which may be newer than the stored
+	 * record.
 	 * @param held the lease, if this instance holds the lock
-	 * @param recorded whether the database has a run history
+	 * @param recorded whether the database has the run history tables
 	 */
 	synchronized void update(StoredJobState stored, @Nullable HeldLease held, boolean recorded) {
 		RunRecord own = this.history.last();
@@ -134,8 +151,9 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Forgets missed trigger times that a holder without a run history may already have
-	 * run.
+	 * Discards pending catch-ups because the lock holder does not record its runs. That
+	 * holder may already have run the job for those trigger times, and there is no way to
+	 * check.
 	 */
 	public synchronized void forgetUnverifiableTriggers() {
 		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
@@ -146,9 +164,9 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Starts the run for a call.
+	 * Prepares the run for a call.
 	 * @param holder the URI of this instance
-	 * @return {@code null} if nothing is due
+	 * @return {@code null} if no run is due
 	 */
 	public synchronized @Nullable PendingRun start(JobCall call, HeldLease held, String holder) {
 		if (!isUpToDate(held)) {
@@ -164,8 +182,8 @@ public final class ExclusiveJob {
 		}
 		RunRecord last = this.history.last();
 		boolean committed = earlier != null && (earlier.committed() || RunOutcome.COMPLETED.equals(earlier.end()));
-		// Never start before the request time, so that the request counts as served even
-		// if the database's clock was set back
+		// A request counts as served once a run has started at or after the request time.
+		// Never record an earlier start, even if the database's clock was set back.
 		long now = this.clock.millis();
 		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
 		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
@@ -179,14 +197,18 @@ public final class ExclusiveJob {
 				? schedule.lostBefore(trigger.time(), this.history) : trigger.missed();
 	}
 
-	/** Whether the same invocation of a scheduled caller has already called the job. */
+	/**
+	 * Returns whether a scheduled caller has already called the job during its current
+	 * invocation.
+	 */
 	public synchronized boolean isLaterCall(JobCall call) {
 		return this.invocation.includes(call) && schedule() != null;
 	}
 
 	/**
-	 * Selects the trigger for a call whose invocation has had earlier calls skipped. If
-	 * no instance ran those calls, their trigger time counts as missed.
+	 * Selects the trigger when a scheduled caller calls the job again after its earlier
+	 * calls in this invocation were skipped. If no other instance ran the job for that
+	 * trigger time, the time is counted as missed.
 	 */
 	private @Nullable RunTrigger selectAfterSkippedCalls(JobCall call) {
 		if (!(schedule() instanceof CronSchedule cron)) {
@@ -208,10 +230,11 @@ public final class ExclusiveJob {
 		if (interrupted != null) {
 			return interrupted.retry();
 		}
-		// A scheduled caller has already begun its own work, so its call is never skipped
-		// because of the interval
+		// A scheduled caller may already have done other work in this invocation. Its
+		// call is therefore not skipped, even if the interval has not passed yet.
 		boolean inPhase = this.isInPhase || this.definition.caller() != null;
-		// Skip a call that precedes its trigger time; a catch-up repeats it at that time
+		// Skip a call that arrives before its trigger time. A catch-up will call the job
+		// again at the trigger time.
 		boolean isEarly = this.policy.catchesUp() && call.triggerTime() - schedule.now() > MAX_EARLY_MILLIS;
 		if (!call.isCatchUp() && !isEarly && schedule.allowsRun(call.triggerTime(), this.history, inPhase)) {
 			return firstAttempt(schedule, call.triggerTime(), RunTrigger.SCHEDULE);
@@ -232,8 +255,9 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Counts only the calls that were really skipped, because a scheduled caller does not
-	 * have to call the job at each of its trigger times.
+	 * Counts the missed trigger times of a job that a scheduled caller calls. Only
+	 * skipped calls count, because the scheduled method may choose not to call the job
+	 * each time it runs.
 	 */
 	private int skippedBefore(JobSchedule schedule, long triggerTime) {
 		return !(schedule instanceof CronSchedule) ? 0
@@ -309,8 +333,8 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Records that a catch-up returned without calling the job, so that it is not
-	 * repeated.
+	 * Records that a catch-up invoked the scheduled method, but the method did not call
+	 * the job. The catch-up is then not tried again.
 	 */
 	public synchronized void onCatchUpDeclined() {
 		this.catchUpDeclined = true;
@@ -335,9 +359,10 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Whether this instance would have run the job by now if it held the lock. The
-	 * trigger time must also have passed by the database's clock, so that an instance
-	 * whose clock is ahead does not take the lock from a holder that runs on time.
+	 * Returns whether this instance would have run the job by now if it held the lock.
+	 * The trigger time must have passed by both the local clock and the database's clock.
+	 * Otherwise, an instance whose clock is ahead would take the lock from a holder that
+	 * runs on time.
 	 */
 	public synchronized boolean isWaiting() {
 		JobSchedule schedule = schedule();
@@ -385,8 +410,10 @@ public final class ExclusiveJob {
 	/**
 	 * A run that is about to start.
 	 *
-	 * @param lostTriggers how many earlier trigger times were missed unexpectedly
-	 * @param canResume whether the run can be resumed after it stops on request
+	 * @param lostTriggers how many trigger times before this run were missed, not
+	 * counting those that passed while the previous run was in progress
+	 * @param canResume whether the run can be resumed if it stops early because its lease
+	 * is no longer valid
 	 */
 	public record PendingRun(RunRecord run, int lostTriggers, boolean canResume) {
 	}

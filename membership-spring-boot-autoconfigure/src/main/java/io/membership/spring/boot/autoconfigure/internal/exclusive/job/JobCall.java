@@ -8,13 +8,13 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.Sched
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a job, which is either run or skipped.
+ * One call of an exclusive job, which is either run or skipped.
  *
- * @param triggerTime the trigger time that the scheduler's call belongs to
- * @param isCatchUp whether {@link CatchUpScheduler} caused the call instead of the
- * schedule
- * @param invocation identifies the invocation of a {@link ScheduledCaller}, which may
- * make several calls
+ * @param triggerTime the time for which the scheduler planned the call
+ * @param isCatchUp whether {@link CatchUpScheduler} made the call, to run the job outside
+ * its regular schedule
+ * @param invocation identifies the execution of the {@code @Scheduled} method that made
+ * the call. One execution may call the job several times.
  */
 public record JobCall(ExclusiveJob job, RetryPolicy policy, long triggerTime, boolean isCatchUp,
 		@Nullable Object invocation) {

@@ -23,9 +23,10 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunHis
 import org.jspecify.annotations.Nullable;
 
 /**
- * Synchronizes the jobs of this process with the job tables: it registers new jobs,
- * closes the runs of former holders, and loads the stored state. Runs on the heartbeat
- * thread, after the lease election.
+ * Keeps the exclusive jobs of this process in sync with the job tables in the database.
+ * It inserts rows for new jobs, marks runs that a former lock holder left unfinished as
+ * interrupted, and loads each job's stored state. It is called in every database
+ * heartbeat, after locks have been acquired and released.
  */
 public final class JobStateSynchronizer {
 
@@ -39,7 +40,10 @@ public final class JobStateSynchronizer {
 
 	private final SchedulerAccessor scheduler;
 
-	/** For each lock, the latest lease under which its run history was trimmed. */
+	/**
+	 * The lease that this process held when it last deleted old runs of each lock. Old
+	 * runs are deleted only once per acquisition of the lock.
+	 */
 	private final Map<LocalLockState, HeldLease> trimmed = new HashMap<>();
 
 	public JobStateSynchronizer(LeaseSession session, RunHistoryStorage runs, RunRecorder recorder,
@@ -81,8 +85,9 @@ public final class JobStateSynchronizer {
 	}
 
 	/**
-	 * Records the unfinished runs of former holders as interrupted. Only the current
-	 * holder may do so, because a former holder can still commit until the takeover.
+	 * Marks the runs that former lock holders left unfinished as interrupted. This
+	 * process does so only after it has acquired the lock. Until then, the former holder
+	 * could still commit and finish its run.
 	 */
 	private boolean closeOrphans(LocalLockState lock, LeaseSnapshot snapshot) throws SQLException {
 		HeldLease lease = lease(lock);
@@ -132,8 +137,9 @@ public final class JobStateSynchronizer {
 	}
 
 	/**
-	 * Returns when a job was first deployed. If an earlier version ran the job, that is
-	 * before its row in the run history was created.
+	 * Returns when a job was first deployed. Normally that is when its row in the job
+	 * table was created. An older release of this library may have run the job before
+	 * then, and recorded that only in the cron table.
 	 */
 	private static long created(StoredJobState stored, @Nullable CronRow cron) {
 		return (cron != null && cron.done() != 0) ? Math.min(stored.created(), cron.done()) : stored.created();
@@ -153,10 +159,11 @@ public final class JobStateSynchronizer {
 	}
 
 	/**
-	 * Whether an unknown cron method under the same lock may be this job with an earlier
-	 * name or schedule. If so, the trigger times of that method count as done.
-	 * @param other the unknown method's row, or {@code null} if only a version without a
-	 * run history had that method
+	 * Returns whether a stored cron job that this process does not have could be the
+	 * given job before a code change. That is assumed if the two jobs share their name or
+	 * their schedule. Times at which the stored job has run are then not run again.
+	 * @param other the stored job's row in the job table, or {@code null} if it was only
+	 * run by an older release of this library, which does not write that table
 	 */
 	private static boolean mayBeSameJob(JobDefinition job, @Nullable JobRow other) {
 		return other == null || other.name().equals(job.name())
@@ -164,10 +171,13 @@ public final class JobStateSynchronizer {
 	}
 
 	/**
-	 * Registers a job that one of this process's scheduled methods has called on another
-	 * instance. A new instance can then resume the job before its own first call. A job
-	 * that has been due for a long time is ignored, because the method may no longer call
-	 * it.
+	 * Registers a job that so far has only run on other instances.
+	 * <p>
+	 * If a {@code @Scheduled} method calls exclusive code in another bean, this process
+	 * normally learns about that job at the first call. Registering the job from its
+	 * database row lets a new instance resume an interrupted run before then. A job that
+	 * should have run over an hour ago is ignored, because the scheduled method may no
+	 * longer call it.
 	 */
 	private void discover(JobRow row, LeaseSnapshot snapshot) {
 		RunRecord last = row.history().last();

@@ -20,7 +20,8 @@ import io.membership.spring.boot.exclusive.JobStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link JobStatus} and {@link JobRun} values for operators from one snapshot.
+ * Builds the {@link JobStatus} and {@link JobRun} values for operators, from the table
+ * content that was read last.
  */
 public final class JobStatusReport {
 
@@ -37,9 +38,9 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Describes the jobs under a lock. If this instance schedules any of them, stored
-	 * methods that it does not schedule are omitted, because their rows are usually left
-	 * over from earlier releases.
+	 * Describes the jobs that use a lock. If this instance has a scheduled exclusive
+	 * method for the lock, other such methods that exist only in the database are
+	 * omitted. Their rows are usually left over from earlier releases of the application.
 	 */
 	public List<JobStatus> jobs(String lockName) {
 		Map<String, JobStatus> byName = new TreeMap<>();
@@ -79,8 +80,8 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Describes a run. A run whose holder has ended shows as interrupted even before a
-	 * takeover.
+	 * Describes a run. If the process that started the run is gone, the run is shown as
+	 * interrupted, even before the next lock holder has recorded that.
 	 */
 	public JobRun run(String lockName, String name, RunRecord run) {
 		JobRun described = run.toJobRun(name);
@@ -95,7 +96,9 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Whether a run has lost its holder. A run that is newer than the snapshot has not.
+	 * Returns whether a run is unfinished although its process no longer holds the lock.
+	 * The result is {@code false} if the lock was acquired for the run after the tables
+	 * were read.
 	 */
 	private boolean isOrphan(String lockName, RunRecord run) {
 		LockRow row = this.snapshot.locks().get(lockName);

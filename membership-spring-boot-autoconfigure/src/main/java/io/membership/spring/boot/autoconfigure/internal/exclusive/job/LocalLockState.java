@@ -22,8 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of one lock in this process: whether the process holds it, requests it, or is
- * running a job under it. The lock is released only between runs. Thread-safe.
+ * The state of one database lock in this process: whether the process holds it, asks for
+ * it, or is running a job under it. The lock is released only between runs. Thread-safe.
+ * <p>
+ * A process can ask the holder for the lock in two ways. It <em>requests</em> the lock if
+ * the cluster prefers it as the holder. It <em>claims</em> the lock if it has a waiting
+ * job that the holder is not running.
  */
 public final class LocalLockState {
 
@@ -38,7 +42,7 @@ public final class LocalLockState {
 
 	private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-	/** Runs whose end has not been written to the database yet. */
+	/** The finished runs whose outcome has not been written to the database yet. */
 	private final Queue<RunRecord> unsavedRuns = new ConcurrentLinkedQueue<>();
 
 	private final StalledHolderDetector stallDetector;
@@ -93,7 +97,7 @@ public final class LocalLockState {
 		return this.name;
 	}
 
-	/** Returns the job with a definition's key, and adds it if it is new. */
+	/** Returns the job for a definition, and creates the job if it is new. */
 	ExclusiveJob job(JobDefinition definition, RetryPolicy policy, DatabaseClock databaseClock) {
 		return this.jobs.computeIfAbsent(definition.key(),
 				(key) -> new ExclusiveJob(definition, policy, databaseClock));
@@ -137,7 +141,8 @@ public final class LocalLockState {
 	public synchronized void hold(HeldLease next) {
 		endLease();
 		this.heldLease = next;
-		// Keep a claimed lock long enough for the waiting job to start
+		// If the lock was acquired for a waiting job, do not hand it over again before
+		// that job has had time to start
 		this.keepUntil = this.clock.millis() + (isClaimed() ? SessionEndReason.STALE_MILLIS : 0);
 		this.claimedUntil = this.clock.millis();
 		this.stallDetector.reset();
@@ -159,8 +164,8 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Ends the lease at another instance's request, unless a job is about to start or is
-	 * between two of its calls.
+	 * Gives up the lock at another instance's request. The lock is kept if a job is
+	 * running or about to start, or if a scheduled method is between two calls of a job.
 	 */
 	public synchronized void handOver() {
 		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(ExclusiveJob::isBetweenCalls)) {
@@ -197,7 +202,8 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Whether the job's own code is executing, as opposed to the recording of its run.
+	 * Returns whether the application's job code is executing. The result is {@code
+	 * false} while the start or the end of the run is being written to the database.
 	 */
 	public boolean isExecuting() {
 		return this.executing;
@@ -214,14 +220,14 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Records that a run returned normally. Warns if the first run had no fenced
-	 * transaction.
+	 * Records that a run returned normally. If this was the first run and it had no
+	 * transaction that was protected by the lock, logs a warning.
 	 */
 	public synchronized void onRunReturned(boolean fenced) {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
 			logger.warn(
-					"The first run under the lock '{}' had no fenced transaction, so a former holder could still write."
+					"The first run under the lock '{}' had no fenced transaction, so the job could still write after this instance has lost the lock."
 							+ " Use @Transactional on the job's own thread, or send Lease.epoch() as a fencing token.",
 					this.name);
 		}
@@ -229,8 +235,8 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Records that a run could not get a connection. This instance then yields the lock
-	 * to other instances for the given time, and does not request it back.
+	 * Records that a run could not get a database connection. For the given time, this
+	 * instance leaves the lock to other instances and does not ask for it back.
 	 */
 	public synchronized void backOff(Duration duration) {
 		this.lackedConnection = true;
@@ -242,8 +248,8 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Requests the lock. Only a call of the job does so, because a call proves that this
-	 * instance has a free thread.
+	 * Asks the holder to hand the lock over. This is done only when the job is actually
+	 * called, because a call proves that this instance has a free thread to run the job.
 	 */
 	public synchronized void request() {
 		this.requestedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
@@ -260,7 +266,7 @@ public final class LocalLockState {
 
 	/**
 	 * Claims the lock, and waits until it is acquired or the timeout has passed.
-	 * @param publish triggers a heartbeat, which publishes the claim
+	 * @param publish causes the claim to be written to the database immediately
 	 */
 	public synchronized void claim(long millis, Runnable publish) throws InterruptedException {
 		this.claimedUntil = this.clock.millis() + millis;
@@ -270,7 +276,10 @@ public final class LocalLockState {
 		}
 	}
 
-	/** Whether a heartbeat has processed this lock since it was registered. */
+	/**
+	 * Returns whether the lock has taken part in at least one election since it was
+	 * registered.
+	 */
 	public boolean isProcessed() {
 		return this.processed;
 	}
@@ -280,7 +289,8 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Returns how long the most overdue job had been due at the last heartbeat, or 0.
+	 * Returns how many milliseconds ago the most overdue job should have started, as of
+	 * the last check, or 0 if no job is overdue.
 	 */
 	public long overdueMillis() {
 		return this.overdueMillis;

@@ -13,8 +13,8 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseC
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 
 /**
- * The locks and jobs that this process uses. The process is a candidate for each of these
- * locks. Thread-safe.
+ * The registry of the database locks and exclusive jobs that this process uses. The
+ * process competes for every lock in the registry. Thread-safe.
  */
 public final class LockRegistry {
 
@@ -52,7 +52,7 @@ public final class LockRegistry {
 		return known != null && known.job(key) != null;
 	}
 
-	/** Returns a live view, sorted by name. */
+	/** Returns a live view of the locks, sorted by name. */
 	public Collection<LocalLockState> locks() {
 		return this.locks.values();
 	}

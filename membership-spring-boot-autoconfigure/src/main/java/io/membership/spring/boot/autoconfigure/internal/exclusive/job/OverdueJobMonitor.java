@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports overdue jobs, and updates each lock's {@link StalledHolderDetector} with the
- * holder's activity. Runs on the heartbeat thread.
+ * Reports jobs that should have started some time ago. It also tells each lock's
+ * {@link StalledHolderDetector} whether the instance that holds the lock is running jobs.
+ * It is called after each lease renewal, on the same thread.
  */
 public final class OverdueJobMonitor {
 
@@ -39,10 +40,12 @@ public final class OverdueJobMonitor {
 
 	/**
 	 * Examines the jobs of one lock.
-	 * @param recordsRuns whether the database has a run history
+	 * @param recordsRuns whether the database has the optional tables that record each
+	 * run
 	 */
 	public void check(LocalLockState lock, LeaseSnapshot snapshot, boolean recordsRuns) {
-		// Nothing is known about the runs of a holder that does not record them
+		// If the lock holder does not record its runs, this instance cannot tell whether
+		// a job is overdue
 		boolean isKnown = recordsRuns && !snapshot.isHeldUnrecorded(lock.name());
 		List<RunRecord> latest = snapshot.jobs(lock.name())
 			.stream()
@@ -58,7 +61,8 @@ public final class OverdueJobMonitor {
 		else {
 			lock.stallDetector().reset();
 		}
-		// Give a new instance time to catch up before reporting a job as overdue
+		// A newly started instance gets time to run missed jobs before it reports them as
+		// overdue
 		boolean isPastStartup = this.scheduler.uptimeMillis() >= StalledHolderDetector.TIMEOUT_MILLIS;
 		long longest = 0;
 		for (ExclusiveJob job : lock.jobs()) {
@@ -79,8 +83,9 @@ public final class OverdueJobMonitor {
 	}
 
 	/**
-	 * Whether this instance could start a job if it held the lock. During a run, it could
-	 * start neither an unscheduled call nor the job that is running.
+	 * Returns whether taking the lock would help this instance to start a job. While the
+	 * holder is running a job, two kinds of job do not count: unscheduled jobs, and the
+	 * job that is already running.
 	 */
 	private boolean couldStart(ExclusiveJob job, boolean isBusy) {
 		RunRecord last = job.history().last();
@@ -100,7 +105,7 @@ public final class OverdueJobMonitor {
 						: " To run it now, use the membershipexclusive endpoint.");
 	}
 
-	/** Whether a job was overdue at the last heartbeat. Thread-safe. */
+	/** Returns whether a job was overdue at the last check. Thread-safe. */
 	public boolean isOverdue(ExclusiveJob job) {
 		return this.overdue.contains(job);
 	}

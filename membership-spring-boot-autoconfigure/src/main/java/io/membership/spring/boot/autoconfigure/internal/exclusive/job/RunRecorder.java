@@ -23,15 +23,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Stores the start and the end of runs, and reports them in the log and the counters.
- * Thread-safe.
+ * Stores the start and the end of each run of an exclusive job in the database. It also
+ * logs and counts the runs. Thread-safe.
  */
 public final class RunRecorder {
 
-	/** The counter of interrupted runs that will not be repeated. */
+	/** The name of the counter for interrupted runs that will not be repeated. */
 	public static final String ABANDONED = "abandoned";
 
-	/** The counter of trigger times without a run. */
+	/** The name of the counter for scheduled times at which the job did not run. */
 	public static final String MISSED = "missed";
 
 	private static final Logger logger = LoggerFactory
@@ -70,8 +70,8 @@ public final class RunRecorder {
 		}
 		catch (SQLException ex) {
 			if (!(ex instanceof DedicatedConnection.NotSentException)) {
-				// The row may have been written despite the error. End the epoch, so that
-				// the next epoch rereads the history.
+				// The row may have been written despite the error. Give up the lock, so
+				// that the stored runs are read again when the lock is next acquired.
 				lease.end();
 			}
 			logger.warn("A run of an exclusive job was skipped, because its start could not be recorded:"
@@ -83,7 +83,7 @@ public final class RunRecorder {
 		if (start.lostTriggers() > 0) {
 			lock.counter(MISSED).add(start.lostTriggers());
 			logger.warn(
-					"An exclusive job has missed trigger times, which are not caught up: name={} job={} missed={}"
+					"An exclusive job has missed trigger times, and will not be run for them: name={} job={} missed={}"
 							+ " nextTrigger={}. No instance could run it at those times.",
 					lock.name(), name, start.lostTriggers(), triggerTime);
 		}
@@ -97,27 +97,28 @@ public final class RunRecorder {
 	}
 
 	/**
-	 * Stores the end of a run, or queues it for the heartbeat.
+	 * Stores the end of a run now, or queues it to be stored by {@link #flush}.
 	 * @return whether the end has been stored
 	 */
 	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
 		job.onEnded(run);
-		// Queue the end of an interrupted run, because its commit may still be in
-		// progress and lock the run's row
+		// The end of an interrupted run is always queued. Its commit may still be in
+		// progress in the database, and would block an update of the run's row.
 		if (!run.isInterrupted()) {
 			try {
 				save(lock, run);
 				return true;
 			}
 			catch (SQLException ex) {
-				logger.debug("The end of a run will be recorded later: name={}", lock.name(), ex);
+				logger.debug("Could not record the end of an exclusive job's run, will retry: name={}", lock.name(),
+						ex);
 			}
 		}
 		lock.unsavedRuns().add(run);
 		return false;
 	}
 
-	/** Stores the queued ends of runs. Runs on the heartbeat thread. */
+	/** Stores the queued ends of runs. It is called after each lease renewal. */
 	public void flush(LocalLockState lock) throws SQLException {
 		if (lock.unsavedRuns().isEmpty() || isInCommit(lock)) {
 			return;
@@ -129,7 +130,8 @@ public final class RunRecorder {
 	}
 
 	private boolean isInCommit(LocalLockState lock) throws SQLException {
-		// Also check that the row exists, because a deleted row looks locked too
+		// Also check that the row exists, because SKIP LOCKED returns nothing for a
+		// deleted row either
 		return this.storage.isRowLocked(lock.name()) && this.storage.read().locks().containsKey(lock.name());
 	}
 
@@ -145,8 +147,8 @@ public final class RunRecorder {
 			report(lock, name, run);
 			return;
 		}
-		// Reread the row, because only the database knows whether an unacknowledged
-		// commit took effect
+		// Reread the run's row. A commit may have succeeded even though its response was
+		// lost.
 		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
 		this.runs.finish(run);
 		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
@@ -165,7 +167,7 @@ public final class RunRecorder {
 		return (row != null) ? row.history().last() : null;
 	}
 
-	/** Marks a former holder's unfinished run as interrupted. */
+	/** Marks a run that a former lock holder left unfinished as interrupted. */
 	void closeOrphan(LocalLockState lock, String name, RunRecord run) throws SQLException {
 		RunRecord closed = run.finish(RunOutcome.HOLDER_GONE, this.clock.millis(), false);
 		if (this.runs.closeOrphan(closed)) {

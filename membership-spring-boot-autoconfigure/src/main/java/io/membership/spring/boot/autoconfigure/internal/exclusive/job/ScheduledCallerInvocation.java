@@ -4,16 +4,17 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRe
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the exclusive calls that one invocation of a {@code ScheduledCaller} has made so
- * far. These calls belong to one trigger time, so one instance should run either all of
- * them or none. Not thread-safe: the owning {@link ExclusiveJob} synchronizes access.
+ * Tracks one execution of a {@code @Scheduled} method that calls an exclusive job,
+ * possibly several times. All those calls belong to the same scheduled time, so an
+ * instance should run either all of them or none. Not thread-safe: the
+ * {@link ExclusiveJob} synchronizes access.
  */
 final class ScheduledCallerInvocation {
 
 	/**
-	 * How long the calls of an invocation are kept on one instance. A longer invocation
-	 * may be a loop that waits for the lock, and must be able to continue on any
-	 * instance.
+	 * How long the all-or-none rule applies. A method that executes for longer may be a
+	 * loop that polls for the lock. Its later calls must be able to run even though its
+	 * earlier calls were skipped.
 	 */
 	static final long GROUPING_WINDOW_MILLIS = 10_000;
 
@@ -32,7 +33,9 @@ final class ScheduledCallerInvocation {
 		return this.id != null && this.id.equals(call.invocation());
 	}
 
-	/** Returns the latest run, whose trigger the next call reuses. */
+	/**
+	 * Returns the run of the latest call. The next call runs for the same scheduled time.
+	 */
 	@Nullable RunRecord run() {
 		return this.run;
 	}
@@ -53,8 +56,8 @@ final class ScheduledCallerInvocation {
 	}
 
 	/**
-	 * Whether further calls are skipped, because a catch-up will repeat the whole
-	 * invocation.
+	 * Returns whether further calls should be skipped because the first calls were. The
+	 * lock holder will execute the scheduled method again from the beginning.
 	 */
 	boolean isDeferredToCatchUp(long now) {
 		return this.run == null && now - this.skippedSince < GROUPING_WINDOW_MILLIS;

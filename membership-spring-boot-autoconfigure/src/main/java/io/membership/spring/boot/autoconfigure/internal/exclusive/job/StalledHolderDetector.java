@@ -10,11 +10,14 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Monotonic
 /**
  * Detects that another instance holds a lock but is not running a job that this instance
  * keeps calling. The holder's scheduler may be blocked, or the holder may not schedule
- * the job at all. This instance then claims the lock. Thread-safe.
+ * the job at all. This instance then asks the holder to hand over the lock. Thread-safe.
  */
 public final class StalledHolderDetector {
 
-	/** How long the holder has to start a job. It covers several heartbeats. */
+	/**
+	 * How long the lock holder has to start a due job. The time is long enough for this
+	 * instance to read the database several times.
+	 */
 	public static final long TIMEOUT_MILLIS = 5000;
 
 	private final MonotonicClock clock;
@@ -36,9 +39,11 @@ public final class StalledHolderDetector {
 	}
 
 	/**
-	 * Updates the waiting jobs after a heartbeat in which another instance holds the
-	 * lock. A single skipped unscheduled call is ignored, because instances may make the
-	 * same calls at different times.
+	 * Updates which jobs are waiting for the lock. It is called after each database read
+	 * while another instance holds the lock.
+	 * <p>
+	 * An unscheduled job counts as waiting only after two skipped calls. After just one,
+	 * the holder may simply be about to make the same call.
 	 * @param jobs the jobs that this instance could start
 	 * @param runVersion a value that changes whenever a run under the lock starts or ends
 	 */
@@ -70,8 +75,10 @@ public final class StalledHolderDetector {
 	}
 
 	/**
-	 * Since when a job has been waiting for the run that follows the given sequence
-	 * number.
+	 * The wait of one job for its next run.
+	 *
+	 * @param sequence the sequence number of the job's latest run
+	 * @param since when the wait began
 	 */
 	private record Wait(long sequence, long since) {
 	}

@@ -27,9 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives hints for lock failover from cluster membership: which instance should hold a
- * lock, and whether a holder has probably failed. Without a membership node there are no
- * hints, and a failover waits for the lease to expire. Thread-safe.
+ * Uses cluster membership to speed up the failover of database locks. Membership tells
+ * which instance should hold a lock, and whether the current holder has probably failed.
+ * Without a membership node, a failover waits for the lease to expire. Thread-safe.
+ * <p>
+ * A session is the database row that a process renews to show that it is alive.
  */
 public final class ClusterFailoverHints {
 
@@ -38,7 +40,10 @@ public final class ClusterFailoverHints {
 	 */
 	static final String PAYLOAD_KEY = "exclusive";
 
-	/** The key ownership group that ranks the candidates for each lock name. */
+	/**
+	 * The name of the {@link Ownership} group that decides the preferred holder of each
+	 * lock. The lock name is used as the key.
+	 */
 	static final String OWNERSHIP_GROUP = "membership.exclusive";
 
 	private static final Long VERSION = 1L;
@@ -58,7 +63,8 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Joins the candidates for all locks, and subscribes to membership changes.
+	 * Makes this node a candidate for holding locks, and subscribes to membership
+	 * changes.
 	 * @param listener receives the URI of each member whose change may cause a failover
 	 */
 	public synchronized void join(Consumer<String> listener) {
@@ -80,7 +86,8 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Withdraws from the candidates, which prompts other instances to read the tables.
+	 * Stops being a candidate for holding locks. Other instances notice that change, and
+	 * check the database for free locks at once.
 	 */
 	public synchronized void withdraw() {
 		if (this.subscription != null) {
@@ -91,14 +98,19 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Announces that a session cannot reach the database; {@code null} retracts that.
+	 * Announces to the cluster that this process cannot reach the database.
+	 * @param session the id of this process's session, or {@code null} to withdraw the
+	 * announcement
 	 */
 	void announceDisconnected(@Nullable Long session) {
 		withNode((membership) -> membership.setPayload(PAYLOAD_KEY,
 				(session != null) ? List.of(VERSION, session) : null));
 	}
 
-	/** Requests an immediate probe of a session's member, if it is considered alive. */
+	/**
+	 * Asks the failure detector to probe the member of a session immediately, if that
+	 * member is still considered alive.
+	 */
 	public void requestProbe(SessionRow session) {
 		Member member = member(session);
 		if (member != null && member.status() == MemberStatus.ALIVE) {
@@ -114,7 +126,7 @@ public final class ClusterFailoverHints {
 		}
 		catch (RuntimeException ex) {
 			logger.warn(
-					"Could not publish lock state to the cluster, so a failover may have to wait for membership.exclusive.lease: {}",
+					"Could not publish the state of exclusive locks to the cluster. If this instance fails, a takeover may be delayed until its lease (membership.exclusive.lease) expires: {}",
 					ex.toString());
 		}
 	}
@@ -129,9 +141,11 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Returns the healthy sessions that offer to hold a lock, most preferred first.
-	 * Sessions that the cluster does not rank come last, starting with the caller's own.
-	 * @param ownSessionId the id of the caller's session, which always counts as healthy
+	 * Returns the sessions of the healthy processes that are willing to hold a lock, most
+	 * preferred first. Processes that are not in the cluster come last. Among those, this
+	 * process comes first.
+	 * @param ownSessionId the id of this process's session, which always counts as
+	 * healthy
 	 */
 	public List<SessionRow> candidates(String lockName, LeaseSnapshot snapshot, long ownSessionId) {
 		List<String> order = (this.node != null) ? this.node.ownership(OWNERSHIP_GROUP)
@@ -150,7 +164,10 @@ public final class ClusterFailoverHints {
 			.toList();
 	}
 
-	/** Returns the most likely reason why a session would not be renewed. */
+	/**
+	 * Returns what the cluster knows about why a process would have stopped renewing its
+	 * session.
+	 */
 	public SessionEndReason endReason(SessionRow session, LeaseSnapshot snapshot) {
 		Member member = member(session);
 		if (member != null) {
@@ -180,9 +197,10 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Returns the member that owns a session, or {@code null}. The boot ids must be
-	 * equal: they are random, so a different id may belong to an earlier process as well
-	 * as a later one.
+	 * Returns the cluster member that opened a session, or {@code null} if it is unknown.
+	 * The URI alone is not enough, because a restarted process has the same URI. The boot
+	 * id, a random number that a node chooses at startup, must match too. A different
+	 * boot id does not tell which of the two processes is newer.
 	 */
 	private @Nullable Member member(SessionRow session) {
 		long bootId = session.profile().bootId();

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock that this process has acquired, for the duration of one epoch. A lease that has
- * ended never becomes valid again. Thread-safe.
+ * One acquisition of a database lock by this process. It is identified by its epoch, a
+ * counter that increases each time the lock is acquired. A lease that has ended never
+ * becomes valid again. Thread-safe.
  */
 public final class HeldLease {
 
@@ -57,12 +58,18 @@ public final class HeldLease {
 		return this.ended.get() || this.row.session() != this.session.id();
 	}
 
-	/** Whether a new run may begin, which requires a recently renewed session. */
+	/**
+	 * Returns whether a new run may begin. That requires the lease to have been renewed
+	 * within the last few seconds.
+	 */
 	public boolean canBeginRun() {
 		return this.session.isFresh() && !hasEnded();
 	}
 
-	/** Whether a run in progress may continue, which it may until the lease expires. */
+	/**
+	 * Returns whether a run in progress may continue. A run may continue until the lease
+	 * expires.
+	 */
 	public boolean canContinueRun() {
 		return this.session.isValid() && !hasEnded();
 	}

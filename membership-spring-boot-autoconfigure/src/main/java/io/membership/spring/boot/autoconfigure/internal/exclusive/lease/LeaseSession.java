@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * This process's row in the session table. Renewing the row proves that the process is
- * alive, and extends the lease on all its locks. The heartbeat thread renews the session,
- * and any thread may read its state.
+ * This process's session: its row in the session table. Renewing the row proves that the
+ * process is alive, and extends the lease on all its locks. A background thread renews
+ * the session in a heartbeat every second. Any thread may read the state.
  */
 public final class LeaseSession {
 
@@ -32,11 +32,15 @@ public final class LeaseSession {
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Session");
 
 	/**
-	 * How long renewals may fail or hang before this node announces that to the cluster.
+	 * How long renewals may fail or hang before this node tells the cluster that it has
+	 * lost the database.
 	 */
 	private static final long RENEWAL_TIMEOUT_MILLIS = SessionEndReason.STALE_MILLIS - Heartbeat.PERIOD_MILLIS;
 
-	/** The interval at which an announcement is retried while a run postpones it. */
+	/**
+	 * How often to check whether the running jobs have ended. Until then, a lost database
+	 * connection is not announced to the cluster.
+	 */
 	private static final long ANNOUNCEMENT_RETRY_MILLIS = 100;
 
 	private final LeaseStorage storage;
@@ -105,7 +109,7 @@ public final class LeaseSession {
 		if (read().openSession(this.id) == null) {
 			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
 				logger.warn(
-						"Another instance has ended the session of this process, so this process has lost its locks: silent={}ms."
+						"This process has lost its exclusive locks, because it did not renew its lease in time: silent={}ms."
 								+ " Check for long GC pauses and database outages, or raise membership.exclusive.lease.",
 						age());
 				this.id = newId();
@@ -140,9 +144,10 @@ public final class LeaseSession {
 	}
 
 	/**
-	 * Stops new runs, and announces the lost connection so that other instances can take
-	 * over before the lease expires. The announcement waits until no job is running, so
-	 * that one slow renewal does not end a run.
+	 * Handles a renewal that has not succeeded in time. It prevents new runs, and tells
+	 * the cluster that this process has lost the database, so that another instance can
+	 * take over early. The cluster is told only once no job is running, because one slow
+	 * renewal should not interrupt a run.
 	 */
 	private synchronized void onRenewalTimeout() {
 		if (this.renewalTimeout == null || this.snapshot.sessions().isEmpty()) {
@@ -186,7 +191,7 @@ public final class LeaseSession {
 		if (isFirst) {
 			logger.warn("This instance cannot run exclusive jobs until the database is available: {}", problem());
 		}
-		logger.debug("A heartbeat failed", ex);
+		logger.debug("The periodic database update for exclusive locks failed", ex);
 		return isFirst;
 	}
 
@@ -200,7 +205,7 @@ public final class LeaseSession {
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.warn(
-					"Could not end the session of this process at shutdown. Other instances will end it after a timeout: {}",
+					"Could not end the lease on this process's exclusive locks at shutdown. Other instances will take the locks over after a timeout: {}",
 					describe(ex));
 		}
 		this.storage.close();
@@ -220,8 +225,8 @@ public final class LeaseSession {
 	}
 
 	/**
-	 * Whether the database has been reachable long enough for other processes to renew
-	 * too.
+	 * Returns whether the database has been reachable for a few seconds. After an outage,
+	 * other processes need that time to renew their sessions.
 	 */
 	public boolean isConnectionStable() {
 		return this.clock.millis() - this.stableSince > SessionEndReason.STALE_MILLIS;

@@ -1,7 +1,7 @@
 /**
- * The session that this process renews, and the leases that it holds under that session.
- * Cluster membership adds hints that rank the candidates for a lock and shorten a
- * failover. Not API.
+ * The leases on this process's database locks, and the session row whose renewal extends
+ * them. Cluster membership is used to choose the preferred holder of a lock and to
+ * shorten a failover. Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.exclusive.lease;

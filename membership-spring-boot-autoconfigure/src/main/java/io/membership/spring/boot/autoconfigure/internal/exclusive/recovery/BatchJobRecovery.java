@@ -30,12 +30,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.Assert;
 
 /**
- * Restarts the Spring Batch executions that an ended process left unfinished. An
- * execution that began in an exclusive run is restarted under the same lock.
+ * Restarts the Spring Batch executions that a dead process left unfinished. An execution
+ * that was launched by an exclusive job is restarted under that job's lock.
  * <p>
- * If the original process was only paused and resumes, this class rejects its repository
- * updates. Spring Batch's optimistic locking alone would let that process begin its next
- * step and write the status {@code UNKNOWN}, after which the job cannot be restarted.
+ * A process that was presumed dead may only have been paused. If it resumes, this class
+ * rejects its updates of the job repository. Spring Batch's optimistic locking is not
+ * enough for that: the process could begin its next step and write the status {@code
+ * UNKNOWN}, which prevents any restart.
  */
 public final class BatchJobRecovery extends LibraryTaskRecovery {
 
@@ -47,7 +48,8 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 	private static final ThreadLocal<Restart> CURRENT_RESTART = new ThreadLocal<>();
 
 	/**
-	 * The ownership row of each execution that this process is running, by execution id.
+	 * The executions that this process is running, by execution id. Each value identifies
+	 * the database row that records this process as the execution's owner.
 	 */
 	private final Map<Long, TaskRow> rows = new ConcurrentHashMap<>();
 
@@ -70,14 +72,15 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 		}
 		long id = execution.getId();
 		if (!row.table().lock(id, row.session())) {
-			// The session has ended, possibly before a heartbeat noticed. Mark its runs
-			// as interrupted here, because Spring Batch may swallow the exception.
+			// Another instance has taken the execution over, which this process may not
+			// have noticed yet. Mark the enclosing exclusive runs as interrupted now,
+			// because Spring Batch may swallow the exception below.
 			ExclusiveRun.allOnThisThread()
 				.stream()
 				.filter((run) -> run.heldLease().row().session() == row.session())
 				.forEach(ExclusiveRun::refused);
-			throw new OptimisticLockingFailureException("Job execution " + id
-					+ " was taken over for recovery, because the session of this process has ended");
+			throw new OptimisticLockingFailureException(
+					"Job execution " + id + " was taken over for recovery, because this process has lost its lease");
 		}
 		Object result = call.proceed();
 		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
@@ -92,14 +95,15 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 			throws Throwable {
 		if (restart != null) {
 			CURRENT_RESTART.remove();
-			// The new row replaces the old one in one transaction, so only one of two
-			// competing instances restarts the job
+			// The old execution's ownership row is deleted in the transaction that
+			// creates the new execution. If two instances compete, only one can delete
+			// the row and restart the job.
 			Assert.state(restart.table().end(restart.id()), "Another instance has already restarted the job execution");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
-		// Skip the recovery's own lock: its runs are unrecorded, and it does not belong
-		// to an application job
+		// Find the lock of the exclusive job that launches this execution. Ignore the
+		// internal recovery lock, whose runs have no start record.
 		TaskOwnershipTable owningTable = ExclusiveRun.allOnThisThread()
 			.stream()
 			.filter((run) -> run.start() != null)
@@ -156,9 +160,9 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 	}
 
 	/**
-	 * Restarts an execution, and returns whether it was restarted. Under a lock, this
-	 * method waits until the job has ended. Otherwise it waits only until the new
-	 * execution exists.
+	 * Restarts an execution, and returns whether it was restarted. If the execution
+	 * belongs to an exclusive job, this method waits until the Batch job has ended, so
+	 * that the lock stays held. Otherwise it waits only until the new execution exists.
 	 */
 	private boolean restart(long id, TaskOwnershipTable table) {
 		JobRepository repository = this.beans.getBean(JobRepository.class);
@@ -168,8 +172,8 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 		if (orphan == null || last == null || last.getId() != id) {
 			return false;
 		}
-		// FAILED results from an earlier recovery attempt. STOPPING means that an
-		// operator stopped the job, so it stays stopped.
+		// Restart FAILED too, because an earlier recovery attempt has set that status. Do
+		// not restart STOPPING, because an operator has stopped that job.
 		boolean shouldRestart = EnumSet.of(BatchStatus.STARTING, BatchStatus.STARTED, BatchStatus.FAILED)
 			.contains(orphan.getStatus());
 		Restart restart = new Restart(id, table, new CompletableFuture<>());
@@ -200,8 +204,9 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 	}
 
 	/**
-	 * Returns whether the latest executions all ended without committing a chunk. A job
-	 * that crashes its process must not crash one instance after another.
+	 * Returns whether the latest executions all ended without committing a chunk. Such a
+	 * job may be what crashes the process, so restarting it would crash one instance
+	 * after another.
 	 */
 	private static boolean hasStalled(List<JobExecution> executions) {
 		return executions.stream()
@@ -213,8 +218,8 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 	}
 
 	private static void markFailed(JobExecution orphan, JobOperator operator, Restart restart) {
-		// An execution inherits the context of its predecessor, and would otherwise count
-		// as already recovered
+		// Remove Spring Batch's "recovered" flag. A restarted execution inherits the flag
+		// from its predecessor, and would not be recovered a second time.
 		orphan.getExecutionContext().remove("batch.recovered");
 		CURRENT_RESTART.set(restart);
 		try {

@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the {@link Heir} beans for each ended session, under a lock so that only one
- * instance does so. The session's row is deleted only after all of them return, so an
- * interrupted recovery is repeated.
+ * Calls the application's recovery callbacks ({@link Heir} beans) for each process that
+ * has died. A lock ensures that only one instance calls them. The dead process's session
+ * row is deleted only after all callbacks have returned, so an interrupted recovery is
+ * repeated.
  */
 public final class EndedSessionRecovery implements RecoveryListener {
 
@@ -58,9 +59,9 @@ public final class EndedSessionRecovery implements RecoveryListener {
 	/**
 	 * Creates an instance.
 	 * @param recoveryLock the lock whose holder performs the recovery
-	 * @param libraries the recoveries for libraries. They scan for orphaned tasks
-	 * periodically, because a paused process can still begin a task after its session has
-	 * ended.
+	 * @param libraries the built-in recoveries for Spring Batch and Spring Modulith. They
+	 * scan for orphaned tasks periodically, because a process that was presumed dead may
+	 * resume and begin another task.
 	 * @param retryInterval the time between scans, and before a failed recovery is
 	 * retried
 	 */
@@ -78,8 +79,8 @@ public final class EndedSessionRecovery implements RecoveryListener {
 		this.retryIntervalMillis = retryInterval.toMillis();
 		this.clock = clock;
 		this.attemptedAt = clock.millis() - this.retryIntervalMillis;
-		// Suppress the warning about a missing transaction, because a callback does not
-		// have to write anything
+		// Suppress the warning that the first run under a lock had no transaction. A
+		// recovery callback does not have to write anything.
 		recoveryLock.onRunReturned(true);
 	}
 
@@ -140,7 +141,7 @@ public final class EndedSessionRecovery implements RecoveryListener {
 		}
 	}
 
-	/** Runs code under a lock without adding the run to the run history. */
+	/** Runs code under a lock without recording the run in the database. */
 	public interface UnrecordedRunner {
 
 		/** Runs the code if this instance holds the lock, and otherwise skips it. */

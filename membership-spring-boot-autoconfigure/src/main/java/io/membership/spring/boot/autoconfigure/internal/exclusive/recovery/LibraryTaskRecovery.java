@@ -19,9 +19,10 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.Assert;
 
 /**
- * Base class for recovering the tasks of a library whose repository does not record which
- * process runs each task. It intercepts the repository's calls inside their transactions,
- * and records the owning process in the {@link TaskOwnershipTable}.
+ * Base class for recovering the Spring Batch or Spring Modulith tasks of a dead process.
+ * The repositories of those libraries do not record which process runs a task. This class
+ * therefore intercepts the repository calls, and records the process in the
+ * {@link TaskOwnershipTable} within the same transaction.
  */
 public abstract class LibraryTaskRecovery implements BeanPostProcessor {
 
@@ -45,13 +46,15 @@ public abstract class LibraryTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Proceeds with an intercepted repository call, and updates the task's ownership.
+	 * Proceeds with an intercepted repository call, and records in the table when this
+	 * process begins or finishes a task.
 	 */
 	abstract @Nullable Object intercept(MethodInvocation call, TaskOwnershipTable table) throws Throwable;
 
 	/**
-	 * Restarts orphaned tasks. A task that remains in the table is passed in again later.
-	 * @param orphans the id of the ended session, by task id
+	 * Restarts the tasks of dead processes. A task that is not removed from the table is
+	 * passed in again later.
+	 * @param orphans maps each task id to the session id of the dead process
 	 */
 	abstract void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table);
 
@@ -83,8 +86,8 @@ public abstract class LibraryTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Starts recording tasks. A task that finishes after its session has ended is still
-	 * removed from the table.
+	 * Starts recording which tasks this process runs. A task's row is removed when the
+	 * task finishes, even if this process has lost its lease by then.
 	 */
 	public void attach(LeaseCoordinator coordinator, String applicationName) {
 		this.tasks = new TaskOwnershipTable(this.kind + " of " + applicationName, coordinator);
@@ -99,7 +102,8 @@ public abstract class LibraryTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Whether tasks that begin in an exclusive run are recovered under that run's lock.
+	 * Returns whether a task that an exclusive job has begun must be restarted under that
+	 * job's lock.
 	 */
 	boolean runsUnderLocks() {
 		return false;
@@ -112,7 +116,7 @@ public abstract class LibraryTaskRecovery implements BeanPostProcessor {
 			return table != null && runsUnderLocks() && table.under(lockName).hasTasks();
 		}
 		catch (SQLException ex) {
-			logger.debug("Could not read the unfinished tasks: name={}", lockName, ex);
+			logger.debug("Could not read which tasks under an exclusive lock are unfinished: name={}", lockName, ex);
 			return false;
 		}
 	}
@@ -122,7 +126,10 @@ public abstract class LibraryTaskRecovery implements BeanPostProcessor {
 		return (table != null) ? table.locksWithOrphans() : Set.of();
 	}
 
-	/** Recovers the tasks of a lock, on the thread of a run under that lock. */
+	/**
+	 * Recovers the tasks that were begun under a lock. The calling thread must be running
+	 * under that lock.
+	 */
 	void recoverAllUnder(String lockName) {
 		TaskOwnershipTable table = Objects.requireNonNull(this.tasks).under(lockName);
 		recoverOrphans(table.orphans(), table);

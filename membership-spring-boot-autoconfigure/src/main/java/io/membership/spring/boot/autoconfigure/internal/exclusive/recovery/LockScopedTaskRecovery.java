@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers library tasks, such as Spring Batch executions, that an ended process began
- * during an exclusive run. The current lock holder restarts them under the same lock, so
- * a restarted task never overlaps with a new run.
+ * Recovers tasks, such as Spring Batch executions, that a dead process began from within
+ * an exclusive job. The instance that now holds the job's lock restarts them under that
+ * lock, so a restarted task never overlaps with a new run of the job.
  */
 final class LockScopedTaskRecovery {
 
@@ -66,7 +66,10 @@ final class LockScopedTaskRecovery {
 		this.scannedAt = clock.millis() - this.retryIntervalMillis;
 	}
 
-	/** Starts a scan for orphaned tasks if one is due. Runs on the heartbeat thread. */
+	/**
+	 * Starts a background scan for the tasks of dead processes, if a scan is due. It is
+	 * called after each lease renewal.
+	 */
 	void onHeartbeat(LeaseSnapshot snapshot) {
 		if (this.scanner != null && this.scanner.isAlive()) {
 			return;

@@ -17,7 +17,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Resubmits the Spring Modulith event publications that an ended process left incomplete.
+ * Resubmits the Spring Modulith event publications that a dead process left incomplete.
  * The publication repository is not part of Modulith's public API, so this class accesses
  * it by reflection.
  */
@@ -67,8 +67,8 @@ public final class ModulithPublicationRecovery extends LibraryTaskRecovery {
 		this.beans.getBean(IncompleteEventPublications.class).resubmitIncompletePublications((publication) -> {
 			boolean isOrphan = orphans.containsKey(id(publication));
 			if (isOrphan) {
-				// Mark it as failed, because Modulith skips a publication that is already
-				// resubmitted, even by a process that has since ended
+				// Mark the publication as failed first. The dead process may already have
+				// resubmitted it, and Modulith skips publications in that state.
 				ReflectionUtils.invokeMethod(this.markFailed, repository, publication.getIdentifier());
 			}
 			return isOrphan;

@@ -18,12 +18,17 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Records which session owns each unfinished task of one kind. Statements join the
- * caller's transaction, so a task and its row are committed together. Thread-safe.
+ * Records in the database which process is running each unfinished task of one kind, such
+ * as Spring Batch executions. A process is identified by the id of its session row.
+ * Statements join the current transaction, so a task and its ownership row are committed
+ * together. Thread-safe.
  */
 final class TaskOwnershipTable {
 
-	/** The session id of a task that recovery has taken away from its process. */
+	/**
+	 * The session id that marks a task as having no owner. It is set when the task is
+	 * taken from a dead process.
+	 */
 	static final long NO_OWNER = 0;
 
 	private static final String ROW = " WHERE KIND = ? AND ID = ?";
@@ -55,8 +60,9 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Returns the table view for tasks that began under a lock. Their rows have a
-	 * separate kind, so that earlier versions do not restart them without the lock.
+	 * Returns a view of the tasks that were begun under a lock. Their rows have a
+	 * different {@code KIND} value, which hides them from older releases of this library.
+	 * Those releases would restart the tasks without holding the lock.
 	 */
 	TaskOwnershipTable under(String lockName) {
 		return new TaskOwnershipTable(lockedPrefix() + lockName, true, this.coordinator);
@@ -71,8 +77,9 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Returns whether any task of this kind is unfinished. This query uses the dedicated
-	 * connection, so that the heartbeat thread does not wait for the pool.
+	 * Returns whether any task of this kind is unfinished. The query uses the connection
+	 * that is reserved for the locks, because waiting for the pool would delay the lease
+	 * renewal.
 	 */
 	boolean hasTasks() throws SQLException {
 		return !this.coordinator.storage()
@@ -80,7 +87,10 @@ final class TaskOwnershipTable {
 			.isEmpty();
 	}
 
-	/** Returns the locks under which ended processes have left tasks of this kind. */
+	/**
+	 * Returns the names of the locks under which dead processes began tasks that are
+	 * still unfinished.
+	 */
 	Set<String> locksWithOrphans() {
 		String prefix = lockedPrefix();
 		return new HashSet<>(this.jdbc.query(sql("SELECT KIND FROM {TASK} WHERE KIND LIKE ?" + IS_ORPHAN),
@@ -123,8 +133,8 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Takes a task away from a session, and returns {@code false} if it has just been
-	 * finished.
+	 * Removes a session as the owner of a task. Returns {@code false} if the task has
+	 * finished in the meantime.
 	 */
 	boolean revoke(String id, long session) {
 		return session == NO_OWNER || updateInTransaction("UPDATE {TASK} SET SESSION_ID = " + NO_OWNER, id, session);

@@ -3,18 +3,22 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
 import java.time.Clock;
 
 /**
- * Runs a job once for each time of its cron expressions. Of several missed times, only
- * the latest is caught up.
+ * The schedule of a job with cron expressions. The job runs once for each trigger time,
+ * which is a time that matches an expression. If several trigger times were missed, only
+ * the latest is run late.
  */
 public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSchedule {
 
 	/**
-	 * Allows for the delay between the scheduler's start and the registration of
-	 * triggers.
+	 * How long the scheduler may need after its start to register its cron tasks. A
+	 * trigger time within that gap is treated as missed.
 	 */
 	private static final long REGISTRATION_MILLIS = 1000;
 
-	/** Limits the counting of missed times, because counting costs CPU time. */
+	/**
+	 * The maximum number of missed trigger times that are counted, because each one costs
+	 * a cron calculation.
+	 */
 	public static final int MAX_COUNT = 10_000;
 
 	@Override
@@ -73,8 +77,9 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	}
 
 	/**
-	 * Returns the time up to which no run is due. As in Spring's scheduler, trigger times
-	 * during the previous run are skipped. That run is assumed to have started on time.
+	 * Returns the time up to which no further run is due. As in Spring's scheduler,
+	 * trigger times that pass during the previous run are skipped. For that purpose, the
+	 * previous run is treated as if it had started exactly at its trigger time.
 	 */
 	private long coveredUntil(StoredJobState history) {
 		long lastTriggerTime = lastTriggerTime(history);
@@ -85,8 +90,8 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	}
 
 	/**
-	 * Returns 0 for a time far in the future, so that a host whose clock is days ahead
-	 * cannot suspend the job for that long.
+	 * Returns 0 instead of a recorded time that is far in the future. A host whose clock
+	 * is days ahead could record such a time, which would suspend the job for days.
 	 */
 	private long ignoreIfFarAhead(long time) {
 		return (time < now() + HORIZON_MILLIS) ? time : 0;

@@ -22,7 +22,10 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
  */
 public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 
-	/** The longest gap between trigger times: February 29 can be eight years apart. */
+	/**
+	 * An upper bound for the gap between two trigger times. The longest gap is eight
+	 * years, for a job on February 29.
+	 */
 	private static final long MAX_GAP_MILLIS = Duration.ofDays(9 * 366).toMillis();
 
 	private static final long MAX_EARLY_MILLIS = Duration.ofMinutes(1).toMillis();
@@ -39,7 +42,10 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 					.reduce(Long.MAX_VALUE, Math::min));
 	}
 
-	/** Uses the task's trigger, because the expression alone lacks the time zone. */
+	/**
+	 * Creates an instance for a task that Spring has scheduled. It uses the task's
+	 * trigger, because the cron expression alone lacks the time zone.
+	 */
 	static CronTriggerTimes of(CronTask task) {
 		return new CronTriggerTimes(task.getExpression(), (after) -> {
 			Instant next = task.getTrigger()
@@ -70,8 +76,8 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 	}
 
 	/**
-	 * Returns the trigger time that a call by the scheduler belongs to. The call may be
-	 * very late, or slightly early if the clock was adjusted.
+	 * Returns the trigger time for which the scheduler is calling the job now. The call
+	 * may be very late, or slightly early if the clock was adjusted.
 	 */
 	public long intendedTime(long now) {
 		long last = last(now);

@@ -4,22 +4,25 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a job at a {@code fixedDelay} or {@code fixedRate} that counts from the last
- * recorded run on any instance.
+ * The schedule of a job with a {@code fixedDelay} or {@code fixedRate}. The period counts
+ * from the last recorded run on any instance.
  *
- * @param isRate whether the period counts from the trigger time instead of the end
+ * @param isRate {@code true} if the period counts from the time for which the last run
+ * was scheduled, and {@code false} if it counts from that run's end
  * @param clock the database's clock, which all instances share
  */
 public record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 		LongSupplier clock) implements JobSchedule {
 
 	/**
-	 * Caps durations, so that a period such as {@link Long#MAX_VALUE} ms cannot overflow.
+	 * The upper limit for durations, so that a period such as {@link Long#MAX_VALUE} ms
+	 * cannot cause an overflow.
 	 */
 	private static final Duration MAX_DURATION = Duration.ofDays(365_000);
 
 	/**
-	 * A run recorded at least this far in the future means that the clock was set back.
+	 * If a recorded run lies at least this far in the future, the database's clock is
+	 * assumed to have been set back.
 	 */
 	private static final long CLOCK_STEP_MILLIS = 10_000;
 
@@ -40,9 +43,14 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	}
 
 	/**
-	 * Returns the time from which the period counts. A fixed rate restarts after a very
-	 * late run, so that no burst follows. A run that lies in the future, because the
-	 * database's clock was set back, does not delay the next run.
+	 * Returns the time from which the period until the next run counts. There are two
+	 * special cases:
+	 * <ul>
+	 * <li>If a {@code fixedRate} run was very late, the period counts from its actual
+	 * start. That avoids a burst of runs.</li>
+	 * <li>If the last run lies in the future because the clock was set back, the next run
+	 * is due now.</li>
+	 * </ul>
 	 */
 	private long periodStart(RunRecord last) {
 		boolean isPunctual = last.started() - last.trigger().time() < millis(this.period);
@@ -57,9 +65,12 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	}
 
 	/**
-	 * Returns a catch-up time only if the scheduler has called since the last run. A
-	 * scheduler that is out of phase with the recorded runs has one call skipped in each
-	 * period. A canceled task makes no such call, so catch-ups do not keep it running.
+	 * Returns when to run the job to make up for a skipped call, or 0 if no call was
+	 * skipped since the last run.
+	 * <p>
+	 * After a failover, this instance's scheduler may always call too early, so that each
+	 * call is skipped and made up for later. Requiring a skipped call ensures that the
+	 * job stops running once its task is canceled.
 	 */
 	@Override
 	public long catchUpAfterSkip(long skipped, StoredJobState history) {
@@ -71,9 +82,13 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	}
 
 	/**
-	 * Each new instance waits for the initial delay, so frequent deployments could
-	 * postpone the job indefinitely. The initial delay therefore postpones a due run only
-	 * once. If it is at least as long as the period, it counts from the previous run.
+	 * Returns when to run the job while this instance's scheduler is still waiting for
+	 * its initial delay, or 0.
+	 * <p>
+	 * Each new instance waits for the initial delay again, so frequent deployments could
+	 * postpone the job indefinitely. A due run is therefore postponed by one initial
+	 * delay at most. If the initial delay is at least as long as the period, it counts
+	 * from the previous run.
 	 */
 	@Override
 	public long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history) {

@@ -10,14 +10,14 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Identifies a job, and describes how it is scheduled and invoked.
+ * Identifies an exclusive job, and describes how it is scheduled and invoked.
  *
  * @param lockName the name of the lock
- * @param key the primary key in the database
+ * @param key the job's primary key in the database
  * @param name the display name
  * @param task invokes the job as the scheduler would
- * @param caller the scheduled method that calls the exclusive method, or {@code null} if
- * they are the same
+ * @param caller the {@code @Scheduled} method that calls the exclusive code, or {@code
+ * null} if the exclusive method is scheduled itself or has no schedule
  */
 public record JobDefinition(String lockName, String key, String name, @Nullable JobSchedule schedule,
 		@Nullable Runnable task, @Nullable ScheduledCaller caller) {
@@ -54,14 +54,18 @@ public record JobDefinition(String lockName, String key, String name, @Nullable 
 	}
 
 	/**
-	 * Computes a job's key. For a cron method, it must equal the key of earlier versions.
+	 * Computes a job's database key. The key of a cron method must not change, because
+	 * older releases of this library use it in the same table.
 	 */
 	private static String key(String name, String variant) {
 		return StringUtils.truncate(name, 200) + " "
 				+ UUID.nameUUIDFromBytes((name + variant).getBytes(StandardCharsets.UTF_8));
 	}
 
-	/** Whether the job has a row in the {@code CRON} table, which all versions share. */
+	/**
+	 * Returns whether the job has a row in the {@code CRON} table. All releases of this
+	 * library record there when an exclusive cron method last ran.
+	 */
 	public boolean hasCronRow() {
 		return this.schedule instanceof CronSchedule && this.caller == null;
 	}

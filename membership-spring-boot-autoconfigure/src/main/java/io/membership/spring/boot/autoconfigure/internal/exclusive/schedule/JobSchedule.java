@@ -3,23 +3,26 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
 import java.time.Duration;
 
 /**
- * The schedule of a job, applied to the runs of all instances. Every instance's scheduler
- * keeps calling the job, and this schedule decides which calls run and which trigger
- * times are caught up. Times are milliseconds since 1970 by {@link #now()}, and 0 means
- * none.
+ * The schedule of an exclusive job, shared by all instances. Every instance's scheduler
+ * keeps calling the job, and this schedule decides which calls run.
+ * <p>
+ * A trigger time is a time at which the job should start. A catch-up is a late run for a
+ * missed trigger time. Times are milliseconds since 1970 by the clock of {@link #now()},
+ * and 0 means none.
  */
 public interface JobSchedule {
 
 	/**
-	 * How far before its own start an instance looks for a missed trigger time. This is
-	 * also the tolerated clock skew.
+	 * How long before its own start an instance looks for a missed trigger time. The same
+	 * value limits how far ahead another host's clock may be.
 	 */
 	long HORIZON_MILLIS = Duration.ofHours(1).toMillis();
 
 	long now();
 
 	/**
-	 * Returns the trigger time of a scheduled task that began the given milliseconds ago.
+	 * Returns the trigger time for which the scheduler made a call.
+	 * @param millisAgo how many milliseconds ago the scheduler made the call
 	 */
 	long triggerTime(long millisAgo);
 

@@ -5,7 +5,9 @@ import java.util.stream.Stream;
 import io.membership.spring.boot.exclusive.Exclusive;
 
 /**
- * When and how often an interrupted run of a job is repeated.
+ * Decides whether and how often an exclusive job is run again after an interruption, such
+ * as a crash or a lost lock. It does not apply to a job that throws an exception of its
+ * own.
  */
 public record RetryPolicy(Repetition repetition, int retries) {
 
@@ -18,7 +20,7 @@ public record RetryPolicy(Repetition repetition, int retries) {
 				annotation.resumable() ? Repetition.ALWAYS : Repetition.IF_SAFE, annotation.retries());
 	}
 
-	/** Whether a trigger time that was missed is run late. */
+	/** Returns whether the job is run late if its scheduled time was missed. */
 	public boolean catchesUp() {
 		return this.repetition != Repetition.NEVER;
 	}
@@ -31,14 +33,17 @@ public record RetryPolicy(Repetition repetition, int retries) {
 
 		NEVER,
 
-		/** Repeats only runs that committed nothing, or that stopped on request. */
+		/**
+		 * Repeats a run only if it committed nothing, or if it stopped cleanly because
+		 * {@code Lease.isValid()} returned {@code false}.
+		 */
 		IF_SAFE,
 
 		ALWAYS;
 
 		/**
-		 * Parses a stored name. An unknown name from a later version maps to
-		 * {@link #NEVER}.
+		 * Parses a name from the database. An unknown name, written by a newer release of
+		 * this library, maps to {@link #NEVER}.
 		 */
 		public static Repetition parse(String name) {
 			return Stream.of(values()).filter((value) -> value.name().equals(name)).findAny().orElse(NEVER);

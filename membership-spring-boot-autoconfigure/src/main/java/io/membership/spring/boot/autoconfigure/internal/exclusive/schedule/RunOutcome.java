@@ -24,17 +24,26 @@ public record RunOutcome(String outcome, @Nullable String reason) {
 	/** The job was asked to stop because the lease was lost or had expired. */
 	public static final RunOutcome STOPPED = new RunOutcome(INTERRUPTED, "stopped");
 
-	/** A shutdown ended the run at a point from which it may not be able to resume. */
+	/**
+	 * A shutdown interrupted the run, and the job did not stop cleanly. Repeating the run
+	 * may not be safe.
+	 */
 	public static final RunOutcome SHUTDOWN = new RunOutcome(INTERRUPTED, "shutdown");
 
 	public static final RunOutcome LEASE_LOST = new RunOutcome(INTERRUPTED, "lease-lost");
 
 	public static final RunOutcome NO_CONNECTION = new RunOutcome(INTERRUPTED, "no-connection");
 
-	/** A later holder found the run unfinished. */
+	/**
+	 * The process lost its lock without recording an outcome, for example because it
+	 * crashed. The next lock holder records this outcome.
+	 */
 	public static final RunOutcome HOLDER_GONE = new RunOutcome(INTERRUPTED, "holder-gone");
 
-	/** Records only the exception's class, because its message may contain secrets. */
+	/**
+	 * Returns the outcome for a job that threw an exception. Only the exception's class
+	 * is recorded, because its message may contain secrets.
+	 */
 	public static RunOutcome failed(Throwable failure) {
 		return new RunOutcome(FAILED, StringUtils.truncate(failure.getClass().getName(), 200));
 	}

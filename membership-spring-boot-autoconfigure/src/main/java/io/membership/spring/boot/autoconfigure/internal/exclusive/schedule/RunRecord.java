@@ -6,8 +6,8 @@ import io.membership.spring.boot.exclusive.JobRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of the run history, from which any instance can decide whether to repeat the
- * run. Start and end are milliseconds by the database's clock.
+ * The database record of one run of an exclusive job. Any instance can decide from it
+ * whether to repeat the run. Times are milliseconds by the database's clock.
  *
  * @param job the key of the job
  * @param sequence the number of the run within its job, starting at 1
@@ -52,9 +52,9 @@ public record RunRecord(String job, long sequence, RunTrigger trigger, String ho
 	}
 
 	/**
-	 * Returns the retries that would remain after another attempt. A stop for a shutdown
-	 * uses no retry, because one rolling deployment can stop the same run on every
-	 * instance.
+	 * Returns how many retries would remain after another attempt. A run that stopped
+	 * cleanly for a shutdown does not use up a retry. Otherwise a rolling deployment,
+	 * which stops the run on one instance after another, could use up all retries.
 	 */
 	private int retriesAfterRepetition() {
 		return this.trigger.policy().retries() - (RunOutcome.STOPPED_FOR_SHUTDOWN.equals(this.end) ? 0 : 1);

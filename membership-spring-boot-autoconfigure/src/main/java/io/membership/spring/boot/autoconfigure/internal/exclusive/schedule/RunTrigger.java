@@ -1,12 +1,12 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
 
 /**
- * The trigger time, cause and attempt number of one run.
+ * Describes why a run of a job was started, and which attempt it is.
  *
- * @param time the trigger time, in milliseconds since 1970
- * @param missed how many trigger times since the previous run had no run
+ * @param time the time for which the run was scheduled, in milliseconds since 1970
+ * @param missed how many scheduled times were missed since the previous run
  * @param policy the retry policy, with the retries that remain after this attempt
- * @param resumed whether an earlier attempt has committed
+ * @param resumed whether an earlier attempt for the same time has committed a transaction
  */
 public record RunTrigger(long time, String cause, int missed, int attempt, RetryPolicy policy, boolean resumed) {
 

@@ -28,8 +28,8 @@ import org.springframework.util.StringUtils;
 public final class ScheduledAnnotationParser {
 
 	/**
-	 * A period longer than this, such as {@link Long#MAX_VALUE}, means that the job runs
-	 * once after each startup.
+	 * The longest period that counts as recurring. Applications use a longer one, such as
+	 * {@link Long#MAX_VALUE}, to run a job once after each startup.
 	 */
 	private static final Duration MAX_PERIOD = Duration.ofDays(3650);
 
@@ -55,8 +55,10 @@ public final class ScheduledAnnotationParser {
 	}
 
 	/**
-	 * Returns the schedule of cron expressions, or of a single interval.
-	 * @return {@code null} if a call cannot be attributed to a trigger time
+	 * Returns the schedule that the annotations define.
+	 * @return {@code null} unless they define only cron expressions or exactly one
+	 * recurring interval. With a mix, it is impossible to tell which schedule caused a
+	 * call.
 	 */
 	@Nullable public JobSchedule schedule(List<Scheduled> annotations, DatabaseClock clock) {
 		if (annotations.stream().allMatch(this::isCron)) {

@@ -99,8 +99,8 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 
 	/**
 	 * Returns a scheduled method by its {@linkplain ScheduledCaller#name() name}.
-	 * @return {@code null} unless the method has exactly one recurring task, because a
-	 * call could otherwise not be attributed to a trigger time
+	 * @return {@code null} unless the method has exactly one recurring schedule. With
+	 * several, it is impossible to tell which schedule caused a call.
 	 */
 	@Nullable public ScheduledCaller caller(String name) {
 		return (this.registrar != null) ? this.callers.computeIfAbsent(name, this::find) : null;
@@ -116,7 +116,7 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 			.toList();
 		if (tasks.size() > 1 && this.warnedMethods.add(name)) {
 			logger.warn(
-					"Exclusive jobs called by {} are neither caught up nor retried, because that method has {} schedules."
+					"Missed or interrupted runs of the exclusive jobs that the method {} calls will not be repeated, because that method has {} schedules."
 							+ " Use a separate method for each schedule.",
 					name, tasks.size());
 		}

@@ -5,17 +5,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one job in the database. Times are milliseconds since 1970, or 0 if unset.
+ * The state of one exclusive job in the database. Times are milliseconds since 1970, or 0
+ * if unset.
  *
  * @param created when the first instance with this job started
  * @param requested when an operator last requested a run
- * @param done the latest cron time whose run has committed or ended; versions without a
- * run history also write this value
- * @param last the latest run
+ * @param done the latest cron time for which a run has committed or ended. Older releases
+ * of this library, which do not record individual runs, also write this value.
+ * @param last the latest recorded run
  */
 public record StoredJobState(long created, long requested, long done, @Nullable RunRecord last) {
 
-	/** Requests expire, so that an unserved request cannot start the job days later. */
+	/**
+	 * How long an operator's request for a run stays valid. Without a limit, a forgotten
+	 * request could start the job days later.
+	 */
 	public static final long REQUEST_EXPIRY_MILLIS = Duration.ofHours(1).toMillis();
 
 	public StoredJobState with(@Nullable RunRecord run) {
@@ -39,8 +43,8 @@ public record StoredJobState(long created, long requested, long done, @Nullable 
 	}
 
 	/**
-	 * Whether a holder without a run history has since run this trigger time or a later
-	 * one.
+	 * Returns whether the job has since run for the same scheduled time or a later one,
+	 * on an instance that does not record individual runs.
 	 */
 	private boolean isSuperseded(RunRecord run) {
 		return this.done > run.trigger().time()

@@ -27,13 +27,13 @@ import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /**
- * Keeps one connection out of the pool, so that an exhausted pool cannot prevent lease
- * renewals. Each statement auto-commits, so a paused process holds no row lock through
- * this connection.
+ * Reserves one pooled connection for the lock tables, so that an exhausted pool cannot
+ * prevent lease renewals. Each statement auto-commits, so this connection holds no row
+ * lock if the process pauses. Thread-safe.
  * <p>
- * A dedicated thread executes all statements. A job's thread could be interrupted, or
- * carry a tenant that makes a routing {@code DataSource} choose another database.
- * Thread-safe.
+ * All statements execute on a dedicated thread instead of the calling thread. The calling
+ * thread could be interrupted, or could have a thread-local that makes a routing {@code
+ * DataSource} choose another database.
  */
 public final class DedicatedConnection {
 
@@ -44,7 +44,9 @@ public final class DedicatedConnection {
 
 	private static final int STATEMENT_TIMEOUT_SECONDS = 3;
 
-	/** How long a statement waits in the queue behind earlier statements. */
+	/**
+	 * The maximum time that a statement waits in the queue behind earlier statements.
+	 */
 	private static final long QUEUE_TIMEOUT_MILLIS = 5000;
 
 	private final DataSource pool;
@@ -104,17 +106,17 @@ public final class DedicatedConnection {
 	}
 
 	/**
-	 * Executes a statement, at {@code READ COMMITTED} if PostgreSQL's default is
-	 * stricter. Serializable heartbeat statements would make unrelated jobs fail with
-	 * serialization errors. The level is set for each statement, because a session
-	 * setting could leak to other clients through PgBouncer.
+	 * Executes a statement. If PostgreSQL's default isolation level is stricter than
+	 * {@code READ COMMITTED}, the level is lowered, because serializable lease renewals
+	 * would make unrelated jobs fail with serialization errors. The level is set per
+	 * statement, because PgBouncer could pass a session setting on to other clients.
 	 */
 	private <T> T execute(Connection open, String sql, @Nullable Object[] values, ResultReader<T> reader)
 			throws SQLException {
 		try (PreparedStatement statement = open.prepareStatement(
 				this.overridesIsolation ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + sql + "; COMMIT" : sql)) {
-			// H2 would keep the timeout for the connection's next user, and has its own
-			// lock timeout
+			// Set no query timeout on H2. H2 would keep it after the connection returns
+			// to the pool, and already has a lock timeout of its own.
 			if (this.dialect != SqlDialect.H2) {
 				statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
 			}

@@ -20,9 +20,12 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Checks that a database is suitable for the locks, and creates the tables if the
- * application allows it. The run history has a separate script, because migration tools
- * reject a released script whose checksum has changed.
+ * Checks that a database is suitable for the locks of exclusive jobs, and creates the
+ * tables if the application allows it.
+ * <p>
+ * The optional run history tables, which record each run, were added in a later release
+ * and have their own script. Extending the first script would change its checksum, which
+ * tools such as Flyway reject.
  */
 public final class LeaseSchemaInitializer {
 
@@ -39,7 +42,10 @@ public final class LeaseSchemaInitializer {
 
 	private final SqlDialect dialect;
 
-	/** Examines the database, and rejects it if fencing would not work there. */
+	/**
+	 * Examines the database, and rejects it if its row locks could not stop a former lock
+	 * holder from committing.
+	 */
 	LeaseSchemaInitializer(Connection connection, ExclusiveSettings settings, String prefix) throws SQLException {
 		this.settings = settings;
 		this.prefix = prefix;
@@ -124,8 +130,9 @@ public final class LeaseSchemaInitializer {
 	}
 
 	/**
-	 * Runs a script, and returns {@code false} if the user lacks the privileges. An
-	 * application that started with an earlier version must still start after an upgrade.
+	 * Runs a script, and returns {@code false} if the database user lacks the privileges.
+	 * That is not an error: an application that ran without these tables must still start
+	 * after this library is upgraded.
 	 */
 	private boolean tryRun(SchemaScript script) {
 		try {
@@ -143,8 +150,10 @@ public final class LeaseSchemaInitializer {
 
 	/**
 	 * Returns the schema-qualified name of each existing table, keyed by its name without
-	 * the prefix. PostgreSQL finds these names regardless of a connection's search path,
-	 * so the fencing check needs no savepoint. The map is empty for other databases.
+	 * the prefix. The map is empty for databases other than PostgreSQL.
+	 * <p>
+	 * A job's connection may have a different search path. With an unqualified name, the
+	 * lock check before a commit could then fail and abort the job's transaction.
 	 */
 	Map<String, String> qualifiedNames() throws SQLException {
 		Map<String, String> names = new HashMap<>();
@@ -165,7 +174,10 @@ public final class LeaseSchemaInitializer {
 		return names;
 	}
 
-	/** Returns the class path location of a script, which users' migrations refer to. */
+	/**
+	 * Returns the class path location of a script. The location must not change, because
+	 * applications refer to it in their migrations.
+	 */
 	public static String scriptPath(String platform) {
 		return "io/membership/spring/boot/autoconfigure/exclusive/schema-" + platform + ".sql";
 	}

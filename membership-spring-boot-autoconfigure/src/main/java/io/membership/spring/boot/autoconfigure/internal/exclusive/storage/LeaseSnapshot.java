@@ -9,8 +9,12 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.Store
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the tables at one moment. Times are milliseconds by the database's
- * clock.
+ * The content of the database tables for exclusive jobs, read at one moment. Times are
+ * milliseconds since 1970 by the database's clock.
+ * <p>
+ * A session is the row that a process renews every second to show that it is alive. The
+ * holder of a lock is the session that has acquired the lock. The run history is a pair
+ * of optional tables that record each run of a job.
  */
 public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, LockRow> locks,
 		Map<String, CronRow> crons, Map<String, JobRow> jobs) {
@@ -18,27 +22,37 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 	public static final LeaseSnapshot EMPTY = new LeaseSnapshot(0, Map.of(), Map.of(), Map.of(), Map.of());
 
 	/**
-	 * A marker among the offers of a session that records runs. It is not a valid lock
-	 * name, so earlier versions ignore it.
+	 * A marker that a process adds to the list of locks that it is willing to hold. The
+	 * marker shows that the process writes the run history. Older releases of this
+	 * library ignore the marker, because it is not a valid lock name.
 	 */
 	static final String RECORDS_RUNS = " runs/1";
 
 	/**
-	 * Returns the entry in {@link SessionProfile#wants()} that claims a lock from a
-	 * holder that is not running a job. A claim differs from a plain request, because
-	 * without a common member list every caller requests the lock.
+	 * Returns the entry that a process adds to {@link SessionProfile#wants()} to claim a
+	 * lock. A claim means: "I have a job waiting that the current holder is not running."
+	 * <p>
+	 * A plain lock name in that set only means: "The cluster prefers me as the holder."
+	 * The two need different entries, because without a cluster every process considers
+	 * itself preferred.
 	 */
 	public static String claimEntry(String lockName) {
 		return " claim/1 " + lockName;
 	}
 
-	/** Returns the open session that holds a lock, or {@code null}. */
+	/**
+	 * Returns the session that holds a lock, or {@code null} if the lock is free or that
+	 * session has ended.
+	 */
 	@Nullable public SessionRow holder(String lockName) {
 		LockRow row = this.locks.get(lockName);
 		return (row != null) ? openSession(row.session()) : null;
 	}
 
-	/** Whether the holder of a lock runs jobs without recording them. */
+	/**
+	 * Returns whether a lock is held by a process that writes no run history, such as an
+	 * older release of this library.
+	 */
 	public boolean isHeldUnrecorded(String lockName) {
 		SessionRow holder = holder(lockName);
 		return holder != null && !holder.profile().offers().contains(RECORDS_RUNS);
@@ -58,8 +72,8 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 	}
 
 	/**
-	 * Whether a process without a run history, which cannot resume runs, could acquire a
-	 * lock.
+	 * Returns whether a process that writes no run history is willing to hold a lock.
+	 * Such a process could take the lock over, but could not resume an interrupted run.
 	 */
 	public boolean isOfferedUnrecorded(String lockName) {
 		return this.sessions.values()
@@ -68,7 +82,10 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 					&& !session.profile().offers().contains(RECORDS_RUNS));
 	}
 
-	/** Whether the holder of a lock is running a job under it. */
+	/**
+	 * Returns whether a job is currently running under a lock, in the process that holds
+	 * the lock.
+	 */
 	public boolean isBusy(String lockName) {
 		return jobs(lockName).stream()
 			.map((row) -> row.history().last())
@@ -76,7 +93,8 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 	}
 
 	/**
-	 * Whether a run is unfinished although its epoch or its holder's session has ended.
+	 * Returns whether a run has no recorded end, although the process that started the
+	 * run no longer holds the lock.
 	 */
 	public boolean isOrphan(String lockName, RunRecord run) {
 		LockRow row = this.locks.get(lockName);
@@ -84,22 +102,27 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 	}
 
 	/**
-	 * The data that a process publishes with each renewal.
+	 * The data that a process writes to its session row each time it renews the session.
 	 *
-	 * @param bootId the boot id of its membership node, or 0
-	 * @param offers the locks that it is willing to hold
-	 * @param wants the locks that it requests from their holders
-	 * @param recoveryLock the name of the lock whose holder recovers this process's tasks
+	 * @param uri the member URI of the process
+	 * @param bootId the random id that the process's membership node chose at startup, or
+	 * 0 if there is no node
+	 * @param offers the names of the locks that the process is willing to hold
+	 * @param wants the names of the locks that the process asks their current holders to
+	 * hand over
+	 * @param recoveryLock the name of a lock. If this process dies, the holder of that
+	 * lock recovers its unfinished tasks.
 	 */
 	public record SessionProfile(String uri, long bootId, Set<String> offers, Set<String> wants,
 			@Nullable String recoveryLock) {
 	}
 
 	/**
-	 * The session of one process.
+	 * A row of the session table, which represents one process.
 	 *
-	 * @param ended why the session ended, or {@code null} while it is open; it is never
-	 * reopened
+	 * @param renewed when the process last renewed the session
+	 * @param ended why the session ended, or {@code null} while it is open. An ended
+	 * session is never reopened.
 	 */
 	public record SessionRow(long id, SessionProfile profile, long renewed, @Nullable String ended) {
 
@@ -110,23 +133,33 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 	}
 
 	/**
-	 * The state of one lock.
+	 * A row of the lock table.
 	 *
-	 * @param session the session that acquired the lock last, or 0 if it was released
-	 * @param reason why the epoch began
+	 * @param epoch a counter that increases each time the lock is acquired
+	 * @param session the id of the session that last acquired the lock, or 0 if the lock
+	 * was released
+	 * @param since when the lock was last acquired
+	 * @param reason why the lock was available when it was last acquired, for example
+	 * {@code released}
 	 */
 	public record LockRow(long epoch, long session, long since, String reason) {
 	}
 
-	/** The latest trigger time of a cron method whose run has committed or ended. */
+	/**
+	 * A row of the cron table, which records the progress of one cron job.
+	 *
+	 * @param done the latest scheduled time for which the job has run. A run counts once
+	 * it has committed a transaction or has ended.
+	 */
 	public record CronRow(String key, String lockName, long done) {
 	}
 
 	/**
-	 * A job with its latest run.
+	 * A row of the job table, together with the job's latest run.
 	 *
-	 * @param schedule a description, or {@code null} for unscheduled calls
-	 * @param caller the name of a scheduled caller
+	 * @param schedule a description of the schedule, or {@code null} if the job has none
+	 * @param caller the name of the {@code @Scheduled} method that calls the exclusive
+	 * code, or {@code null} if there is no such separate method
 	 */
 	public record JobRow(String key, String lockName, String name, @Nullable String schedule, @Nullable String caller,
 			StoredJobState history) {

@@ -19,10 +19,13 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseS
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link LeaseSnapshot} with one statement, so that a heartbeat costs the same
- * for any number of locks and sees all tables at the same moment. The statement is a
- * union with one branch for each table. Each result row has a table discriminator, a
- * fixed number of numeric columns and a fixed number of text columns.
+ * Reads all tables of the exclusive jobs into a {@link LeaseSnapshot}. It uses one
+ * statement, so that it sees all tables at the same moment and needs one round trip for
+ * any number of locks.
+ * <p>
+ * The statement is a union with one branch for each table. Each result row has a number
+ * that identifies its table, a fixed number of numeric columns and a fixed number of text
+ * columns.
  */
 final class LeaseSnapshotQuery {
 

@@ -19,14 +19,20 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 
 /**
- * Executes the SQL statements for sessions and locks. Each statement includes its
- * precondition, so a delayed statement does no harm. Sessions and locks have separate
- * tables, because a session changes every second, whereas the row that the fencing check
- * locks must stay unchanged. Thread-safe.
+ * Executes the SQL statements for locks and sessions. A session is the row that a process
+ * renews every second to show that it is alive. Each statement checks its own
+ * precondition, so a statement that arrives late does no harm. Thread-safe.
+ * <p>
+ * Sessions and locks have separate tables. A job locks its lock's row during each commit,
+ * so that row must not be updated every second.
  */
 public final class LeaseStorage {
 
-	/** Selects the row of a held lock. The parameters are its name, epoch and session. */
+	/**
+	 * The SQL fragment that selects a lock's row, provided that the lock is still held.
+	 * The parameters are the lock name, the epoch (the number of the acquisition) and the
+	 * session id.
+	 */
 	public static final String HELD_ROW = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
 
 	private static final String IS_OPEN = "EXISTS (SELECT 1 FROM {SESSION} WHERE ID = ? AND ENDED IS NULL)";
@@ -40,8 +46,8 @@ public final class LeaseStorage {
 	private final Supplier<ExclusiveSettings> settings;
 
 	/**
-	 * Read once, so that a refresh of the properties cannot move the locks to other
-	 * tables.
+	 * The prefix of the table names. It is read once, so that a refresh of the properties
+	 * cannot move the locks to other tables.
 	 */
 	private final String prefix;
 
@@ -75,7 +81,10 @@ public final class LeaseStorage {
 		return url().equals(other.getURL()) && Objects.equals(database().user(), other.getUserName());
 	}
 
-	/** Whether the run history tables have existed since the first connection. */
+	/**
+	 * Returns whether the optional tables that record each run are in use. They must have
+	 * existed at every connection attempt since startup.
+	 */
 	public boolean recordsRuns() {
 		DatabaseInfo known = this.database;
 		return known != null && known.recordsRuns();
@@ -145,9 +154,9 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Returns whether a transaction has locked the lock's row, as it does between its
-	 * fencing check and its commit. This query does not block, because the heartbeat must
-	 * not wait for that transaction.
+	 * Returns whether a transaction has locked a lock's row, which means that a job is
+	 * about to commit. The query does not wait for that transaction, because waiting
+	 * would delay the lease renewal.
 	 */
 	public boolean isRowLocked(String lockName) throws SQLException {
 		return query("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", (row, index) -> index, lockName)
@@ -155,8 +164,8 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Acquires a lock and begins its next epoch, provided that the given session is open
-	 * and the previous holder's session is not.
+	 * Acquires a lock and increments its epoch. The statement has an effect only if the
+	 * given session is open and the previous holder's session is not.
 	 */
 	public boolean acquire(String lockName, LockRow expected, long session, String reason) throws SQLException {
 		return update(

@@ -15,9 +15,10 @@ import io.membership.spring.boot.exclusive.JobRun;
 import org.springframework.util.StringUtils;
 
 /**
- * Executes the SQL statements for jobs and their runs. A run needs two statements: one at
- * its start and one at its end. The start overwrites the job's oldest row, so the history
- * needs no cleanup. Thread-safe.
+ * Executes the SQL statements for the tables that record exclusive jobs and their runs. A
+ * run needs two statements: one at its start and one at its end. Once a job has its
+ * maximum number of rows, each start overwrites the oldest row, so no periodic cleanup is
+ * needed. Thread-safe.
  */
 public final class RunHistoryStorage {
 
@@ -53,7 +54,10 @@ public final class RunHistoryStorage {
 		this.storage.insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", job.key(), job.lockName());
 	}
 
-	/** Stores the start of a run, and returns {@code false} if its epoch has ended. */
+	/**
+	 * Stores the start of a run. Returns {@code false}, and stores nothing, if this
+	 * process no longer holds the lock.
+	 */
 	public boolean start(RunRecord run, List<Object> leaseKey) throws SQLException {
 		String held = LeaseStorage.HELD_ROW + this.storage.dialect().lockClause;
 		long oldest = run.sequence() - this.historySize;
@@ -70,8 +74,8 @@ public final class RunHistoryStorage {
 	}
 
 	/**
-	 * Stores the end of this instance's own run. This overwrites the outcome that a later
-	 * holder may already have stored.
+	 * Stores the outcome of a run of this instance. If the next lock holder has already
+	 * marked the run as interrupted, the real outcome replaces that mark.
 	 */
 	public void finish(RunRecord run) throws SQLException {
 		RunOutcome end = Objects.requireNonNull(run.end());
@@ -81,14 +85,20 @@ public final class RunHistoryStorage {
 				run.epoch());
 	}
 
-	/** Stores the end of a former holder's run, unless that holder has just done so. */
+	/**
+	 * Stores the outcome of a run that a former lock holder left unfinished, unless that
+	 * process has stored an outcome in the meantime.
+	 */
 	public boolean closeOrphan(RunRecord run) throws SQLException {
 		RunOutcome end = Objects.requireNonNull(run.end());
 		return this.storage.update("UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?" + ROW + " AND OUTCOME IS NULL",
 				run.ended(), end.outcome(), end.reason(), run.job(), run.sequence(), run.epoch());
 	}
 
-	/** Marks a cron time as done after a run that committed nothing. */
+	/**
+	 * Marks the run's scheduled time as done in the cron table. This is needed only if
+	 * the run committed nothing, because otherwise its first commit has set the mark.
+	 */
 	public void markDone(RunRecord run, String lockName) throws SQLException {
 		this.storage.update(
 				"UPDATE {CRON} SET DONE = ? WHERE JOB = ? AND (DONE < ? OR DONE > {NOW} + ?)"
@@ -97,7 +107,10 @@ public final class RunHistoryStorage {
 				run.epoch());
 	}
 
-	/** Deletes the rows left over from an earlier, larger history size. */
+	/**
+	 * Deletes the surplus runs that remain after {@code
+	 * membership.exclusive.history-size} was reduced.
+	 */
 	public void trim(RunRecord last) throws SQLException {
 		if (last.sequence() > this.historySize) {
 			this.storage.update("DELETE FROM {RUN} WHERE JOB = ? AND SEQ <= ?", last.job(),

@@ -32,8 +32,8 @@ public final class RunRowMapper {
 			"RETRIES_LEFT", "REPETITION", "RESUMED", "HOLDER", "EPOCH", "STARTED", "COMMITTED");
 
 	/**
-	 * An {@code INSERT ... SELECT} of those columns, to which the caller appends a {@code
-	 * FROM} clause.
+	 * An {@code INSERT ... SELECT} statement for the {@link #START_COLUMNS}. The caller
+	 * appends a {@code FROM} clause.
 	 */
 	public static final String INSERT = "INSERT INTO {RUN} (" + String.join(", ", START_COLUMNS) + ") SELECT "
 			+ String.join(", ", Collections.nCopies(START_COLUMNS.size(), "?"));

@@ -6,9 +6,12 @@ import java.util.Locale;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
 
 /**
- * The reason for ending a process's session, which determines how long other processes
- * wait for its renewal. Cluster membership only shortens that wait: a session that is
- * renewed in time is never ended.
+ * The reason why a process is considered gone and loses its database locks. Each process
+ * renews a row in the database, its session, every second. If the renewals stop, other
+ * processes end the session after a timeout that depends on this reason.
+ * <p>
+ * Information from the cluster can only shorten the timeout. A process that renews its
+ * session on time never loses it.
  */
 public enum SessionEndReason {
 
@@ -21,16 +24,21 @@ public enum SessionEndReason {
 	/** The process has announced that it cannot reach the database. */
 	DISCONNECTED,
 
-	/** Another process is renewing a session with the same URI. */
+	/**
+	 * The process has been restarted: a newer session with the same URI is being renewed.
+	 */
 	RESTARTED,
 
-	/** The cause is unknown, so the full lease must expire. */
+	/**
+	 * The renewals have stopped for an unknown reason, so other processes wait for the
+	 * full lease duration.
+	 */
 	SILENT;
 
-	/** The session age at which a renewal counts as late. */
+	/** The time since the last renewal after which the next renewal counts as late. */
 	public static final long LATE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 4;
 
-	/** The session age at which two renewals have been missed. */
+	/** The time since the last renewal after which two renewals have been missed. */
 	public static final long STALE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 2;
 
 	/** Returns how many milliseconds after its last renewal the session may be ended. */

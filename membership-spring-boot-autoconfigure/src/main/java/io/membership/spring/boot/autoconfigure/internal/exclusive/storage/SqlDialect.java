@@ -19,15 +19,16 @@ public enum SqlDialect {
 	H2("h2", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)", "FOR UPDATE");
 
 	/**
-	 * Avoids {@code UNIX_TIMESTAMP(NOW(3))}, which is ambiguous when daylight saving time
-	 * ends.
+	 * The current time on MySQL and MariaDB. {@code UNIX_TIMESTAMP(NOW(3))} is not used,
+	 * because it is ambiguous when daylight saving time ends.
 	 */
 	private static final String MYSQL_NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
 
 	final String scriptPlatform;
 
 	/**
-	 * An expression for the database's time in milliseconds since 1970, in any time zone.
+	 * An SQL expression for the database's time in milliseconds since 1970. The result
+	 * does not depend on the time zone.
 	 */
 	final String nowExpression;
 

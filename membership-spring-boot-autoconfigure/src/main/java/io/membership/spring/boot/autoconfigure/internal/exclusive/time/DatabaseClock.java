@@ -16,10 +16,11 @@ public final class DatabaseClock {
 	}
 
 	/**
-	 * Corrects the estimate with a timestamp that the database took between a request and
-	 * now. The estimate changes only if it lies outside that window, so a slow response
-	 * does not set the clock back.
-	 * @param sent when the request was sent, by the monotonic clock
+	 * Corrects the estimate with a timestamp from a query result. The database took the
+	 * timestamp at some point between the query and its response, so it defines a range
+	 * of possible current times. The estimate changes only if it is outside that range. A
+	 * slow response therefore does not set the clock back.
+	 * @param sent when the query was sent, by the monotonic clock
 	 */
 	public synchronized void adjust(long databaseMillis, long sent) {
 		this.offset = Math.min(Math.max(this.offset, databaseMillis - this.clock.millis()), databaseMillis - sent);

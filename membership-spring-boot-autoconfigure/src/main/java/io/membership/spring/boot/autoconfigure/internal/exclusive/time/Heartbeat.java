@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the heartbeat thread, which executes a task once per period and earlier when it is
- * woken. Thread-safe.
+ * Runs the background thread that renews the database lease of exclusive jobs. The thread
+ * executes a task once per period, or earlier when it is woken. One execution is called a
+ * heartbeat. Thread-safe.
  */
 public final class Heartbeat {
 
@@ -34,8 +35,8 @@ public final class Heartbeat {
 
 	/**
 	 * Starts the thread.
-	 * @param task runs one heartbeat and returns the maximum milliseconds from its start
-	 * to the next one; it must not throw an exception
+	 * @param task runs one heartbeat, and must not throw an exception. It returns how
+	 * many milliseconds after its own start the next heartbeat is due.
 	 * @param onStop runs on the thread after the last heartbeat
 	 */
 	public void start(LongSupplier task, Runnable onStop) {
@@ -97,7 +98,10 @@ public final class Heartbeat {
 		}
 	}
 
-	/** Creates a thread that inherits no thread-local values, such as a tenant. */
+	/**
+	 * Creates a daemon thread that inherits no thread-local values. An inherited value
+	 * could make a routing {@code DataSource} choose the wrong database.
+	 */
 	public static Thread newDaemonThread(String name, Runnable task) {
 		Thread thread = new Thread(null, task, name, 0, false);
 		thread.setDaemon(true);

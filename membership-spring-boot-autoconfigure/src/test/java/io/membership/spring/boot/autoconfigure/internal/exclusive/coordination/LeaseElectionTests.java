@@ -53,8 +53,9 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for lock failover, one heartbeat at a time. The tests simulate time by backdating
- * renewals, and stub the member list of the cluster.
+ * Tests for the failover of database locks. The tests run each periodic lease renewal
+ * (heartbeat) themselves, simulate time by backdating the renewals, and stub the
+ * cluster's member list.
  */
 class LeaseElectionTests {
 

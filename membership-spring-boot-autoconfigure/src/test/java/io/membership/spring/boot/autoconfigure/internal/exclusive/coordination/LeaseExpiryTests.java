@@ -33,8 +33,8 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for what a lock holder may do when it has not renewed its session, in virtual
- * time.
+ * Tests what a process may still do with its lock after it has stopped renewing the
+ * lease. The tests use virtual time.
  */
 class LeaseExpiryTests {
 

@@ -65,8 +65,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for how applications that share an H2 database resume, catch up and report runs.
- * Their jobs are yearly, and the tests make the scheduler's calls themselves.
+ * Tests how application instances that share an H2 database resume interrupted runs, make
+ * up for missed runs and report both. The jobs are scheduled only once a year, so the
+ * tests call them in place of the scheduler.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class RecordedRunTests {
@@ -372,7 +373,10 @@ class RecordedRunTests {
 		assertThat(only.calls).hasSize(1);
 	}
 
-	/** The lease values and the thread decoration that a job observed in one call. */
+	/**
+	 * What a job observed in one call: the values of its lease, and whether the
+	 * scheduler's {@code TaskDecorator} was applied.
+	 */
 	record Call(Instant triggerTime, int attempt, boolean isDecorated) {
 	}
 
@@ -536,7 +540,10 @@ class RecordedRunTests {
 
 		final AtomicInteger invocations = new AtomicInteger();
 
-		/** Actions to run between calls. Each is followed by one more call. */
+		/**
+		 * The actions that the scheduled method runs between its calls of the exclusive
+		 * job. It calls the job once more after each action.
+		 */
 		List<Runnable> between = List.of();
 
 		volatile boolean isEnabled = true;

@@ -40,9 +40,9 @@ import org.springframework.scheduling.support.CronExpression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for the decisions of {@link ExclusiveJob}, in virtual time: which calls run, and
- * which trigger times are caught up. The instances share their history as they would
- * through the database.
+ * Tests which calls {@link ExclusiveJob} runs, and which missed runs it makes up for, in
+ * virtual time. The simulated instances share their recorded runs as they would through
+ * the database.
  */
 class ExclusiveJobTests {
 
