@@ -1,6 +1,20 @@
 spring:
   application:
-    name: sample-app
+    name: storefront
+  datasource:
+    # All instances in one process share this database. Separate processes need a database server.
+    url: jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE
+  cache:
+    cache-names: prices
+    caffeine:
+      spec: expireAfterWrite=10m,recordStats
+  cloud:
+    # AOT processing needs these two settings.
+    refresh:
+      enabled: false
+    loadbalancer:
+      eager-load:
+        clients: inventory
 
 membership:
   # Works on one machine. Otherwise, use the name or address at which other members reach this node.
@@ -9,15 +23,23 @@ membership:
   payload:
     name: ${spring.application.name}
     zone: west
+  cache:
+    evict: prices
+  discovery:
+    # A new instance gets its full share of calls after this time. The dashboard shows the shares.
+    warm-up: 5s
   # Serves the dashboard at /membership. Protect that path in production.
   dashboard:
     enabled: true
+
+shop:
+  restock-cron: "*/5 * * * * *"
 
 management:
   endpoints:
     web:
       exposure:
-        include: health,info,membership,membershiphistory,prometheus
+        include: health,info,membership,membershipexclusive,membershiphistory,prometheus
   endpoint:
     health:
       show-details: always
@@ -25,6 +47,19 @@ management:
       show-values: always
 
 logging:
+  # The instances in this process share one log.
+  include-application-name: false
   level:
     # Otherwise all five nodes in this process would log each change. MembershipLog logs it once.
     io.membership.swim: warn
+    io.membership.node.transport: warn
+    com.zaxxer.hikari: warn
+    org.apache.catalina: warn
+
+---
+spring:
+  config:
+    activate:
+      on-profile: inventory
+  application:
+    name: inventory

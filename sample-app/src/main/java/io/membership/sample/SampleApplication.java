@@ -2,13 +2,16 @@ package io.membership.sample;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
- * A sample application whose instances form a cluster.
+ * A small shop whose instances form a cluster. The profile selects the service:
+ * {@code inventory}, or otherwise the storefront.
  */
 @SpringBootApplication(proxyBeanMethods = false)
-@EnableConfigurationProperties(DemoProperties.class)
+@EnableCaching
+@EnableScheduling
 public class SampleApplication {
 
 	public static void main(String[] args) {

@@ -81,7 +81,7 @@ class MonitoringTests {
 		JsonNode dashboard = JsonMapper.shared().readTree(Files.readString(FILES.resolve("grafana-dashboard.json")));
 		List<String> expressions = Stream
 			.concat(dashboard.findValuesAsString("expr").stream(), dashboard.findValuesAsString("definition").stream())
-			// This application has no database; ExclusiveMonitoringTests checks these
+			// This instance has no exclusive job; ExclusiveMonitoringTests checks these
 			.filter((expression) -> !expression.contains("membership_exclusive_"))
 			.toList();
 

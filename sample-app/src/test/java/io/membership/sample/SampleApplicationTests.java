@@ -5,19 +5,24 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.annotation.DirtiesContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,10 +32,15 @@ import static org.awaitility.Awaitility.await;
  */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.port=0", "membership.address=127.0.0.1", "membership.protocol-period=200ms",
-				"membership.ack-timeout=100ms", "membership.suspect-timeout=1s", "membership.anti-entropy-period=1s" })
+				"membership.ack-timeout=100ms", "membership.suspect-timeout=1s", "membership.anti-entropy-period=1s",
+				"membership.discovery.warm-up=1ms", "membership.exclusive.lease=4s",
+				"membership.exclusive.commit-timeout=1s", "shop.restock-cron=* * * * * *" })
+@DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SampleApplicationTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private final HttpClient client = HttpClient.newHttpClient();
 
@@ -40,7 +50,7 @@ class SampleApplicationTests {
 	@Test
 	@Order(1)
 	void showsFiveAliveMembers() {
-		await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+		await().atMost(TIMEOUT).untilAsserted(() -> {
 			assertThat(MembersResponse.of(get("/members")).withStatus("alive")).hasSize(5);
 			assertThat(get("/actuator/membership")).contains("\"alive\":5");
 			assertThat(get("/actuator/prometheus")).contains("membership_members{status=\"alive\"} 5.0");
@@ -61,40 +71,83 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(3)
-	void aMemberThatStopsIsLeft() {
-		String uri = MembersResponse.of(get("/members")).named("demo-1");
-		assertThat(post("/demo/members/" + uri + "/stop")).isEqualTo(204);
-		awaitStatus(uri, "left");
+	void priceChangeEvictsTheCacheOfEveryInventory() {
+		awaitPriceFromInventories(450, 3);
+		assertThat(status("PUT", "/products/tea?price=500")).isEqualTo(200);
+		awaitPriceFromInventories(500, 3);
 	}
 
 	@Test
 	@Order(4)
-	void aMemberThatCrashesIsDead() {
-		String uri = MembersResponse.of(get("/members")).named("demo-2");
-		assertThat(post("/demo/members/" + uri + "/crash")).isEqualTo(204);
-		awaitStatus(uri, "dead");
-		await().untilAsserted(() -> assertThat(get("/actuator/membershiphistory?uri=" + uri))
-			.contains("\"to\":\"dead\"", "\"evidence\":{"));
+	void orderReachesEveryInventoryAsAnEvent(CapturedOutput output) {
+		assertThat(post("/orders?product=coffee")).isEqualTo(200);
+		await()
+			.until(() -> output.getOut().lines().filter((line) -> line.contains("Order placed: coffee")).count() == 3);
 	}
 
 	@Test
 	@Order(5)
-	void stoppedAndCrashedMembersRestart() {
-		for (String name : List.of("demo-1", "demo-2")) {
-			String uri = MembersResponse.of(get("/members")).named(name);
-			assertThat(post("/demo/members/" + uri + "/start")).isEqualTo(204);
-			awaitStatus(uri, "alive");
-		}
+	void rejectsUnknownProductsAndNegativePrices() {
+		assertThat(post("/orders?product=cocoa")).isEqualTo(404);
+		assertThat(status("PUT", "/products/tea?price=-1")).isEqualTo(400);
 	}
 
 	@Test
 	@Order(6)
+	void callsAndJobFailOverWhenTheHolderCrashes() {
+		String holder = await().atMost(TIMEOUT)
+			.until(() -> lock().path("holder").asString(""), (uri) -> !uri.isEmpty());
+		assertThat(post("/demo/members/" + holder + "/crash")).isEqualTo(204);
+
+		awaitStatus(holder, "dead");
+		assertThat(awaitPriceFromInventories(500, 2)).doesNotContain(holder);
+		await().atMost(TIMEOUT).untilAsserted(() -> {
+			JsonNode lock = lock();
+			assertThat(lock.path("holder").asString("")).isNotIn("", holder);
+			assertThat(lock.path("reason").asString("")).isNotEqualTo("released");
+			assertThat(lock.path("jobs").findValuesAsString("holder")).containsExactly(lock.path("holder").asString());
+		});
+		assertThat(get("/actuator/membershiphistory?uri=" + holder)).contains("\"to\":\"dead\"", "\"evidence\":{");
+
+		assertThat(post("/demo/members/" + holder + "/start")).isEqualTo(204);
+		awaitStatus(holder, "alive");
+	}
+
+	@Test
+	@Order(7)
+	void stoppedMemberLeavesAndRestarts() {
+		String uri = MembersResponse.of(get("/members")).named("demo-4");
+		assertThat(post("/demo/members/" + uri + "/stop")).isEqualTo(204);
+		awaitStatus(uri, "left");
+		assertThat(post("/demo/members/" + uri + "/start")).isEqualTo(204);
+		awaitStatus(uri, "alive");
+	}
+
+	@Test
+	@Order(8)
 	void unknownDemoMemberIsNotFound() {
 		assertThat(post("/demo/members/localhost:1/stop")).isEqualTo(404);
 	}
 
+	/** Waits until that many instances have answered with the price, and returns them. */
+	private Set<String> awaitPriceFromInventories(int price, int count) {
+		Set<String> instances = new HashSet<>();
+		await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
+			JsonNode product = JsonMapper.shared().readTree(get("/products/tea"));
+			if (product.path("price").asInt(-1) == price) {
+				instances.add(product.path("servedBy").asString());
+			}
+			return instances.size() == count;
+		});
+		return instances;
+	}
+
+	private JsonNode lock() {
+		return JsonMapper.shared().readTree(get("/membership/exclusive")).path("works").path(0);
+	}
+
 	private void awaitStatus(String uri, String status) {
-		await().atMost(Duration.ofSeconds(20))
+		await().atMost(TIMEOUT)
 			.untilAsserted(() -> assertThat(MembersResponse.of(get("/members")).withStatus(status)).contains(uri));
 	}
 
@@ -103,7 +156,12 @@ class SampleApplicationTests {
 	}
 
 	private int post(String path) {
-		return send(HttpRequest.newBuilder(uri(path)).POST(HttpRequest.BodyPublishers.noBody()).build()).statusCode();
+		return status("POST", path);
+	}
+
+	private int status(String method, String path) {
+		return send(HttpRequest.newBuilder(uri(path)).method(method, HttpRequest.BodyPublishers.noBody()).build())
+			.statusCode();
 	}
 
 	private URI uri(String path) {

@@ -1,17 +1,19 @@
-package io.membership.sample;
+package io.membership.sample.demo;
 
 import io.membership.MemberPayloadChangedEvent;
 import io.membership.MemberStatusChangedEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Logs membership events and received greetings.
+ * Logs membership events and received greetings, once per process.
  */
 @Component
+@ConditionalOnBooleanProperty(name = "demo.embedded", havingValue = false, matchIfMissing = true)
 class MembershipLog {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipLog.class);
@@ -24,7 +26,7 @@ class MembershipLog {
 
 	@EventListener
 	void onPayloadChange(MemberPayloadChangedEvent event) {
-		logger.info("{} changed its payload to {}", event.member().uri(), event.member().payload());
+		logger.debug("{} changed its payload to {}", event.member().uri(), event.member().payload());
 	}
 
 	@EventListener

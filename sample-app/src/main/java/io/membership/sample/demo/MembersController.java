@@ -1,4 +1,4 @@
-package io.membership.sample;
+package io.membership.sample.demo;
 
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ class MembersController {
 	@PostMapping("/demo/members/{uri}/stop")
 	@ResponseStatus(HttpStatus.NO_CONTENT)
 	void stop(@PathVariable String uri) {
-		find(uri).close();
+		find(uri).stop();
 	}
 
 	@PostMapping("/demo/members/{uri}/crash")
@@ -58,7 +58,7 @@ class MembersController {
 		find(uri).start();
 	}
 
-	private Membership find(String uri) {
+	private DemoInstance find(String uri) {
 		return this.demo.find(uri)
 			.orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND, uri + " is not a demo member"));
 	}

@@ -1,4 +1,4 @@
-package io.membership.sample;
+package io.membership.sample.demo;
 
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.http.HttpStatus;

@@ -1,4 +1,4 @@
-package io.membership.sample;
+package io.membership.sample.demo;
 
 import io.membership.spring.boot.event.ClusterEvent;
 
