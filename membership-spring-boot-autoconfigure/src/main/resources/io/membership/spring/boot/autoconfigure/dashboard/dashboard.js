@@ -148,7 +148,7 @@
 			case 'leave':
 				return (evidence.reporter === null || evidence.reporter === uri) ? 'It left gracefully.' : reporter + ' reported the leave.';
 			case 'refuted':
-				return 'This node refuted a rumor from ' + (evidence.reporter || 'another member') + '.';
+				return 'This node refuted a report from ' + (evidence.reporter || 'another member') + '.';
 			case 'refutation':
 				return ((evidence.suspected === null) ? 'It is alive again. ' : 'It refuted the suspicion' + formatSuspicionTime(evidence) + '. ') + reporter + ' reported this.' + describeSuspicion(evidence);
 			case 'not-allowed':
@@ -759,6 +759,9 @@
 
 	let exclusiveTimer;
 
+	/** A node that is not a candidate for a lock omits it during a failover, and polling must not slow down then. */
+	let hasSeenLocks = false;
+
 	/** The submitted owner lookup and its latest result. */
 	let ownerQuery = null;
 
@@ -791,10 +794,11 @@
 			await fetchJson('exclusive', {}).then(drawExclusive, () => $('works').replaceChildren(element('li', '', 'The request to this node failed.')));
 		}
 		clearTimeout(exclusiveTimer);
-		exclusiveTimer = setTimeout(pollExclusive, $('exclusive').hidden ? 60000 : OWNER_POLL_MS);
+		exclusiveTimer = setTimeout(pollExclusive, hasSeenLocks ? OWNER_POLL_MS : 60000);
 	}
 
 	function drawExclusive({ works }) {
+		hasSeenLocks ||= works.length > 0;
 		$('exclusive').hidden = works.length === 0;
 		patch($('works'), works.map(lockItem));
 	}
@@ -814,12 +818,22 @@
 
 	const dateTime = (millis) => new Date(millis).toLocaleString('en-GB');
 
+	const EPOCH_REASONS = {
+		new: 'first holder',
+		released: 'handed over',
+		refused: 'former holder crashed',
+		left: 'former holder left',
+		disconnected: 'former holder lost the database',
+		restarted: 'former holder restarted',
+		silent: 'former lease expired'
+	};
+
 	function lockItem({ work, holder, epoch, since, reason, next, waiting, jobs }) {
-		const why = { new: 'first holder', released: 'handed over' }[reason] || 'former holder: ' + reason;
+		const why = EPOCH_REASONS[reason] || 'former holder: ' + reason;
 		const lock = element('div', 'lock');
 		lock.append(element('b', '', work + ': ' + (holder || 'no holder')),
 			element('span', '', (epoch > 0) ? `epoch ${epoch} since ${dateTime(since)} (${why})` : ''),
-			element('span', '', next ? `next is ${next}: ${waiting}` : waiting));
+			element('span', '', next ? `next in line: ${next} (${waiting})` : waiting));
 		const item = element('li');
 		item.append(lock);
 		if (jobs.length > 0) {
@@ -838,10 +852,10 @@
 			interrupted && jobMark('interrupted', 'dead', 'Interrupted'),
 			lastRun?.outcome === 'failed' && jobMark('failed', 'notice', 'Failed'),
 			requested && jobMark('requested', 'left', 'Run requested')
-		].filter(Boolean), element('small', '', schedule || 'called by the application'));
+		].filter(Boolean), element('small', '', schedule?.replace(/ Z$/, ' UTC') || 'called by the application'));
 		const next = element('div');
 		if (schedule) {
-			next.append(element('span', '', (due === null) ? 'Next run: unknown' : (overdue ? 'Due since ' : 'Next run: ') + dateTime(due)));
+			next.append(element('span', '', (due === null) ? 'Next run: unknown to this node' : (overdue ? 'Due since ' : 'Next run: ') + dateTime(due)));
 		}
 		const item = element('li');
 		item.append(title, lastRunCell(lastRun, interrupted), next);

@@ -182,9 +182,11 @@ class DashboardBrowserTests {
 		open();
 
 		soon().untilAsserted(() -> assertThat(find("#works").getText()).contains("<b>payouts: a:1", "epoch 41 since",
-				"refused", "next is b:1: the holder is silent"));
+				"former holder crashed", "next in line: b:1 (the holder is silent)"));
 		this.works.set(List.of());
 		await().until(() -> !find("#exclusive").isDisplayed());
+		showJobs();
+		await().until(() -> find("#exclusive").isDisplayed());
 	}
 
 	@Test

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,11 +20,20 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Stranger;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
+import io.membership.spring.boot.exclusive.WorkStatus;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebElement;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Takes the dashboard screenshots for the manual, and measures UI latency during frequent
@@ -46,6 +57,52 @@ class DashboardMeasurement {
 			browser.narrow();
 			picture(browser, 50, "light", "dashboard-narrow");
 		}
+	}
+
+	@Test
+	void jobsPicture() throws IOException {
+		ExclusiveWork work = mock(ExclusiveWork.class);
+		given(work.status()).willReturn(exampleLocks());
+		try (StubCluster cluster = new StubCluster();
+				ConfigurableApplicationContext application = DashboardApplication.start(cluster);
+				Browser browser = Browser.start()) {
+			application.getBeanFactory().registerSingleton("work", work);
+			browser.resize(1280, 860);
+			browser.driver().get(DashboardApplication.url(application) + "/membership/");
+			WebElement section = browser.driver().findElement(By.id("exclusive"));
+			await().atMost(TIMEOUT).until(section::isDisplayed);
+			String folder = System.getProperty("membership.pictures");
+			if (folder != null) {
+				Files.write(Path.of(folder, "dashboard-jobs.png"), section.getScreenshotAs(OutputType.BYTES));
+			}
+		}
+	}
+
+	private static List<WorkStatus> exampleLocks() {
+		Instant time = Instant.parse("2026-12-01T06:00:00Z");
+		Instant tomorrow = time.plus(Duration.ofDays(1));
+		JobStatus relay = new JobStatus("outbox.relay", "fixedDelay PT5S", time.plusSeconds(125), false, false, false,
+				run(time.plusSeconds(120), "completed", null));
+		JobStatus pay = new JobStatus("payouts.pay", "cron 0 0 6 * * * Z", tomorrow, false, true, false,
+				new JobRun("job", time, "schedule", 1, 0, "10.0.1.3:3301", 1, time, time.plusSeconds(9), "interrupted",
+						"holder-gone", true));
+		JobStatus refresh = new JobStatus("reports.refresh", "fixedRate PT20S", time.plusSeconds(50), true, false,
+				false, run(time.plusSeconds(30), "running", null));
+		JobStatus send = new JobStatus("reports.send", "cron 0 0 6 * * * Z", tomorrow, false, false, true,
+				run(time, "failed", "java.lang.IllegalStateException"));
+		return List.of(lock("outbox", time.minusSeconds(600), "released", relay),
+				lock("payouts", time.plusSeconds(9), "refused", pay),
+				lock("reports", time.minusSeconds(600), "released", refresh, send));
+	}
+
+	private static WorkStatus lock(String name, Instant since, String reason, JobStatus... jobs) {
+		return new WorkStatus(name, "10.0.1.1:3301", 2, since, reason, "10.0.1.2:3301",
+				"the holder is the preferred instance", List.of(jobs));
+	}
+
+	private static JobRun run(Instant start, String outcome, String reason) {
+		return new JobRun("job", start, "schedule", 1, 0, "10.0.1.1:3301", 2, start,
+				outcome.equals("running") ? null : start, outcome, reason, true);
 	}
 
 	private static void picture(Browser browser, int size, String theme, String name) {
