@@ -6,7 +6,7 @@ package io.membership.test;
  */
 enum ScenarioSetting {
 
-	/** Members use the preset for multiple data centers. */
+	/** Members use the preset for long round-trip times. */
 	WAN,
 
 	/** Members use the preset for a single host. */
