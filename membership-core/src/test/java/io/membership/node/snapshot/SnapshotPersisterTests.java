@@ -87,7 +87,7 @@ class SnapshotPersisterTests {
 		this.persister.start(THREAD, () -> {
 			asked.countDown();
 			if (asked.getCount() == 1) {
-				delete();
+				delete(this.path);
 			}
 			return unchanged;
 		});
@@ -102,14 +102,15 @@ class SnapshotPersisterTests {
 		Path obstacle = Files.createDirectories(this.directory.resolve("snapshot.tmp").resolve("full"));
 		CountDownLatch asked = new CountDownLatch(2);
 		this.persister.start(THREAD, () -> {
+			if (asked.getCount() == 1) {
+				// The first write has failed. This runs on the writer's thread, before
+				// the second write.
+				delete(obstacle);
+			}
 			asked.countDown();
 			return snapshot(1);
 		});
-		while (!asked.await(10, TimeUnit.MILLISECONDS)) {
-			if (asked.getCount() == 1) {
-				Files.deleteIfExists(obstacle);
-			}
-		}
+		assertThat(asked.await(10, TimeUnit.SECONDS)).isTrue();
 		this.persister.stop(snapshot(1));
 		this.persister.await();
 		assertThat(this.persister.read()).isEqualTo(snapshot(1));
@@ -166,9 +167,9 @@ class SnapshotPersisterTests {
 		assertThat(without.read()).isNull();
 	}
 
-	private void delete() {
+	private static void delete(Path file) {
 		try {
-			Files.delete(this.path);
+			Files.delete(file);
 		}
 		catch (IOException ex) {
 			throw new AssertionError(ex);
