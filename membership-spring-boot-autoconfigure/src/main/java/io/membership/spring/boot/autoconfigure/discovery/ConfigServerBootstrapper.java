@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import io.membership.spring.boot.autoconfigure.internal.SpringBootVersionVerifier;
 import io.membership.spring.boot.autoconfigure.internal.discovery.configserver.ConfigServerLocator;
 
 import org.springframework.boot.bootstrap.BootstrapRegistry;
@@ -21,16 +22,18 @@ final class ConfigServerBootstrapper implements ApplicationListener<ApplicationS
 
 	@Override
 	public void onApplicationEvent(ApplicationStartingEvent event) {
-		if (ClassUtils.isPresent("org.springframework.cloud.config.client.ConfigServerInstanceProvider",
-				getClass().getClassLoader())) {
-			LocatorRegistrar.register(event.getBootstrapContext());
+		// This listener runs before an unsupported Spring Boot version is reported
+		if (SpringBootVersionVerifier.isSupported() && ClassUtils.isPresent(
+				"org.springframework.cloud.config.client.ConfigServerInstanceProvider", getClass().getClassLoader())) {
+			LocatorRegistrar.register(event);
 		}
 	}
 
 	/** Nested so that it is loaded only if Spring Cloud Config is on the class path. */
 	private static final class LocatorRegistrar {
 
-		static void register(BootstrapRegistry registry) {
+		static void register(ApplicationStartingEvent starting) {
+			BootstrapRegistry registry = starting.getBootstrapContext();
 			ConfigServerLocator locator = new ConfigServerLocator(MembershipServiceInstance::of);
 			registry.registerIfAbsent(ConfigServerInstanceProvider.Function.class,
 					BootstrapRegistry.InstanceSupplier.of(locator));
