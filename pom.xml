@@ -44,6 +44,10 @@
 		<project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
 		<spring-boot.version>4.2.0</spring-boot.version>
+		<!-- Published POMs take their versions from the oldest supported Spring Boot, so that they never upgrade an
+			application. The "source-tree" profile makes the build itself use spring-boot.version. -->
+		<spring-boot.oldest-version>4.0.0</spring-boot.oldest-version>
+		<spring-boot.imported-version>${spring-boot.oldest-version}</spring-boot.imported-version>
 		<!-- "spring-boot:run" from the root runs the sample and skips every other module -->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
 
@@ -78,7 +82,7 @@
 			<dependency>
 				<groupId>org.springframework.boot</groupId>
 				<artifactId>spring-boot-dependencies</artifactId>
-				<version>${spring-boot.version}</version>
+				<version>${spring-boot.imported-version}</version>
 				<type>pom</type>
 				<scope>import</scope>
 			</dependency>
@@ -383,6 +387,75 @@
 	</build>
 
 	<profiles>
+		<profile>
+			<!-- Active in every build of this project, but not when a build tool reads this POM from a repository -->
+			<id>source-tree</id>
+			<activation>
+				<file>
+					<exists>${basedir}/pom.xml</exists>
+				</file>
+			</activation>
+			<properties>
+				<spring-boot.imported-version>${spring-boot.version}</spring-boot.imported-version>
+			</properties>
+		</profile>
+		<profile>
+			<!-- Publishes Gradle Module Metadata. Gradle treats a version in a POM as a minimum, and would upgrade parts
+				of a Spring Boot 3 application. The metadata only "prefers" a version, so the application's version wins. -->
+			<id>gradle-metadata</id>
+			<activation>
+				<file>
+					<exists>${basedir}/src/main/gradle/module.json</exists>
+				</file>
+			</activation>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-resources-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>gradle-metadata</id>
+								<phase>prepare-package</phase>
+								<goals>
+									<goal>copy-resources</goal>
+								</goals>
+								<configuration>
+									<outputDirectory>${project.build.directory}/gradle</outputDirectory>
+									<resources>
+										<resource>
+											<directory>src/main/gradle</directory>
+											<filtering>true</filtering>
+										</resource>
+									</resources>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>build-helper-maven-plugin</artifactId>
+						<version>3.6.2</version>
+						<executions>
+							<execution>
+								<id>gradle-metadata</id>
+								<goals>
+									<goal>attach-artifact</goal>
+								</goals>
+								<configuration>
+									<artifacts>
+										<artifact>
+											<file>${project.build.directory}/gradle/module.json</file>
+											<type>module</type>
+										</artifact>
+									</artifacts>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
 		<profile>
 			<!-- Inactive with -Dtest, because a named test may be slow or may measure optimized code -->
 			<id>quick</id>

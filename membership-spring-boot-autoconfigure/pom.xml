@@ -1,6 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
 		xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+	<!-- The next comment makes Gradle read src/main/gradle/module.json, which repeats the required dependencies -->
+	<!-- do_not_remove: published-with-gradle-metadata -->
 	<modelVersion>4.0.0</modelVersion>
 
 	<parent>
@@ -32,11 +34,6 @@
 		<dependency>
 			<groupId>com.github.ben-manes.caffeine</groupId>
 			<artifactId>caffeine</artifactId>
-			<optional>true</optional>
-		</dependency>
-		<dependency>
-			<groupId>io.grpc</groupId>
-			<artifactId>grpc-api</artifactId>
 			<optional>true</optional>
 		</dependency>
 		<dependency>
@@ -120,11 +117,6 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<groupId>org.springframework.grpc</groupId>
-			<artifactId>spring-grpc-core</artifactId>
-			<optional>true</optional>
-		</dependency>
-		<dependency>
 			<groupId>org.springframework.integration</groupId>
 			<artifactId>spring-integration-core</artifactId>
 			<optional>true</optional>
@@ -175,16 +167,6 @@
 		<dependency>
 			<groupId>com.h2database</groupId>
 			<artifactId>h2</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.grpc</groupId>
-			<artifactId>grpc-netty</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.grpc</groupId>
-			<artifactId>grpc-stub</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -294,8 +276,39 @@
 		</plugins>
 	</build>
 
-	<!-- The Config client of Spring Cloud 2025.1 retries only with Spring Retry -->
 	<profiles>
+		<profile>
+			<!-- The oldest supported Spring Boot does not manage gRPC, and a published POM without versions is invalid -->
+			<id>source-tree</id>
+			<activation>
+				<file>
+					<exists>${basedir}/pom.xml</exists>
+				</file>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>io.grpc</groupId>
+					<artifactId>grpc-api</artifactId>
+					<optional>true</optional>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.grpc</groupId>
+					<artifactId>spring-grpc-core</artifactId>
+					<optional>true</optional>
+				</dependency>
+				<dependency>
+					<groupId>io.grpc</groupId>
+					<artifactId>grpc-netty</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>io.grpc</groupId>
+					<artifactId>grpc-stub</artifactId>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+		</profile>
+		<!-- The Config client of Spring Cloud 2025.1 retries only with Spring Retry -->
 		<profile>
 			<id>boot41</id>
 			<dependencies>

@@ -112,7 +112,9 @@ final class PomChecker {
 	}
 
 	private static String resolved(String version) {
-		return version.startsWith("${") ? root().getProperties().getProperty(version.replaceAll("[${}]", "")) : version;
+		// Examples use the Spring Boot version of the build, not the oldest supported one
+		String name = version.replaceAll("[${}]", "").replace("spring-boot.imported-version", "spring-boot.version");
+		return version.startsWith("${") ? root().getProperties().getProperty(name) : version;
 	}
 
 	private static Model parse(String text) throws XmlPullParserException {

@@ -1,0 +1,104 @@
+package io.membership.docs;
+
+import java.io.StringReader;
+import java.util.List;
+import java.util.Properties;
+
+import org.apache.maven.model.Dependency;
+import org.apache.maven.model.Model;
+import org.apache.maven.model.io.xpp3.MavenXpp3Reader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Checks that the published POMs and Gradle metadata cannot upgrade a library that Spring
+ * Boot manages. The script {@code .ci/consumers} resolves them with the real build tools.
+ */
+class PublishedDependenciesTests {
+
+	@Test
+	void parentImportsTheOldestSupportedSpringBoot() {
+		Model root = PomChecker.root();
+		Dependency first = root.getDependencyManagement().getDependencies().get(0);
+		Properties properties = root.getProperties();
+
+		assertThat(first.getArtifactId()).isEqualTo("spring-boot-dependencies");
+		assertThat(first.getVersion()).isEqualTo("${spring-boot.imported-version}");
+		assertThat(properties).containsEntry("spring-boot.imported-version", "${spring-boot.oldest-version}")
+			.containsEntry("spring-boot.oldest-version", "4.0.0");
+	}
+
+	@Test
+	void bomManagesOnlyTheModulesOfThisProject() throws Exception {
+		Model bom = pom("membership-bom");
+
+		assertThat(bom.getParent()).isNull();
+		assertThat(bom.getDependencyManagement().getDependencies()).extracting(Dependency::getGroupId)
+			.containsOnly("io.membership");
+	}
+
+	@ParameterizedTest
+	@MethodSource("libraries")
+	void requiredDependenciesHaveNoVersionOfTheirOwn(String module) throws Exception {
+		assertThat(required(module)).extracting(Dependency::getVersion).containsOnlyNulls();
+	}
+
+	@ParameterizedTest
+	@MethodSource("librariesWithGradleMetadata")
+	void gradleMetadataListsTheRequiredDependenciesOfThePom(String module) throws Exception {
+		assertThat(read(module + "/pom.xml")).contains("<!-- do_not_remove: published-with-gradle-metadata -->");
+		assertThat(gradleDependencies(module))
+			.map((dependency) -> dependency.get("group").asString() + ":" + dependency.get("module").asString())
+			.containsExactlyInAnyOrderElementsOf(required(module).stream()
+				.map((dependency) -> dependency.getGroupId() + ":" + dependency.getArtifactId())
+				.toList());
+	}
+
+	@ParameterizedTest
+	@MethodSource("librariesWithGradleMetadata")
+	void gradleMetadataOnlyPrefersVersionsOfSpring(String module) {
+		assertThat(gradleDependencies(module))
+			.filteredOn((dependency) -> dependency.get("group").asString().startsWith("org.springframework"))
+			.allSatisfy(
+					(dependency) -> assertThat(dependency.get("version").propertyNames()).containsExactly("prefers"));
+	}
+
+	static List<String> libraries() {
+		return PomChecker.modules()
+			.stream()
+			.filter((module) -> module.startsWith("membership-") && !module.equals("membership-bom"))
+			.toList();
+	}
+
+	/** The simulator needs no metadata: it adds only the first stable JSpecify. */
+	static List<String> librariesWithGradleMetadata() {
+		return libraries().stream().filter((module) -> !module.equals("membership-test")).toList();
+	}
+
+	private static List<Dependency> required(String module) throws Exception {
+		return pom(module).getDependencies()
+			.stream()
+			.filter((dependency) -> !dependency.isOptional())
+			.filter((dependency) -> !"test".equals(dependency.getScope()) && !"provided".equals(dependency.getScope()))
+			.toList();
+	}
+
+	private static List<JsonNode> gradleDependencies(String module) {
+		JsonNode metadata = JsonMapper.shared().readTree(read(module + "/src/main/gradle/module.json"));
+		return metadata.at("/variants/0/dependencies").valueStream().toList();
+	}
+
+	private static Model pom(String module) throws Exception {
+		return new MavenXpp3Reader().read(new StringReader(read(module + "/pom.xml")));
+	}
+
+	private static String read(String file) {
+		return DocumentationFiles.read(DocumentationFiles.ROOT.resolve(file));
+	}
+
+}
