@@ -68,6 +68,16 @@ class DocExampleCheckerTests {
 	}
 
 	@Test
+	void snippetWithImportsGetsNoOthers() throws Exception {
+		String imports = "import java.util.Map;\n\n";
+
+		assertThat(examples.problems(example("java", imports + "Map.of();", "", ""))).isEmpty();
+		assertThat(examples.problems(example("java", imports + "List.of();", "", ""))).first()
+			.asString()
+			.contains("cannot find symbol");
+	}
+
+	@Test
 	void blockMustMatchItsSourceFile() throws Exception {
 		assertThat(examples
 			.problems(example("java", "record MarkdownCodeBlock(Path file,", file("MarkdownCodeBlock"), ""))).isEmpty();
@@ -100,7 +110,7 @@ class DocExampleCheckerTests {
 		assertThat(found).extracting(MarkdownCodeBlock::line).containsExactly(4, 10);
 		assertThat(found).extracting(MarkdownCodeBlock::language).containsExactly("java", "");
 		assertThat(found).extracting(MarkdownCodeBlock::given).containsExactly("int a;", "");
-		assertThat(found).extracting(MarkdownCodeBlock::text).containsExactly("a++;\n", "  b\n");
+		assertThat(found).extracting(MarkdownCodeBlock::text).containsExactly("a++;\n", "b\n");
 		assertThatExceptionOfType(AssertionError.class)
 			.isThrownBy(() -> MarkdownCodeBlock.parseAll(DocumentationFiles.ROOT.resolve("a.md"), "```java"));
 	}

@@ -97,6 +97,8 @@ class DocumentationConsistencyTests {
 			.flatMap((text) -> Stream.of(text.replaceAll("(?s)```.*?```|\\|[^\n]*", "").split("\\.\\s|\n\n|\n\\* ", -1))
 				.map((sentence) -> sentence.strip().replaceAll("\\s+", " "))
 				.filter((sentence) -> sentence.length() > 50)
+				// Pages may share entries in their contents lists
+				.filter((sentence) -> !sentence.matches("(\\* )?\\[[^]]+]\\(#[^)]+\\)"))
 				.distinct());
 
 		assertThat(sentences).isNotEmpty().doesNotHaveDuplicates();

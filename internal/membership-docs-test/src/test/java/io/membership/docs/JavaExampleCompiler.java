@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,6 +48,9 @@ final class JavaExampleCompiler {
 			"org.springframework.web.client.*", "static io.membership.test.Conditions.*",
 			"static org.assertj.core.api.Assertions.*");
 
+	/** Matches the package declaration and the imports at the start of an example. */
+	private static final Pattern HEADER = Pattern.compile("(?:(?:package|import) [^;]+;\\s*)+");
+
 	private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
 
 	private final StandardJavaFileManager files = this.compiler.getStandardFileManager(null, null, null);
@@ -64,11 +69,12 @@ final class JavaExampleCompiler {
 	}
 
 	private static Stream<Source> candidateSources(MarkdownCodeBlock example) {
-		String text = example.text();
+		Matcher own = HEADER.matcher(example.text());
+		boolean hasHeader = own.lookingAt();
+		String header = hasHeader ? own.group() : imports();
+		String text = hasHeader ? example.text().substring(own.end()) : example.text();
 		String start = "class Example {\n" + example.given() + "\n";
-		boolean imports = text.startsWith("package ") || text.startsWith("import ");
-		return Stream
-			.of(imports ? "" : imports(), imports() + start, imports() + start + "void example() throws Exception {\n")
+		return Stream.of(header, header + start, header + start + "void example() throws Exception {\n")
 			.map((head) -> new Source(head + text + "}".repeat(Math.max(0, braces(head)))));
 	}
 

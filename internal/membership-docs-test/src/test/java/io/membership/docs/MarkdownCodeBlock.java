@@ -36,11 +36,19 @@ record MarkdownCodeBlock(Path file, int line, String language, String source, St
 				int end = end(lines, begin, fence.group(1), file);
 				String before = String.join("\n", lines.subList(0, begin));
 				examples.add(new MarkdownCodeBlock(file, begin + 1, fence.group(2).strip(), comment(before, "source"),
-						comment(before, "given"), String.join("\n", lines.subList(begin + 1, end)) + "\n"));
+						comment(before, "given"), content(lines.subList(begin + 1, end), fence.group(1))));
 				begin = end;
 			}
 		}
 		return examples;
+	}
+
+	/** Joins the lines of a block, without the indentation of its fence. */
+	private static String content(List<String> lines, String indentation) {
+		List<String> unindented = lines.stream()
+			.map((line) -> line.startsWith(indentation) ? line.substring(indentation.length()) : line)
+			.toList();
+		return String.join("\n", unindented) + "\n";
 	}
 
 	private static int end(List<String> lines, int begin, String indentation, Path file) {
