@@ -44,7 +44,7 @@ class MemberTableLogTests {
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger(MemberTable.class);
+	private final Logger logger = (Logger) LoggerFactory.getLogger("io.membership.swim.MemberTable");
 
 	private final MemberChangeLogger memberLog = new MemberChangeLogger(this.environment::nanoTime);
 
