@@ -3,6 +3,7 @@ package io.membership.docs;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -16,18 +17,26 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SecretKeySelector;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.Yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
  * Checks that the Kubernetes manifests in the documentation are valid and consistent with
- * each other.
+ * each other. The script {@code .ci/kubernetes} builds the Kustomize overlays and
+ * validates the result against an API server.
  */
 class KubernetesManifestsTests {
 
@@ -38,82 +47,132 @@ class KubernetesManifestsTests {
 	/** Spring Boot's default timeout for the web server's graceful shutdown. */
 	private static final long SHUTDOWN_SECONDS = 30;
 
-	private final List<HasMetadata> manifests = DocumentationFiles.under("docs/kubernetes", ".yaml")
-		.stream()
-		.map(DocumentationFiles::read)
-		.flatMap((text) -> KubernetesManifests.read(text).stream())
-		.toList();
+	private static final Map<String, String> CLUSTER_LABEL = Map.of("membership-cluster", "member");
 
-	private final PodTemplateSpec pod = only(Deployment.class).getSpec().getTemplate();
+	/** The label that each overlay replaces with the name of its service. */
+	private static final Map<String, String> SERVICE_LABEL = Map.of("app", "app");
+
+	private static final Path MANIFESTS = DocumentationFiles.ROOT.resolve("docs/kubernetes");
+
+	private final String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/kubernetes.md"));
+
+	private final Deployment deployment = manifest("base/deployment.yaml", Deployment.class);
+
+	private final PodTemplateSpec pod = this.deployment.getSpec().getTemplate();
 
 	private final Container container = this.pod.getSpec().getContainers().get(0);
 
-	private <T extends HasMetadata> T only(Class<T> kind) {
-		return this.manifests.stream().filter(kind::isInstance).map(kind::cast).findFirst().orElseThrow();
+	private final ServiceSpec httpService = manifest("base/service.yaml", Service.class).getSpec();
+
+	private final NetworkPolicySpec httpPolicy = manifest("base/networkpolicy.yaml", NetworkPolicy.class).getSpec();
+
+	private final Service seeds = manifest("cluster/service.yaml", Service.class);
+
+	private final NetworkPolicySpec ingress = manifest("cluster/networkpolicy.yaml", NetworkPolicy.class).getSpec();
+
+	private final ConfigMap configMap = manifest("cluster/configmap.yaml", ConfigMap.class);
+
+	private static <T extends HasMetadata> T manifest(String file, Class<T> kind) {
+		return kind.cast(KubernetesManifests.read(DocumentationFiles.read(MANIFESTS.resolve(file))).get(0));
 	}
 
-	private Service service(String name) {
-		return this.manifests.stream()
-			.filter(Service.class::isInstance)
-			.filter((manifest) -> manifest.getMetadata().getName().equals(name))
-			.map(Service.class::cast)
-			.findFirst()
-			.orElseThrow();
+	private static Map<String, Object> yaml(Path file) {
+		return new Yaml().load(DocumentationFiles.read(file));
 	}
 
 	@Test
-	void theDocumentNamesEachManifest() {
-		String document = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/kubernetes.md"));
-		for (Path file : DocumentationFiles.under("docs/kubernetes", ".yaml")) {
-			String link = DocumentationFiles.ROOT.resolve("docs").relativize(file).toString().replace('\\', '/');
-			assertThat(document).contains("(" + link + ")");
+	void pageLinksToEachDirectory() {
+		assertThat(DocumentationFiles.under("docs/kubernetes", ".yaml")).isNotEmpty()
+			.allSatisfy(
+					(file) -> assertThat(this.page).contains("(kubernetes/" + MANIFESTS.relativize(file).getName(0)));
+	}
+
+	@Test
+	void kustomizationsListEveryManifestAndNoMissingOne() {
+		List<Path> kustomizations = DocumentationFiles.under("docs/kubernetes", "kustomization.yaml");
+		List<Path> listed = new ArrayList<>();
+		for (Path file : kustomizations) {
+			assertThat(yaml(file).get("resources")).asInstanceOf(InstanceOfAssertFactories.list(String.class))
+				.allSatisfy((resource) -> listed.add(file.resolveSibling(resource).normalize()));
 		}
+		assertThat(listed).allSatisfy((resource) -> assertThat(resource).exists());
+		assertThat(DocumentationFiles.under("docs/kubernetes", ".yaml"))
+			.filteredOn((file) -> !kustomizations.contains(file))
+			.isSubsetOf(listed);
 	}
 
 	@Test
-	void egressPolicyMirrorsIngressAndAllowsDns() {
-		NetworkPolicySpec in = only(NetworkPolicy.class).getSpec();
-		String egress = DocumentationFiles
-			.read(DocumentationFiles.ROOT.resolve("docs/kubernetes/optional/egress.yaml"));
-		NetworkPolicySpec out = ((NetworkPolicy) KubernetesManifests.read(egress).get(0)).getSpec();
+	void egressPolicyAllowsTheClusterProtocolHttpCallsAndDns() {
+		NetworkPolicySpec egress = manifest("egress/networkpolicy.yaml", NetworkPolicy.class).getSpec();
 
-		assertThat(out.getPodSelector()).isEqualTo(in.getPodSelector());
-		assertThat(out.getEgress().get(0).getTo()).isEqualTo(in.getIngress().get(0).getFrom());
-		assertThat(out.getEgress().get(0).getPorts()).isEqualTo(in.getIngress().get(0).getPorts());
-		assertThat(out.getEgress().get(1).getPorts())
-			.extracting((port) -> port.getPort().getIntVal(), NetworkPolicyPort::getProtocol)
-			.containsExactly(tuple(53, "UDP"), tuple(53, "TCP"));
+		assertThat(egress.getPodSelector()).isEqualTo(this.ingress.getPodSelector());
+		assertThat(egress.getEgress().get(0).getTo()).isEqualTo(this.ingress.getIngress().get(0).getFrom());
+		assertThat(egress.getEgress().get(0).getPorts()).containsAll(this.ingress.getIngress().get(0).getPorts())
+			.containsAll(this.httpPolicy.getIngress().get(0).getPorts());
+		assertThat(ports(egress.getEgress().get(1).getPorts())).containsExactly(tuple(53, "UDP"), tuple(53, "TCP"));
 	}
 
 	@Test
-	void allSelectorsMatchThePodLabels() {
-		Map<String, String> labels = this.pod.getMetadata().getLabels();
-		assertThat(only(Deployment.class).getSpec().getSelector().getMatchLabels()).isEqualTo(labels);
-		assertThat(service("membership-headless").getSpec().getSelector()).isEqualTo(labels);
-		assertThat(service("orders").getSpec().getSelector()).isEqualTo(labels);
-		NetworkPolicy policy = only(NetworkPolicy.class);
-		assertThat(policy.getSpec().getPodSelector().getMatchLabels()).isEqualTo(labels);
-		assertThat(policy.getSpec().getIngress().get(0).getFrom().get(0).getPodSelector().getMatchLabels())
-			.isEqualTo(labels);
+	void sharedResourcesSelectOnlyTheClusterLabel() {
+		assertThat(this.pod.getMetadata().getLabels()).containsAllEntriesOf(CLUSTER_LABEL);
+		assertThat(this.seeds.getSpec().getSelector()).isEqualTo(CLUSTER_LABEL);
+		assertThat(this.ingress.getPodSelector().getMatchLabels()).isEqualTo(CLUSTER_LABEL);
+		assertThat(this.ingress.getIngress().get(0).getFrom().get(0).getPodSelector().getMatchLabels())
+			.isEqualTo(CLUSTER_LABEL);
 	}
 
 	@Test
-	void portsAreThoseOfTheApplication() {
+	void serviceResourcesSelectOnlyTheServiceLabel() {
+		assertThat(this.pod.getMetadata().getLabels()).containsAllEntriesOf(SERVICE_LABEL);
+		assertThat(this.deployment.getSpec().getSelector().getMatchLabels()).isEqualTo(SERVICE_LABEL);
+		assertThat(this.httpService.getSelector()).isEqualTo(SERVICE_LABEL);
+		assertThat(this.httpPolicy.getPodSelector().getMatchLabels()).isEqualTo(SERVICE_LABEL);
+	}
+
+	@Test
+	void disruptionBudgetEvictsOnePodAtATime() {
+		assertThat(yaml(MANIFESTS.resolve("base/poddisruptionbudget.yaml")).get("spec"))
+			.asInstanceOf(InstanceOfAssertFactories.MAP)
+			.containsEntry("maxUnavailable", 1)
+			.containsEntry("selector", Map.of("matchLabels", SERVICE_LABEL));
+	}
+
+	@Test
+	void podsSpreadOverZonesAndHosts() {
+		assertThat(this.pod.getSpec().getTopologySpreadConstraints())
+			.allSatisfy((spread) -> assertThat(spread.getLabelSelector().getMatchLabels()).isEqualTo(SERVICE_LABEL))
+			.extracting(TopologySpreadConstraint::getTopologyKey)
+			.containsExactly("topology.kubernetes.io/zone", "kubernetes.io/hostname");
+	}
+
+	@Test
+	void onlyTheTemporaryDirectoryIsWritable() {
+		assertThat(this.container.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();
+		assertThat(this.container.getVolumeMounts()).filteredOn((mount) -> !Boolean.TRUE.equals(mount.getReadOnly()))
+			.extracting(VolumeMount::getMountPath)
+			.containsExactly("/tmp");
+	}
+
+	@Test
+	void clusterPortIsDeclaredForUdpAndTcp() {
+		assertThat(this.container.getPorts()).extracting(ContainerPort::getContainerPort, ContainerPort::getProtocol)
+			.contains(tuple(MEMBERSHIP, "UDP"), tuple(MEMBERSHIP, "TCP"));
+		assertThat(this.seeds.getSpec().getPorts()).extracting(ServicePort::getPort, ServicePort::getProtocol)
+			.containsExactly(tuple(MEMBERSHIP, "UDP"), tuple(MEMBERSHIP, "TCP"));
+		assertThat(ports(this.ingress.getIngress().get(0).getPorts())).containsExactly(tuple(MEMBERSHIP, "UDP"),
+				tuple(MEMBERSHIP, "TCP"), tuple(32768, "TCP"));
+	}
+
+	@Test
+	void httpPortIsReachable() {
 		assertThat(this.container.getPorts()).extracting(ContainerPort::getName, ContainerPort::getContainerPort)
-			.containsExactly(tuple("http", HTTP), tuple("membership", MEMBERSHIP));
-		assertThat(this.container.getPorts().get(1).getProtocol()).isEqualTo("UDP");
-		assertThat(service("membership-headless").getSpec().getPorts())
-			.allSatisfy((port) -> assertThat(port.getPort()).isEqualTo(MEMBERSHIP))
-			.allSatisfy((port) -> assertThat(port.getProtocol()).isEqualTo("UDP"));
-		assertThat(service("orders").getSpec().getPorts().get(0).getTargetPort().getStrVal()).isEqualTo("http");
-		List<NetworkPolicyPort> allowed = only(NetworkPolicy.class).getSpec()
-			.getIngress()
-			.stream()
-			.flatMap((rule) -> rule.getPorts().stream())
-			.toList();
-		assertThat(allowed).extracting((port) -> port.getPort().getIntVal(), NetworkPolicyPort::getProtocol)
-			.containsExactly(tuple(MEMBERSHIP, "UDP"), tuple(MEMBERSHIP, "TCP"), tuple(32768, "TCP"),
-					tuple(HTTP, "TCP"));
+			.contains(tuple("http", HTTP));
+		assertThat(this.httpService.getPorts().get(0).getTargetPort().getStrVal()).isEqualTo("http");
+		assertThat(ports(this.httpPolicy.getIngress().get(0).getPorts())).containsExactly(tuple(HTTP, "TCP"));
+	}
+
+	private static List<Tuple> ports(List<NetworkPolicyPort> ports) {
+		return ports.stream().map((port) -> tuple(port.getPort().getIntVal(), port.getProtocol())).toList();
 	}
 
 	@Test
@@ -130,21 +189,21 @@ class KubernetesManifestsTests {
 
 	@Test
 	void podsFindEachOtherBeforeTheyAreReady() {
-		assertThat(service("membership-headless").getSpec().getClusterIP()).isEqualTo("None");
-		assertThat(service("membership-headless").getSpec().getPublishNotReadyAddresses()).isTrue();
+		assertThat(this.seeds.getSpec().getClusterIP()).isEqualTo("None");
+		assertThat(this.seeds.getSpec().getPublishNotReadyAddresses()).isTrue();
 	}
 
 	@Test
 	void aNodeStartsWithTheConfiguration() throws IOException {
-		String configuration = only(ConfigMap.class).getData().get("application.yaml");
+		String configuration = this.configMap.getData().get("application.yaml");
 		assertThat(new ConfigurationExampleChecker(PropertyMetadata.read()).problemsOfYaml(configuration)).isEmpty();
-		assertThat(configuration).contains("dns:///membership-headless:" + MEMBERSHIP);
+		assertThat(configuration).contains("dns:///" + this.seeds.getMetadata().getName() + ":" + MEMBERSHIP);
 	}
 
 	@Test
 	void theConfigurationIsMounted() {
 		assertThat(this.pod.getSpec().getVolumes().get(0).getConfigMap().getName())
-			.isEqualTo(only(ConfigMap.class).getMetadata().getName());
+			.isEqualTo(this.configMap.getMetadata().getName());
 		assertThat(this.container.getVolumeMounts().get(0).getName())
 			.isEqualTo(this.pod.getSpec().getVolumes().get(0).getName());
 		assertThat(variable("SPRING_CONFIG_ADDITIONAL_LOCATION").getValue())
@@ -153,8 +212,8 @@ class KubernetesManifestsTests {
 
 	@Test
 	void secretMatchesTheDocumentedCommand() {
-		SecretKeySelector key = variable("MESH_KEY").getValueFrom().getSecretKeyRef();
-		assertThat(DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/kubernetes.md")))
+		SecretKeySelector key = variable("MEMBERSHIP_ENCRYPTION_KEY").getValueFrom().getSecretKeyRef();
+		assertThat(this.page)
 			.contains("create secret generic " + key.getName() + " --from-literal=" + key.getKey() + "=");
 	}
 

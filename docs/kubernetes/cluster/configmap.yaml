@@ -1,24 +1,18 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: orders
+  name: membership
 data:
   application.yaml: |
-    spring:
-      application:
-        name: orders
     membership:
-      cluster-name: orders
-      # All addresses behind the headless service
+      # All pod addresses behind the headless Service
       seeds: dns:///membership-headless:3301
       advertise:
         host: ${POD_IP}
       readiness:
-        # Itself and one more: a pod that finds nobody gets no calls
+        # This pod and one more, of any service. A pod that finds no other member stays unready.
         minimum-members: 2
-      encryption:
-        key: ${MESH_KEY}
-      # Overlay networks take some bytes of each packet
+      # Overlay networks use part of each packet
       max-packet-size: 1400B
     management:
       endpoint:

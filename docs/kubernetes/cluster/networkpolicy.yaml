@@ -1,28 +1,25 @@
-# Only members reach the ports of the mesh; everybody may call by HTTP
+# Only members can reach the ports of the cluster protocol
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: orders
+  name: membership
 spec:
   podSelector:
     matchLabels:
-      app: orders
+      membership-cluster: member
   policyTypes: [ "Ingress" ]
   ingress:
     - from:
         - podSelector:
             matchLabels:
-              app: orders
+              membership-cluster: member
       ports:
         - port: 3301
           protocol: UDP
-        # Where UDP does not pass
+        # The fallback where UDP is blocked
         - port: 3301
           protocol: TCP
-        # Lifelines: Linux' ephemeral ports
+        # Lifelines use the ephemeral ports of Linux
         - port: 32768
           endPort: 60999
-          protocol: TCP
-    - ports:
-        - port: 8080
           protocol: TCP

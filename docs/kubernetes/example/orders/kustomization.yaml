@@ -1,0 +1,19 @@
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../base
+labels:
+  - pairs:
+      app: orders
+    includeSelectors: true
+images:
+  - name: app
+    newName: sample-app
+    newTag: 0.1.0-SNAPSHOT
+patches:
+  - target:
+      name: app
+    patch: |
+      - op: replace
+        path: /metadata/name
+        value: orders
