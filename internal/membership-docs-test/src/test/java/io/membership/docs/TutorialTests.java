@@ -21,6 +21,7 @@ import io.membership.Membership;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,12 @@ class TutorialTests {
 	}
 
 	@Test
+	void projectCompiles(@TempDir Path classes) throws Exception {
+		assertThat(compile(classes).loadClass("com.example.shop.ShopApplication")).hasDeclaredMethods("main");
+	}
+
+	@Test
+	@Tag("slow")
 	void servicesCallEachOtherAndShareTheJob(@TempDir Path classes) throws Exception {
 		String database = startDatabase();
 		ClassLoader loader = compile(classes);
