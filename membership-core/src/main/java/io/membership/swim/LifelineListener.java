@@ -16,8 +16,8 @@ public interface LifelineListener {
 
 	/**
 	 * Called when the lifeline has closed or could not be opened.
-	 * @param wasOpen {@code true} if the lifeline was open and broke without a graceful
-	 * close
+	 * @param wasOpen {@code true} if an open lifeline broke unexpectedly; {@code false}
+	 * if the lifeline was closed gracefully or never opened
 	 */
 	void over(boolean wasOpen);
 

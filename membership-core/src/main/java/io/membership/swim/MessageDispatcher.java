@@ -57,9 +57,11 @@ final class MessageDispatcher {
 	}
 
 	/**
-	 * Passes the message to its handler, and returns whether its type is known. LEAVE,
-	 * GOSSIP and LIFELINE messages need no handler: their rumors have already been
-	 * applied, and the transport handles the lifeline handshake.
+	 * Passes the message to its handler, and returns whether the message type is known.
+	 * <p>
+	 * Three types need no handler. LEAVE and GOSSIP messages carry only rumors (gossiped
+	 * member states), which have already been applied. LIFELINE messages are the
+	 * handshake of a TCP connection, which the transport handles.
 	 */
 	private boolean route(Message message) {
 		if (message instanceof Message.Ping ping) {
@@ -98,9 +100,12 @@ final class MessageDispatcher {
 	}
 
 	/**
-	 * Routes an ACK. If it answers a freshness challenge, this node can now request
-	 * missed events from the sender. If it answers a probe of this node, it goes to the
-	 * {@link AckHandler}. Otherwise it is forwarded to the source of the probe.
+	 * Routes an ACK. An ACK for one of this node's probes goes to the {@link AckHandler}.
+	 * Any other ACK is forwarded to the member that started the probe.
+	 * <p>
+	 * The ACK may also answer a challenge, which is a PING that {@link ReplayProtection}
+	 * sends to rule out replayed packets. This node then asks the sender for any
+	 * published events that it has missed.
 	 */
 	private void receive(Message.Ack ack) {
 		if (ack.sender() != null && this.replayProtection.completeChallenge(ack.sender(), ack.data())) {

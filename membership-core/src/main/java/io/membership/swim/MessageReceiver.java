@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point for all received messages. It drops messages from other clusters, and
- * messages that were queued during a long pause of this process. For every other message
- * it first applies the piggybacked rumors and then calls the {@link MessageDispatcher},
- * so that any reply already reflects those rumors.
+ * messages that waited in the receive buffer during a long pause of this process.
+ * <p>
+ * For every other message, this class first applies the piggybacked rumors (gossiped
+ * member states) and then calls the {@link MessageDispatcher}. In this order, any reply
+ * already reflects the rumors.
  */
 public final class MessageReceiver {
 
@@ -72,10 +74,12 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Returns whether a packet exceeds the receive limit. The limit applies only in
-	 * Tarantool mode, because Tarantool reads no more than its own maximum packet size.
-	 * Packets of the default size are always accepted, so that a cluster can lower the
-	 * size in a rolling change.
+	 * Returns whether a received packet is too large to accept. The limit applies only in
+	 * Tarantool mode (all protocol extensions off), because Tarantool does not read
+	 * packets above its maximum packet size either.
+	 * <p>
+	 * Packets up to Tarantool's default size are always accepted. An operator can
+	 * therefore lower the maximum packet size one node at a time.
 	 * @param length the packet size in bytes
 	 * @return whether to drop the packet
 	 */
@@ -85,8 +89,9 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Credits a received packet to its sender's amplification limit. Until its address is
-	 * validated, a sender is sent only a small multiple of the bytes received from it.
+	 * Raises the number of bytes that this node may send to the sender of a packet. To
+	 * prevent amplification attacks, an address that has never answered a ping is sent
+	 * only a small multiple of the bytes received from that address.
 	 * @param sender the sender that the packet names, or {@code null}
 	 * @param length the packet size in bytes
 	 */
@@ -97,10 +102,12 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Handles a packet from a member's address that could not be decrypted. A dead member
-	 * is marked as non-decryptable, because it is evidently running with another key. The
-	 * packet is ignored if encryption is authenticated, so that an outsider cannot change
-	 * a status.
+	 * Handles a packet from a member's address that could not be decrypted. If the member
+	 * is marked dead, its status changes to non-decryptable: the packet shows that the
+	 * member is running with another key.
+	 * <p>
+	 * With authenticated encryption the packet is ignored, so that an attacker without
+	 * the key cannot change a member's status.
 	 */
 	void receiveUnreadable(MemberUri uri) {
 		if (this.transport.format().isAuthenticated()) {

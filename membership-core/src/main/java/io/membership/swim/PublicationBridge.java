@@ -26,9 +26,10 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.RunState;
 
 /**
- * The interface between the membership protocol and the protocol for published events,
- * which runs on top of it. It gives the event protocol access to the member list, the
- * transport and the clock. Calls in the other direction go through {@link Overlay}.
+ * Connects the membership protocol to the event protocol, which broadcasts the events
+ * that applications publish. This class gives the event protocol access to the member
+ * list, the transport and the clock. The membership protocol calls the event protocol
+ * through {@link Overlay}.
  */
 public final class PublicationBridge {
 
@@ -65,8 +66,8 @@ public final class PublicationBridge {
 	}
 
 	/**
-	 * Checks for a pause before an application request is handled, and returns whether
-	 * the protocol is running.
+	 * Returns whether the membership protocol is running. Call this before handling an
+	 * application request, because it also detects whether this process was paused.
 	 */
 	public boolean enter() {
 		return this.runState.enter();
@@ -117,8 +118,8 @@ public final class PublicationBridge {
 	/**
 	 * Selects random other members that support published events and are alive or
 	 * suspect.
-	 * @param unknown collects the alive members that were skipped because their
-	 * capabilities are unknown
+	 * @param unknown an output parameter that receives the alive members that were
+	 * skipped because this node does not know yet whether they support published events
 	 */
 	public List<MemberUri> selectRecipients(int limit, Collection<MemberUri> unknown) {
 		List<MemberUri> selected = new ArrayList<>();
@@ -136,13 +137,16 @@ public final class PublicationBridge {
 		return selected;
 	}
 
-	/** Returns whether membership gossip is overdue. It takes priority over events. */
+	/**
+	 * Returns whether a round of membership gossip is overdue. Membership gossip takes
+	 * priority over published events.
+	 */
 	public boolean areRumorsDue() {
 		return this.dissemination.isRoundDue();
 	}
 
 	/**
-	 * Returns a packet builder whose size limit is the smallest among the recipients.
+	 * Returns a builder for a packet that is small enough for every recipient.
 	 */
 	public <T> PacketBuilder<T> newPacketBuilder(List<MemberUri> recipients, Function<List<T>, Message> envelope) {
 		MemberUri narrowest = recipients.stream()
@@ -161,20 +165,24 @@ public final class PublicationBridge {
 	}
 
 	/**
-	 * The protocol for published events, as the membership protocol sees it. Its timers
-	 * are canceled when the membership protocol stops.
+	 * The event protocol's callbacks, which the membership protocol invokes. There is no
+	 * stop callback: the event protocol's timers are canceled when the membership
+	 * protocol stops.
 	 */
 	public interface Overlay {
 
 		/** Called when this node starts. */
 		void start();
 
-		/** Handles a message, and returns whether its type belongs to this protocol. */
+		/**
+		 * Handles a message, and returns whether its type belongs to the event protocol.
+		 */
 		boolean receive(MemberUri sender, Message message);
 
 		/**
-		 * Requests missed events from a member that has just answered a
-		 * {@linkplain ReplayProtection#challenge challenge}.
+		 * Asks a member for the published events that this node has missed. Called when
+		 * the member has answered a {@linkplain ReplayProtection#challenge challenge},
+		 * which proves that its packets are not replays.
 		 */
 		void requestMissed(MemberUri member);
 

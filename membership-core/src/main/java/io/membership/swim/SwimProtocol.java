@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * This class is a single-threaded state machine. Received packets, timers and application
  * requests arrive as method calls, and all output goes through the {@link Environment}.
- * The owner calls {@link #appear}, {@link #begin} and {@link #join} in this order, and
- * finally {@link #leave} or {@link #stop}.
+ * <p>
+ * To start the protocol, call {@link #appear}, {@link #begin} and {@link #join} in this
+ * order. To end it, call {@link #leave} or {@link #stop}.
  */
 public final class SwimProtocol {
 
@@ -62,8 +63,8 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Preloads the member list before the protocol starts. The members are not gossiped,
-	 * and their addresses count as validated.
+	 * Preloads the member list before the protocol starts. This node does not gossip the
+	 * preloaded members, and trusts their addresses without pinging them first.
 	 * @param members the states of the other members
 	 */
 	public void remember(Collection<Rumor> members) {
@@ -97,7 +98,7 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Contacts the seeds now, and keeps retrying any seed that is not alive.
+	 * Contacts the seed nodes now, and keeps retrying any seed node that is not alive.
 	 * @param seeds the addresses to contact
 	 * @param broadcastPort a UDP port to broadcast to as well, or 0 for none
 	 */
@@ -106,8 +107,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Contacts a sample of the members that this node knew before it restarted. It
-	 * retries for several rounds, and after that for as long as this node is alone.
+	 * Contacts a sample of the members that this node knew before it restarted. The
+	 * attempt is repeated several times, and then continues only while this node knows no
+	 * other alive member.
 	 * @param contacts the previously known members
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
@@ -149,9 +151,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Changes this node's advertised URI. The old URI remains a member until it fails a
-	 * probe. With extensions, this node starts that probe immediately, because no other
-	 * member may know the old URI.
+	 * Changes this node's advertised URI. The old URI stays in the member list until a
+	 * probe of it fails. If protocol extensions are enabled, this node probes the old URI
+	 * immediately, because it may be the only node that knows the old URI.
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
@@ -182,8 +184,9 @@ public final class SwimProtocol {
 
 	/**
 	 * Reports that a packet from a member's address could not be decrypted. If the member
-	 * is dead and encryption is not authenticated, the member is marked as
-	 * non-decryptable, because it is evidently running with another key.
+	 * is marked dead, its status changes to non-decryptable: the packet shows that the
+	 * member is running with another key. With authenticated encryption, the report is
+	 * ignored.
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
@@ -191,9 +194,12 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the member to which a message should be bound, so that only that member
-	 * accepts it. Messages to non-members and PINGs to seeds that are dead or have left
-	 * are not bound, because the process at that address may advertise a different URI.
+	 * Returns the only member that should accept a message, or {@code null} if the
+	 * message must not be restricted to one member.
+	 * <p>
+	 * Messages to non-members are not restricted, and neither are PINGs to seed nodes
+	 * that are dead or have left. In both cases the process at the destination address
+	 * may advertise a different URI, and would reject a restricted message.
 	 * @param to the destination address
 	 * @param message the message
 	 * @return {@code to}, or {@code null} if any process at that address may read the
@@ -249,8 +255,8 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the seeds if none of them is alive.
-	 * @return the seeds, or an empty list if a seed is alive
+	 * Returns the seed nodes if none of them is alive.
+	 * @return the seed nodes, or an empty list if at least one is alive
 	 */
 	public List<MemberUri> lostSeeds() {
 		return this.wiring.joiner().lostSeeds();
@@ -286,8 +292,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns whether each member's list matches this node's. Only members that have
-	 * answered a probe and support digests are included.
+	 * Returns, for each member, whether its member list matches this node's list. The
+	 * result includes only members that have answered a probe and that send a digest
+	 * (hash) of their member list.
 	 * @return for each such member, whether the member lists match
 	 */
 	public Map<MemberUri, Boolean> agreement() {
@@ -360,8 +367,8 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Stops the features that this node no longer supports, and gossips its current
-	 * capabilities.
+	 * Gossips which protocol extensions this node supports now. Also cancels running
+	 * anti-entropy exchanges if this node no longer compares member list digests.
 	 */
 	private void updateCapabilities() {
 		if (this.wiring.runState().isRunning()) {
@@ -420,9 +427,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the extension data, such as capabilities and boot id, that this node adds
-	 * to rumors about itself.
-	 * @return the extension data
+	 * Returns the extension fields that this node adds when it gossips its own state.
+	 * They include the supported protocol extensions and the boot id, a random number
+	 * that identifies this process.
+	 * @return the extension fields
 	 */
 	public RumorSupplement supplement() {
 		return this.wiring.capabilities().ownSupplement();

@@ -54,9 +54,11 @@ import io.membership.swim.sync.PushPullExchange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Constructs and connects the protocol components of one node. It contains no protocol
- * rules. If a component must call one that is constructed later, it receives a listener
- * or callback that this class forwards.
+ * Constructs and connects the protocol components of one node. This class contains no
+ * protocol rules.
+ * <p>
+ * Some components must call a component that is constructed after them. They receive a
+ * listener or callback instead, and this class forwards the call.
  */
 final class Wiring {
 
@@ -135,7 +137,8 @@ final class Wiring {
 	 * @param options supplies the current options, which may change while the node runs
 	 * @param selfUri this node's advertised URI
 	 * @param overlay creates the protocol for published events
-	 * @param onCapabilitiesChanged runs when this node starts or stops comparing digests
+	 * @param onCapabilitiesChanged runs when this node starts or stops sending the digest
+	 * (hash) of its member list
 	 */
 	Wiring(Environment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
 			Function<PublicationBridge, PublicationBridge.Overlay> overlay, Runnable onCapabilitiesChanged) {

@@ -28,19 +28,22 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the traffic to an address until that address has answered a ping. This prevents
- * amplification attacks with forged senders or forged members. All outgoing messages pass
- * through this class.
+ * Limits the traffic to an address until that address is <em>validated</em>, which means
+ * that it has answered a ping. This prevents amplification attacks with forged senders or
+ * forged members. All outgoing messages pass through this class.
  * <p>
- * An unvalidated address has a credit in bytes: three times the bytes received in its
- * name, as in QUIC (RFC 9000 §8), plus a small allowance if it is reported alive.
+ * An unvalidated address has a <em>credit</em>: the number of bytes that may be sent to
+ * it. As in QUIC (RFC 9000 §8), each packet that claims to come from the address adds
+ * three times its size. A member that is reported alive also gets a small initial credit.
+ * <p>
  * Messages that exceed the credit are queued while the address is pinged. PINGs and ACKs
- * are never delayed, but their piggybacked rumors can be. Addresses that the application
- * supplies are trusted. In Tarantool mode all addresses are trusted, because Tarantool
- * answers every sender in full.
+ * are never delayed, but the rumors (gossiped member states) that they carry can be.
  * <p>
- * The {@link TarantoolVerdictFilter} is applied when a message is actually sent, so a
- * queued message is filtered with the latest knowledge about its recipient.
+ * Addresses that the application supplies need no validation. In Tarantool mode (all
+ * protocol extensions off), no address does, because Tarantool has no such limit.
+ * <p>
+ * The {@link TarantoolVerdictFilter} runs when a message is actually sent rather than
+ * when it is queued, so that it uses the latest knowledge about the recipient.
  */
 public final class AddressValidation {
 
@@ -62,8 +65,8 @@ public final class AddressValidation {
 	private static final int PING_RESERVE = 100;
 
 	/**
-	 * The number of validation pings during the protocol period for which messages stay
-	 * queued.
+	 * The number of validation pings per protocol period. Messages stay queued for one
+	 * period, so this is also the number of attempts.
 	 */
 	private static final int PINGS_PER_PERIOD = 4;
 
@@ -73,8 +76,8 @@ public final class AddressValidation {
 	private static final int MAX_QUEUED_BYTES = 1 << 20;
 
 	/**
-	 * The estimated memory, beyond a message's own size, for queuing it and pinging its
-	 * recipient.
+	 * The estimated memory overhead of one queued message, including the probe that
+	 * validates its recipient.
 	 */
 	private static final int TASK_OVERHEAD_BYTES = 512;
 
@@ -127,8 +130,8 @@ public final class AddressValidation {
 	}
 
 	/**
-	 * Returns whether an address has enough credit for a message. Callers check this for
-	 * PINGs that are not probes.
+	 * Returns whether an address has enough credit for a message. {@link #send} never
+	 * holds back a PING, so a caller that sends an optional PING checks the credit first.
 	 */
 	public boolean hasCreditFor(MemberUri to, Message message) {
 		return isValid(to) || sizeOf(message) <= creditOf(to);
@@ -143,7 +146,7 @@ public final class AddressValidation {
 		release(uri, true);
 	}
 
-	/** Adds credit for a received packet to its claimed sender. */
+	/** Adds credit to the address that a received packet names as its sender. */
 	public void onPacketReceived(MemberUri sender, int length) {
 		if (!isValid(sender)) {
 			int bytes = this.transport.format().capacity(length);
@@ -227,7 +230,8 @@ public final class AddressValidation {
 	}
 
 	/**
-	 * Resends a PING or an ACK as a refusal probe, see {@link Transport#probeRefusal}.
+	 * Resends a PING or an ACK so that an ICMP port unreachable error can be detected,
+	 * see {@link Transport#probeRefusal}.
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		Message part = isValid(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
@@ -235,8 +239,9 @@ public final class AddressValidation {
 	}
 
 	/**
-	 * Truncates a PING or an ACK to the rumors that the credit covers. A leading rumor
-	 * that the recipient must refute is always kept.
+	 * Removes rumors from the end of a PING or an ACK until the credit covers the
+	 * message. If the first rumor reports the recipient as not alive, it is always kept,
+	 * so that the recipient can refute it.
 	 * @return the truncated message, or {@code null} if the message is not urgent and can
 	 * be queued whole
 	 */
@@ -253,9 +258,15 @@ public final class AddressValidation {
 	}
 
 	/**
-	 * Queues the rumors that were truncated from a message. This node's own ACK is queued
-	 * whole, because it carries the cluster tag. The rumors of a short ACK are left to
-	 * the gossip rounds, because otherwise each validation ping would trigger another.
+	 * Queues the rumors that were removed from a message, to be sent after validation.
+	 * There are two special cases:
+	 * <ul>
+	 * <li>A full ACK from this node is queued whole. It identifies this node's cluster,
+	 * which a message with only rumors cannot do.</li>
+	 * <li>The rumors of a short (compact) ACK are not queued if periodic gossip will
+	 * deliver them. A short ACK may answer the peer's own validation ping, so queuing
+	 * would let each validation ping trigger another.</li>
+	 * </ul>
 	 */
 	private void queueRemainder(MemberUri to, Message message, List<Rumor> rumors) {
 		if (message instanceof Message.ShortAck && this.options.get().uses(MembershipExtension.GOSSIP)) {
@@ -288,10 +299,12 @@ public final class AddressValidation {
 	}
 
 	/**
-	 * Queues an action until an address is validated, and returns whether it was queued.
-	 * @param retained the message that the action retains, which counts against the
-	 * memory limit
-	 * @param isPinged whether a PING has just been sent to the address
+	 * Queues an action until an address is validated, and returns whether the action was
+	 * queued.
+	 * @param retained the message that the action keeps in memory, whose size counts
+	 * against the queue's limit
+	 * @param isPinged whether a PING has just been sent to the address, so that no extra
+	 * validation ping is needed
 	 */
 	private boolean enqueue(MemberUri to, Message retained, boolean isPinged, Runnable action) {
 		Task task = new Task(action, sizeOf(retained) + TASK_OVERHEAD_BYTES);

@@ -22,14 +22,18 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
 
 /**
- * Floods the cluster with crash reports (DEAD rumors with witnesses) before they are
- * gossiped. Speed matters, because applications are waiting for the failover, one host
- * failure can end many members, and a crashed member needs no time to refute.
+ * Spreads crash reports through the cluster faster than normal gossip does. A <em>crash
+ * report</em> is a rumor (gossiped member state) that declares a member dead and names
+ * the members that found its port closed.
  * <p>
- * Each node forwards a report once to its successor on the {@code MemberRing}, which
- * guarantees coverage, and to two random members, which keeps the paths short. Random
- * forwarding alone would need several times as many packets. When no more reports arrive,
- * normal gossip repairs any losses.
+ * Speed matters because applications are waiting for the failover, and because one host
+ * failure can end many members at once. A crashed member also needs no time to refute.
+ * <p>
+ * Each node forwards a report once to three members. The first is the next member in the
+ * hash order of the {@code MemberRing}, which guarantees that every member is reached.
+ * The other two are random, which keeps the number of hops low. Random forwarding alone
+ * would need several times as many packets. When no more reports arrive, normal gossip
+ * takes over and makes up for lost packets.
  */
 public final class DeathBroadcast {
 
@@ -39,8 +43,9 @@ public final class DeathBroadcast {
 	private static final int MAX_DEATHS = 512;
 
 	/**
-	 * The number of deaths that each node gossips after the broadcast. Across the
-	 * cluster, each death is then gossiped by a few nodes.
+	 * The number of randomly chosen deaths that this node keeps gossiping after the
+	 * broadcast. Each node chooses its own sample, so every death is still gossiped by a
+	 * few nodes.
 	 */
 	private static final int GOSSIP_SAMPLE_SIZE = 4;
 
@@ -60,12 +65,15 @@ public final class DeathBroadcast {
 
 	private final ArrayList<Rumor> deaths = new ArrayList<>(0);
 
-	/** The incarnations of the reported deaths that this node has not verified yet. */
+	/**
+	 * The members that are reported dead but that this node has not verified yet, with
+	 * the reported incarnation.
+	 */
 	private final Map<MemberUri, Long> unverified = new HashMap<>(0);
 
 	/**
-	 * The number of deaths sent to each recipient. A recipient that replaces a dead
-	 * recipient is sent all deaths.
+	 * For each recipient, how many entries of {@link #deaths} it has been sent. If a
+	 * recipient dies, its replacement starts at zero and gets all deaths.
 	 */
 	private final Map<MemberUri, Integer> recipients = new LinkedHashMap<>(0);
 
@@ -86,25 +94,26 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Returns whether a rumor reports a death with witnesses that received a refusal
-	 * (ICMP port unreachable).
+	 * Returns whether a rumor is a crash report: it declares a member dead, and names
+	 * members that received an ICMP port unreachable error for that member.
 	 */
 	public static boolean isCrashReport(Rumor rumor) {
 		return rumor.status() == MemberStatus.DEAD && !rumor.supplement().refused().isEmpty();
 	}
 
 	/**
-	 * Adds a rumor to the broadcast if it is a crash report, and returns whether the
-	 * broadcast handles it. The rumor is handed to gossip afterwards.
+	 * Adds a rumor to the broadcast if it is a crash report.
+	 * @return whether the broadcast handles the rumor, so that the caller must not queue
+	 * it for gossip
 	 */
 	boolean offer(Rumor rumor) {
 		return this.unverified.remove(rumor.uri(), rumor.incarnation()) || add(rumor);
 	}
 
 	/**
-	 * Broadcasts a death before this node has verified it. The death is not broadcast
-	 * again after verification, and is gossiped only if it has been verified by the end
-	 * of the broadcast.
+	 * Broadcasts a death that this node has not verified yet. A later successful
+	 * verification does not broadcast the death again. The death goes on to normal gossip
+	 * only if it has been verified when the broadcast ends.
 	 */
 	void offerUnverified(Rumor rumor) {
 		if (!Objects.equals(this.unverified.get(rumor.uri()), rumor.incarnation()) && add(rumor)) {
@@ -135,10 +144,12 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Sends the new deaths to the recipients, and schedules the handover to gossip.
-	 * Gossip sends many more packets than the broadcast. It therefore starts later in a
-	 * large cluster, so that it does not delay the last hops of the broadcast and their
-	 * verification.
+	 * Sends the new deaths to the recipients, and schedules the end of the broadcast,
+	 * after which normal gossip takes over.
+	 * <p>
+	 * Gossip sends many more packets than the broadcast, and could delay members that are
+	 * still forwarding or verifying the reports. The broadcast takes more hops in a
+	 * larger cluster, so gossip starts later there.
 	 */
 	private void runRound() {
 		long periods = Math.max(this.deaths.size(), Math.round(Math.log10(this.table.aliveCount() + 1.0)));
@@ -180,9 +191,9 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Ends the broadcast and hands a sample of the deaths to gossip. All deaths are
-	 * handed over if a recipient lacks {@link Capability#LIFELINES}, because such a
-	 * member does not forward the broadcast.
+	 * Ends the broadcast and queues a random sample of the deaths for normal gossip. A
+	 * recipient without {@link Capability#LIFELINES} does not forward broadcasts, so some
+	 * members may have been missed. If there is such a recipient, all deaths are queued.
 	 */
 	private void finish() {
 		this.unverified.clear();

@@ -21,33 +21,38 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that this node declares a member dead only after it has failed to reach the
- * member itself. Several members can be wrong at once: a node that returns from a
- * partition reports every member dead, and members behind one firewall all receive the
- * same refusals (ICMP port unreachable).
+ * member itself. A rumor (gossiped member state) is not enough, because several members
+ * can be wrong at once. For example, a node that returns from a partition reports every
+ * member dead, and members behind one firewall all receive the same ICMP port unreachable
+ * errors.
  * <p>
- * The check depends on the evidence:
+ * The check is either one direct ping (the <em>final ping</em>) or a full probe,
+ * depending on the evidence:
  * <ul>
- * <li>If independent witnesses report a crash, one final ping with a short timeout is
- * enough. The full timeout applies if this node suspects a fault in its own network. The
- * rumor is broadcast meanwhile, so that all members verify it at the same time.</li>
- * <li>If a suspicion expires, or a DEAD rumor names a suspect that has had time to
- * refute, the final ping has the full ack timeout.</li>
- * <li>In every other case the member gets a full probe, with indirect probers. This
- * includes a reported crash that contradicts a later ACK or an intact lifeline (idle TCP
- * connection for crash detection), and a member that this node reaches only indirectly. A
- * suspect that fails the probe is declared dead. An alive member that fails the probe
- * becomes a suspect with the normal timeout.</li>
+ * <li>If members on independent hosts report a crash, a final ping with a short timeout
+ * is enough. The full ack timeout applies if this node's own network may be faulty. The
+ * rumor is forwarded during the check, so that all members verify it at the same
+ * time.</li>
+ * <li>If the member is suspect and has had time to refute, a final ping with the full ack
+ * timeout is enough.</li>
+ * <li>In every other case the member gets a full probe, with indirect probers. If that
+ * probe fails, a suspect is declared dead, and an alive member only becomes suspect.</li>
  * </ul>
- * Each ping carries the rumor, so that a running member refutes it. In Tarantool mode
- * nothing is verified.
+ * <p>
+ * A reported crash also needs the full probe if this node has reason to doubt it: the
+ * member has answered since the report, its lifeline (idle TCP connection for crash
+ * detection) is still open, or this node reaches it only indirectly.
+ * <p>
+ * Each ping carries the rumor, so that a running member can refute it. In Tarantool mode
+ * (all protocol extensions off), nothing is verified.
  */
 public final class DeathVerifier {
 
 	static final int MAX_CONCURRENT_PROBES = 16;
 
 	/**
-	 * The memory limit for pending rumors. Further rumors are dropped, and periodic
-	 * probes detect those deaths.
+	 * The memory limit for rumors that await verification. Further rumors are dropped,
+	 * and this node detects those deaths with its own periodic probes.
 	 */
 	private static final int MAX_BYTES = 4 << 20;
 
@@ -75,12 +80,16 @@ public final class DeathVerifier {
 	private final Set<MemberUri> repeated = new HashSet<>(0);
 
 	/**
-	 * The incarnations whose reported death was disproved by an answer. A member that
-	 * cannot refute would otherwise have that rumor broadcast indefinitely.
+	 * The members that answered a ping after they were reported dead, with the reported
+	 * incarnation. This node does not broadcast such a report again. Otherwise the report
+	 * would circulate indefinitely if the member is unable to refute it.
 	 */
 	private final Map<MemberUri, Long> disproved = new BoundedMap<>(MAX_DISPROVED);
 
-	/** Prevents recursion when a probe ends immediately. */
+	/**
+	 * Whether {@link #startProbes} is running. A probe that ends immediately calls that
+	 * method again, so this flag prevents recursion.
+	 */
 	private boolean startingProbes;
 
 	private int bytes;
@@ -136,8 +145,9 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Returns whether an equivalent report with witnesses already awaits the final ping.
-	 * The first such report is kept, because it may be this node's own.
+	 * Returns whether a crash report that is at least as new as this rumor is already
+	 * waiting for the final ping. The earlier report is kept, because it may be based on
+	 * this node's own observation.
 	 */
 	private boolean isPending(Rumor rumor) {
 		Report pending = this.awaitingPing.get(rumor.uri());
@@ -158,8 +168,9 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Reevaluates a pending report, because a crash can be reported before this node
-	 * notices the broken lifeline.
+	 * Reevaluates a pending report after this node's lifeline to the member broke. If the
+	 * report arrived while the lifeline still seemed open, a full probe was required. Now
+	 * a final ping may be enough.
 	 */
 	public void onLifelineBroken(MemberUri member) {
 		Report report = this.awaitingProbe.getOrDefault(member, this.queuedForProbe.get(member));
@@ -169,8 +180,8 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Discards the report that awaits the final ping, because an ACK to any ping
-	 * disproves it.
+	 * Discards the death report that is waiting for the member's final ping. An ACK to
+	 * any ping shows that the member is running.
 	 */
 	public void onAck(MemberUri member) {
 		Report report = release(this.awaitingPing, member);
@@ -199,7 +210,8 @@ public final class DeathVerifier {
 		}
 		else if (!isAnswered && wasRepeated && report != null && this.table.hasStatus(member, MemberStatus.SUSPECT)
 				&& isNeeded(report.rumor())) {
-			// Gossip about the death may have ended while the probe was running
+			// The member was reported dead again during the probe, and is now suspect.
+			// Verify the report now, because gossip may not deliver it another time.
 			verify(report.rumor(), report.accept());
 		}
 		startProbes();
@@ -241,7 +253,10 @@ public final class DeathVerifier {
 		}
 	}
 
-	/** Keeps the latest report about a member, and returns whether there was room. */
+	/**
+	 * Stores a report, replacing any earlier report about the same member. Returns {@code
+	 * false} if the memory limit has been reached.
+	 */
 	private boolean hold(Map<MemberUri, Report> reports, Report report) {
 		if (this.bytes >= MAX_BYTES) {
 			return false;
@@ -281,7 +296,10 @@ public final class DeathVerifier {
 
 	}
 
-	/** Contacts the subject of a rumor, and sends the rumor to it. */
+	/**
+	 * Sends the pings that verify a rumor. Each ping goes to the member that is reported
+	 * dead, and carries the rumor.
+	 */
 	public interface Requests {
 
 		/** Starts a full probe, which ends with {@link #onProbeEnded}. */

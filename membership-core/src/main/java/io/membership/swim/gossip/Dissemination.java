@@ -33,9 +33,9 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the rumors that still have to be gossiped, at most one per member, and runs the
- * gossip rounds. Every transmission of a rumor counts against its limit, regardless of
- * the recipient.
+ * Queues the rumors (member state updates) that still have to be gossiped, and runs the
+ * gossip rounds. The queue holds one rumor per member. Each rumor is sent a limited
+ * number of times, counted across all recipients.
  * <p>
  * There are two retransmission policies:
  * <ul>
@@ -46,29 +46,36 @@ import org.jspecify.annotations.Nullable;
  * of times, regardless of the received TTL. The least-sent rumors go first, and the
  * newest among equals (SWIM §4.1).</li>
  * </ul>
- * If the option changes at runtime, queued rumors keep their position and expire by the
+ * If the policy changes at runtime, queued rumors keep their position and expire by the
  * new policy.
  * <p>
- * Rumors are piggybacked on probes. With the gossip extension they are also sent to a few
- * random members in each round, until the queue is empty (memberlist: {@code
- * GossipInterval}). The first rumor after an idle period is sent immediately. So is a
- * status correction, because a refutation has to overtake the suspicion. Other rumors are
- * batched until the next round.
+ * Rumors are piggybacked on probes. With the gossip extension, they are also sent to a
+ * few random members in periodic rounds, until the queue is empty (memberlist: {@code
+ * GossipInterval}).
+ * <p>
+ * Most rumors wait for the next round, but two kinds are sent immediately. One is the
+ * first rumor after an idle period. The other is a rumor that changes a status that is
+ * still being gossiped, because a refutation has to spread faster than the suspicion.
  */
 public final class Dissemination {
 
-	/** The number of transmissions per doubling of the cluster size (SWIM §4.1: λ). */
+	/**
+	 * The retransmission multiplier λ (SWIM §4.1). Each node sends a rumor λ ×
+	 * ⌈log2(members + 1)⌉ times.
+	 */
 	private static final int LAMBDA = 3;
 
 	/**
-	 * The λ for rumors that arrive with an expired TTL, such as packet filler and
-	 * push-pull state. Other members nearly always know these states already, and a node
-	 * that joins 1,000 members must not send each state 30 times. A state can still be
-	 * new to others, as when two clusters merge. The first recipient to which it is new
-	 * then gossips it with the normal λ.
+	 * The retransmission multiplier for rumors that arrive with an expired TTL. These are
+	 * not recent updates: they come from push-pull, or were added to fill spare room in a
+	 * packet. Other members nearly always know them already. With the normal multiplier,
+	 * a node that joins 1,000 members would send each of their states 30 times.
 	 * <p>
-	 * Measured: two clusters of 50 members merged in 1 s with this value or a higher one,
-	 * and in up to 6 s with a fixed 3 transmissions.
+	 * Such a state can still be new to others, as when two clusters merge. A recipient to
+	 * which the state is new gossips it with the normal multiplier.
+	 * <p>
+	 * In measurements, two clusters of 50 members merged in 1 s with this multiplier or a
+	 * higher one. With a fixed limit of 3 transmissions, they took up to 6 s.
 	 */
 	private static final int LAMBDA_FOR_EXPIRED_TTL = 1;
 
@@ -80,7 +87,10 @@ public final class Dissemination {
 
 	static final int FANOUT = 3;
 
-	/** A packet counts as full after this many rumors did not fit. */
+	/**
+	 * The number of rumors that may fail to fit into a packet before the packet counts as
+	 * full.
+	 */
 	private static final int MAX_SKIPPED = 4;
 
 	private final Scheduler scheduler;
@@ -116,7 +126,10 @@ public final class Dissemination {
 	/** The earliest time for the next gossip round. */
 	private long dueNanos;
 
-	/** The earliest time at which a status correction may trigger an immediate round. */
+	/**
+	 * The earliest time at which another urgent rumor, such as a refutation, may start a
+	 * gossip round ahead of schedule.
+	 */
 	private long nextExpediteNanos;
 
 	public Dissemination(Scheduler scheduler, Transport transport, EventSink events,
@@ -137,17 +150,16 @@ public final class Dissemination {
 	// The queue
 
 	/**
-	 * Returns whether the gossip extension is enabled, so that all rumors are sent
-	 * equally often.
+	 * Returns whether {@link MembershipExtension#GOSSIP} is enabled.
 	 */
 	boolean isGossipEnabled() {
 		return this.options.get().uses(MembershipExtension.GOSSIP);
 	}
 
 	/**
-	 * Starts disseminating a rumor, replacing any queued rumor about the same member. A
-	 * crash with witnesses is broadcast first, and any other rumor is
-	 * {@linkplain #enqueue queued}.
+	 * Starts disseminating a rumor, and replaces any queued rumor about the same member.
+	 * A report of a proven crash goes to the faster {@link DeathBroadcast}. Any other
+	 * rumor is {@linkplain #enqueue queued} for gossip.
 	 */
 	public void add(Rumor rumor) {
 		if (isGossipEnabled() && this.table.mayGossipAbout(rumor.uri()) && this.deathBroadcast.offer(rumor)) {
@@ -165,15 +177,19 @@ public final class Dissemination {
 		}
 	}
 
-	/** Returns whether a broadcast of deaths is in progress, so that more may follow. */
+	/**
+	 * Returns whether this node is currently broadcasting crash reports. More deaths are
+	 * likely to be reported during that time.
+	 */
 	public boolean isBroadcastingDeaths() {
 		return this.deathBroadcast.isInProgress();
 	}
 
 	/**
-	 * Queues a rumor for gossip, unless the member's state is stale. The payload of a
-	 * departed member is omitted, because after a rolling restart such payloads would
-	 * fill packets for minutes.
+	 * Queues a rumor for gossip, unless the member's state is unconfirmed after a long
+	 * pause of this process. The payload (metadata) of a member that is dead or has left
+	 * is omitted. After a rolling restart, those payloads would otherwise fill the
+	 * packets for minutes.
 	 */
 	void enqueue(Rumor rumor) {
 		if (!this.table.mayGossipAbout(rumor.uri())) {
@@ -199,10 +215,12 @@ public final class Dissemination {
 	}
 
 	/**
-	 * Resets the TTL of a rumor in which a member reports its own return. After a pause,
-	 * a member answers all its probers at once, so most of them receive the rumor with an
-	 * expired TTL. With the lower retransmission limit for such rumors, some members
-	 * would miss it.
+	 * Resets the TTL of a rumor in which a member that was declared dead reports itself
+	 * alive.
+	 * <p>
+	 * After a pause, such a member answers all queued pings at once. The first few ACKs
+	 * use up the rumor's transmissions, so most recipients get the member's state with an
+	 * expired TTL. They would retransmit it less often, and some members would miss it.
 	 */
 	Rumor withFreshTimeToLive(Rumor rumor) {
 		return isGossipEnabled() ? rumor.withTimeToLive(initialTimeToLive(this.table.size())) : rumor;
@@ -255,9 +273,10 @@ public final class Dissemination {
 
 	/**
 	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. With the
-	 * gossip extension, the TTL is clamped for the sake of members that obey it. A high
-	 * TTL, such as that of a refutation in a large cluster, would make them send the
-	 * rumor for minutes. A TTL of 0 would make them treat it as filler.
+	 * gossip extension, this node ignores TTLs, but Tarantool members obey them. The TTL
+	 * is therefore kept between 1 and the usual initial TTL. A higher TTL would make
+	 * those members resend the rumor for minutes, and a TTL of 0 would mark the rumor as
+	 * an old state rather than an update.
 	 */
 	Rumor piggybackCopyOf(Rumor pending) {
 		double left = pending.timeToLive() - 1;
@@ -266,9 +285,9 @@ public final class Dissemination {
 	}
 
 	/**
-	 * Returns the copy of a queued rumor for a gossip-only packet. Its TTL is 1, because
-	 * the gossip rounds already send it often enough. Members that obey the TTL forward
-	 * it once.
+	 * Returns the copy of a queued rumor for a packet that carries only rumors. The copy
+	 * has a TTL of 1, because this node's gossip rounds already send the rumor often
+	 * enough. Tarantool members obey the TTL and forward the rumor once.
 	 */
 	static Rumor gossipCopyOf(Rumor pending) {
 		return pending.withTimeToLive(1);
@@ -294,9 +313,12 @@ public final class Dissemination {
 	}
 
 	/**
-	 * Counts one transmission of each ALIVE rumor, because a peer with the same digest
-	 * already knows them all. This drains large rumors, which stay queued so long that
-	 * anti-entropy delivers them first.
+	 * Counts one transmission of each queued ALIVE rumor, without sending it. Call this
+	 * when a peer's member list digest (hash) equals this node's digest, because that
+	 * peer already knows these rumors.
+	 * <p>
+	 * This mainly expires large rumors. Few of them fit into a packet, so they would stay
+	 * queued long after anti-entropy has delivered them.
 	 */
 	public void onMatchingDigest() {
 		if (isGossipEnabled() && !this.queue.isEmpty()) {
@@ -354,8 +376,8 @@ public final class Dissemination {
 	}
 
 	/**
-	 * Runs one gossip round. If there are no recipients, the rounds stop. The rumor about
-	 * the next member that joins restarts them.
+	 * Runs one gossip round. If there are no recipients, no further round is scheduled.
+	 * The rounds resume when a member joins, because that queues a new rumor.
 	 */
 	private void runRound() {
 		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos();
@@ -369,8 +391,9 @@ public final class Dissemination {
 
 	/**
 	 * Selects random recipients.
-	 * @param preferValidated whether to prefer members with validated addresses, because
-	 * the message is urgent or because pending validations suggest overloaded members
+	 * @param preferValidated whether to prefer members whose addresses have already
+	 * answered a ping. A message to any other member may have to wait for such an answer,
+	 * which matters if the message is urgent or members are overloaded
 	 */
 	List<Rumor> selectRecipients(int count, boolean preferValidated, Predicate<Rumor> condition) {
 		List<Rumor> valid = preferValidated
@@ -411,8 +434,9 @@ public final class Dissemination {
 	// Building packets
 
 	/**
-	 * Starts a gossip-only packet. Members without the gossip capability get a LEAVE
-	 * message, whose rumors they accept from any sender.
+	 * Starts a packet that carries only rumors. A member that does not understand GOSSIP
+	 * messages, such as a Tarantool node, gets a LEAVE message instead. Such members
+	 * apply all rumors in a LEAVE, whichever member they are about.
 	 */
 	OutgoingPacket newPacket(MemberUri to) {
 		MemberUri self = this.table.selfUri();
@@ -464,8 +488,9 @@ public final class Dissemination {
 	}
 
 	/**
-	 * Returns whether a packet is addressed to this node and therefore spreads nothing.
-	 * Only Tarantool's policy counts such a transmission.
+	 * Returns whether a packet is addressed to this node itself and should not count as a
+	 * transmission. Without the gossip extension, such a packet does count, as in
+	 * Tarantool.
 	 */
 	private boolean isLoopback(OutgoingPacket packet) {
 		return this.table.isSelf(packet.to) && isGossipEnabled();
@@ -541,7 +566,10 @@ public final class Dissemination {
 
 		private int transmissions;
 
-		/** The unique position among the rumors with the same transmission count. */
+		/**
+		 * The rumor's place in the queue among the rumors with the same transmission
+		 * count. No two rumors have the same value.
+		 */
 		private long position;
 
 		private QueuedRumor(Rumor rumor, boolean expiredOnArrival, long position) {

@@ -20,20 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects another running process that uses this node's URI, which a copied configuration
- * can cause.
+ * Detects another running process that uses this node's URI, for example because a
+ * configuration was copied. Processes are told apart by their <em>boot id</em>, a random
+ * number chosen at startup.
  * <p>
- * Rumors about an earlier process with this URI look the same at first. A running
- * duplicate, however, sends packets, and raises its incarnation each time this node
- * refutes it. That race would never end, so this node refutes a known duplicate with a
- * backoff.
+ * One gossip message with this URI and another boot id proves nothing, because it may
+ * describe this node before a restart. A running duplicate, however, keeps sending
+ * packets, and raises its incarnation each time this node refutes it. The two processes
+ * would raise their incarnations indefinitely, so this node refutes a known duplicate
+ * only with exponential backoff.
  */
 public final class DuplicateUriDetector {
 
 	/**
-	 * The number of observations of one other process that prove a duplicate. A
-	 * terminated predecessor causes only one observation for each of its incarnations
-	 * that the cluster still remembers.
+	 * How often the same foreign boot id must be observed to prove a duplicate. A process
+	 * that has already ended stays below this number: it is observed only once for each
+	 * of its incarnations that is still being gossiped.
 	 */
 	static final int REQUIRED_OBSERVATIONS = 5;
 
@@ -41,8 +43,8 @@ public final class DuplicateUriDetector {
 	public static final Duration QUIET_PERIOD = Duration.ofMinutes(10);
 
 	/**
-	 * The maximum number of tracked boot ids. More than that indicate a restart loop or
-	 * forged packets.
+	 * The maximum number of boot ids to track. More boot ids than this indicate a restart
+	 * loop or forged packets.
 	 */
 	private static final int MAX_PROCESSES = 16;
 
@@ -82,8 +84,8 @@ public final class DuplicateUriDetector {
 		if (!this.observations.isEmpty() && (!this.capabilities.usesBootIds()
 				|| this.scheduler.nanoTime() - this.lastObservedNanos > QUIET_PERIOD.toNanos())) {
 			if (this.hasDuplicate) {
-				logger.info("The other process with this node's URI {} has not been observed for {}",
-						this.table.selfUri(), QUIET_PERIOD);
+				logger.info("The other process that used this node's URI {} has not been observed for {} minutes."
+						+ " It has probably stopped", this.table.selfUri(), QUIET_PERIOD.toMinutes());
 			}
 			this.hasDuplicate = false;
 			this.observations.clear();
@@ -105,9 +107,11 @@ public final class DuplicateUriDetector {
 	}
 
 	/**
-	 * Returns whether a message may be a replay of one that this node's predecessor sent
-	 * to itself. This node cannot challenge its own URI (see {@code ReplayProtection}),
-	 * so the message must prove that it is recent by its incarnation or timestamp.
+	 * Returns whether a message may be a replay of a packet that this node sent to itself
+	 * before it restarted. Other senders prove that they are running by answering a ping
+	 * (see {@code ReplayProtection}), but a ping to this URI may reach this node itself.
+	 * The message therefore counts as recent only if it has a higher incarnation, or a
+	 * timestamp after this process started.
 	 */
 	private boolean mayBeReplayed(Message message, Rumor aboutSelf) {
 		return this.transport.format().isAuthenticated() && aboutSelf.incarnation() <= this.table.self().incarnation()
@@ -115,10 +119,10 @@ public final class DuplicateUriDetector {
 	}
 
 	/**
-	 * Handles a rumor that reports this node alive in an incarnation that this process
-	 * never announced.
-	 * @return whether to refute the rumor now; a rumor that is not refuted will arrive
-	 * again
+	 * Handles a rumor (gossiped member state) that reports this node alive in an
+	 * incarnation that this process never announced.
+	 * @return whether to refute the rumor now. Skipping the refutation is safe, because
+	 * the rumor will arrive again
 	 */
 	boolean mayRefute(Rumor rumor, @Nullable MemberUri reporter) {
 		if (hasDuplicate()) {

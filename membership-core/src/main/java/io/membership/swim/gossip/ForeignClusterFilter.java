@@ -26,25 +26,26 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps clusters with different names separate when they share a member. A member without
- * extensions ignores cluster names, so it can belong to several clusters and gossip the
- * members of each cluster to the others.
+ * Keeps clusters with different names from merging. Nodes identify their cluster by a
+ * <em>cluster tag</em>, which is derived from the cluster name and sent in PINGs and
+ * ACKs. This class drops messages with the tag of another cluster.
  * <p>
- * A non-member that only such a member reports is therefore pinged first. It is added
- * when it responds, which only nodes of this cluster do. The same applies to a sender
- * that reports itself alive in a message without a cluster tag; only PINGs and ACKs carry
- * the tag. Rumors from members with extensions are trusted, because those members apply
- * the same check.
+ * A member without protocol extensions, such as a Tarantool node, ignores the tag. It can
+ * therefore belong to several clusters, and gossip the members of each cluster to the
+ * others. If only such a member reports a new node, this node pings the new node before
+ * adding it. Only nodes of this cluster answer the ping. The same check applies to a new
+ * node that announces itself in a message without a tag. Reports from members with
+ * extensions are trusted, because those members apply this check too.
  * <p>
- * A cluster with the default name starts filtering when it first encounters another
- * cluster. Authenticated packets always identify their cluster, so they need no extra
- * pings.
+ * A cluster with the default name starts these checks only after it has encountered
+ * another cluster. Authenticated packets always identify their cluster, so they need no
+ * extra pings.
  */
 public final class ForeignClusterFilter {
 
 	/**
-	 * The maximum number of tracked URIs. A URI that is dropped is reported or pinged
-	 * again later.
+	 * The maximum number of URIs to track. Losing an entry is harmless, because the URI
+	 * is checked again the next time it is reported.
 	 */
 	static final int MAX_TRACKED = 1024;
 
@@ -69,7 +70,8 @@ public final class ForeignClusterFilter {
 	private final Set<MemberUri> foreignUris = new LinkedHashSet<>(0);
 
 	/**
-	 * The ping backoff for each unverified URI. A node of another cluster never responds.
+	 * The backoff for pinging each URI whose cluster is still unknown. It limits the
+	 * pings to nodes of other clusters, which never respond.
 	 */
 	private final Map<MemberUri, Backoff> pingBackoffs = new BoundedMap<>(MAX_TRACKED);
 
@@ -97,10 +99,11 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Checks the cluster of a message's sender. Must be called before the message's
-	 * rumors are processed.
-	 * @return whether to drop the message, because it has a foreign cluster tag, or
-	 * because it cannot carry a tag and the sender's last tag was foreign
+	 * Checks which cluster a message comes from. Call this before the gossip in the
+	 * message is applied.
+	 * @return whether to drop the message. A PING or an ACK is dropped if it has the tag
+	 * of another cluster. Other messages carry no tag, and are dropped if the sender's
+	 * last tag was foreign
 	 */
 	public boolean isFromAnotherCluster(Message message) {
 		MemberUri sender = message.sender();
@@ -119,8 +122,10 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Checks the cluster tag of an introduction. In a relayed probe, the introduction
-	 * describes a member other than the sender.
+	 * Checks the cluster tag in a PING or an ACK.
+	 * @param introduction the part of the message that contains the tag, if any
+	 * @param subject the member that the tag describes. In an indirect probe, this is not
+	 * the sender
 	 */
 	private boolean isFromAnotherCluster(@Nullable CapabilityAnnouncement introduction, @Nullable MemberUri subject,
 			@Nullable MemberUri sender) {
@@ -142,11 +147,16 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Handles a URI that has sent a foreign cluster tag. If a known member with
-	 * extensions has that URI, the foreign node may only share it. The member's
-	 * capabilities are then cleared, so that it gets full PINGs, which carry the tag. It
-	 * either responds as a member of this cluster or is declared dead. Any other member
-	 * with that URI was added only through gossip from a shared member, and is removed.
+	 * Handles a URI that has sent the tag of another cluster. There are two cases if the
+	 * URI is in the member list:
+	 * <ul>
+	 * <li>The member is known to have extensions, so it did belong to this cluster, and
+	 * the foreign node may merely use the same URI. The member's capabilities are
+	 * cleared, so that it gets full PINGs, which carry the tag. It then either answers as
+	 * a member of this cluster or is declared dead.</li>
+	 * <li>Otherwise, the URI was added only through gossip from a member that belongs to
+	 * both clusters. It is removed.</li>
+	 * </ul>
 	 */
 	private void markForeign(MemberUri foreignUri) {
 		if (this.capabilities.isCapable(foreignUri) || this.table.flags(foreignUri).isForeign()) {
@@ -163,8 +173,9 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Returns whether to ignore a rumor because its subject is a non-member that may
-	 * belong to another cluster. A subject that is reported alive is pinged.
+	 * Returns whether to ignore a rumor (gossiped member state) because it describes an
+	 * unknown node that may belong to another cluster. If the rumor reports that node
+	 * alive, the node is pinged to find out.
 	 * @param reporter the sender of the rumor, or {@code null} if unknown
 	 */
 	boolean isUnverified(Rumor rumor, @Nullable MemberUri reporter) {

@@ -17,9 +17,10 @@ import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes received and locally created rumors (SWIM §4.2). A rumor that supersedes the
- * known state is applied to the member table and gossiped. A rumor about this node is
- * passed to {@link LocalMember}, which refutes it if necessary.
+ * Processes rumors (gossiped member states), both received and created locally (SWIM
+ * §4.2). A rumor that supersedes the known state is applied to the member table and
+ * gossiped. A rumor about this node is passed to {@link LocalMember}, which refutes it if
+ * necessary.
  */
 public final class GossipHandler {
 
@@ -32,8 +33,9 @@ public final class GossipHandler {
 	private static final Duration LEAVE_REPEAT_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * Limits the queued rumors about members outside the allow list, which the size limit
-	 * of the table does not cover.
+	 * The queue size at which this node stops forwarding rumors about members outside the
+	 * allow list. Those members are not stored, so the size limit of the member table
+	 * does not bound their rumors.
 	 */
 	private static final int MAX_UNLISTED = 32;
 
@@ -54,7 +56,9 @@ public final class GossipHandler {
 	private final PauseAwareClock.Timer leaveRepeatTimer;
 
 	/**
-	 * The earliest time from which recently returned members may have missed LEFT rumors.
+	 * The start of the period whose graceful leaves must be gossiped again, because
+	 * members that were unreachable have returned and may have missed them. This is
+	 * {@code null} if there is nothing to repeat.
 	 */
 	private @Nullable Long leavesMissedSinceNanos;
 
@@ -129,9 +133,10 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Adds the witnesses of this node's suspicion to a DEAD rumor that has none. This
-	 * applies only if the refusals are conclusive and this node's lifeline (idle TCP
-	 * connection for crash detection) to the member broke.
+	 * Turns a plain DEAD rumor into a crash report, by adding the members that suspected
+	 * the dead member or found its port closed. This is done only if this node has its
+	 * own proof of the crash: the port is known to be closed, and this node's lifeline
+	 * (idle TCP connection for crash detection) to the member broke.
 	 */
 	private Rumor withWitnesses(Rumor rumor) {
 		boolean isWitness = rumor.status() == MemberStatus.DEAD && !DeathBroadcast.isCrashReport(rumor)
@@ -142,9 +147,10 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Returns whether a rumor adds witnesses to a queued DEAD rumor. Such a rumor is
-	 * gossiped, because without witnesses other members would run a full probe of the
-	 * dead member.
+	 * Returns whether a rumor names the witnesses of a crash, while the queued rumor
+	 * about the same death names none. The new rumor is then gossiped although the state
+	 * is unchanged. Without witnesses, other members would need a full probe to verify
+	 * the death.
 	 */
 	private boolean addsWitnesses(Rumor rumor) {
 		Dissemination.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
@@ -163,8 +169,10 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Schedules the repetition of LEFT rumors for a member that has returned. The scan is
-	 * rate-limited, so that one scan serves many returning members.
+	 * Gossips recent graceful leaves again, because a member that was considered dead has
+	 * returned and may have missed them. Finding those leaves requires a scan, which runs
+	 * no more than once per second. One scan therefore serves all members that return
+	 * within that second.
 	 */
 	private void scheduleLeaveRepeat(long sinceNanos) {
 		if (this.leavesMissedSinceNanos == null || sinceNanos - this.leavesMissedSinceNanos < 0) {
@@ -184,9 +192,9 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Gossips a LEFT rumor again. Members that return from a partition have missed the
-	 * rumor, and consider its subject dead. Anti-entropy does not correct this, because
-	 * digests cover only alive and suspect members.
+	 * Gossips a graceful leave again. A member that was cut off by a partition has missed
+	 * the leave, and considers the departed member dead instead. Anti-entropy does not
+	 * correct this, because it compares only alive and suspect members.
 	 */
 	private void repeatLeave(Rumor left) {
 		if (this.dissemination.pendingAbout(left.uri()) == null) {
@@ -210,8 +218,8 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Removes a member and any queued rumor about it. Otherwise this node would receive
-	 * that rumor in its next ping to itself, and add the member again.
+	 * Removes a member and any queued rumor about it. If the rumor stayed queued, this
+	 * node would piggyback it on its next ping to itself, and so add the member again.
 	 */
 	public void removeMember(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);
@@ -231,8 +239,9 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Sets the allow list, and drops the queued rumors about removed members. Tarantool
-	 * mode drops all queued rumors.
+	 * Sets the allow list, and drops the queued rumors about the members that this
+	 * removes. In Tarantool mode (all protocol extensions off), all queued rumors are
+	 * dropped.
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.table.setAllowedMembers(uris);

@@ -27,24 +27,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces the state of the local member, and refutes incorrect rumors about it (SWIM
- * §4.2). Every change and every refutation uses a new incarnation, because other members
- * accept only one version of each incarnation.
+ * Announces the state of the local member, and refutes incorrect rumors (gossiped states)
+ * about it (SWIM §4.2). Every change and every refutation uses a new incarnation, because
+ * other members accept only one version of each incarnation.
  * <p>
  * With {@link MembershipExtension#IDENTITY}, the first incarnation is taken from the wall
- * clock. A restarted process therefore starts above its predecessor, and needs no
- * refutation to rejoin.
+ * clock. A restarted node therefore starts with a higher incarnation than it had before,
+ * and needs no refutation to rejoin.
  * <p>
- * The {@link DuplicateUriDetector} limits how often this node refutes another process
- * with the same URI. Corrections of a wrong payload also use a backoff, because they
- * might otherwise repeat indefinitely.
+ * Two kinds of refutation could repeat indefinitely, and therefore use a backoff:
+ * refuting another process with the same URI (see {@link DuplicateUriDetector}), and
+ * correcting a wrong payload (metadata).
  */
 public final class LocalMember {
 
 	/**
-	 * The largest plausible increase of an incarnation, which is 34,000 years in seconds.
-	 * A node that followed a forged rumor to the maximum incarnation could never refute
-	 * again.
+	 * The largest plausible increase of an incarnation. Incarnations can be based on the
+	 * time in seconds, and this value equals 34,000 years. Without the limit, one forged
+	 * rumor could push this node to the maximum incarnation, after which it could never
+	 * refute again.
 	 */
 	private static final long MAX_INCARNATION_JUMP = 1L << 40;
 
@@ -91,9 +92,11 @@ public final class LocalMember {
 	// Announcements
 
 	/**
-	 * Announces this node as alive, at startup or under a new URI. In Tarantool mode a
-	 * node with a payload starts at incarnation 2. Tarantool's incarnation 1 has no
-	 * payload, and members that added this node by URI already hold that incarnation.
+	 * Announces this node as alive, at startup or under a new URI.
+	 * <p>
+	 * In Tarantool mode (all protocol extensions off), a node with a payload starts at
+	 * incarnation 2. A member that added this node by URI has already stored incarnation
+	 * 1 without a payload, and would ignore a second version of incarnation 1.
 	 * @param minIncarnation the lowest incarnation that other members are expected to
 	 * accept
 	 */
@@ -139,7 +142,8 @@ public final class LocalMember {
 		int members = this.table.size();
 		double timeToLive = (evidence.cause() == Cause.REFUTED) ? members : Dissemination.initialTimeToLive(members);
 		if (members == 0 && incarnation == 1 && this.table.isTarantoolMode()) {
-			// Tarantool computes the TTL from log(0) here
+			// Match Tarantool, which computes this TTL from the logarithm of a member
+			// count of 0
 			timeToLive = Double.NEGATIVE_INFINITY;
 		}
 		Rumor rumor = new Rumor(this.table.selfUri(), status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload,
@@ -174,8 +178,9 @@ public final class LocalMember {
 		else if (!this.duplicates.mayRefute(rumor, evidence.reporter())) {
 			return;
 		}
-		// The process may have been restored from a snapshot, so that peers drop its
-		// packets as replays
+		// This process may have been restored from a VM snapshot and be reusing packet
+		// sequence numbers. Peers would drop such packets as replays, so start a new
+		// session.
 		this.transport.format().renewSessionKey();
 		announce(MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(),
 				Evidence.reported(Cause.REFUTED, evidence.reporter())
@@ -183,10 +188,14 @@ public final class LocalMember {
 	}
 
 	/**
-	 * Returns whether a rumor about this node needs a refutation. A higher incarnation
-	 * always does. The current incarnation does if the rumor is not ALIVE, has another
-	 * boot id, or has a different payload. A different payload comes from a predecessor,
-	 * or from a member that added this node by URI.
+	 * Returns whether a rumor about this node needs a refutation. A rumor with a higher
+	 * incarnation always does. A rumor with the current incarnation does in three cases:
+	 * <ul>
+	 * <li>Its status is not ALIVE.</li>
+	 * <li>It describes another process with this URI.</li>
+	 * <li>It has a different payload. That payload dates from before a restart, or comes
+	 * from a member that added this node by URI.</li>
+	 * </ul>
 	 */
 	private boolean isWrong(Rumor rumor, Rumor self) {
 		if (rumor.incarnation() != self.incarnation()) {
@@ -206,18 +215,21 @@ public final class LocalMember {
 		if (!this.irrefutableLogged) {
 			this.irrefutableLogged = true;
 			logger.error(
-					"Cannot refute a rumor from {} that reports this node as {}, because it has the maximum incarnation."
-							+ " The rumor is probably forged or corrupt. Restart this node with a different URI,"
+					"Member {} reports this node as {} with the highest possible incarnation number, so this node cannot"
+							+ " refute the report. The report is probably forged or corrupt."
+							+ " Restart this node with a different URI,"
 							+ " and set membership.encryption.key to authenticate packets",
 					evidence.reporter(), rumor.status());
 		}
 	}
 
 	/**
-	 * Returns whether to drop a rumor whose incarnation is implausibly far ahead. The
-	 * check applies only to this node and to members with a boot id, which drop such
-	 * rumors about themselves. Any other member may have refuted a forged rumor and
-	 * really have that incarnation.
+	 * Returns whether to drop a rumor because its incarnation is implausibly far ahead.
+	 * <p>
+	 * The check covers only rumors about this node and about members that announce a boot
+	 * id (a random process identifier). Those members run the same check, so they never
+	 * reach such an incarnation. Any other member may have refuted a forged rumor, and
+	 * then really has that incarnation.
 	 */
 	boolean rejectsAsImplausible(Rumor rumor) {
 		Rumor known = (rumor.incarnation() > MAX_INCARNATION_JUMP && this.capabilities.usesBootIds())

@@ -33,19 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a non-member is added to the member list. A rumor is rejected if a
- * tombstone supersedes it, or if the list has reached {@code maxMembers}. That limit
- * bounds memory, because any accepted sender can invent members. Live seeds and members
- * that the application adds are exempt from the limit.
+ * Decides whether a newly reported node is added to the member list. A rumor (gossiped
+ * member state) about such a node is rejected if the node has a tombstone that is at
+ * least as new, or if the list has reached {@code maxMembers}. That limit bounds memory,
+ * because any sender can invent members. Live seed nodes and members that the application
+ * adds are exempt from the limit.
  * <p>
  * A rejected member that may be alive is pinged:
  * <ul>
- * <li>If the member has a tombstone, the ping reports it as dead, so that it can refute.
- * This quickly merges the sides of a partition that have reaped each other. If the member
- * does not respond, the tombstone is sent to the sender of the rumor.</li>
+ * <li>If the member has a tombstone, the ping tells the member that it is considered
+ * dead, so that it can refute. This quickly merges two sides of a partition that have
+ * reaped each other. If the member does not respond, the sender of the rumor is told that
+ * the member is gone.</li>
  * <li>If the list was full, the member is pinged as soon as there is room. Until then
- * this node sends no digest, because its member list cannot match those of other
- * members.</li>
+ * this node stops comparing member list digests (hashes), because its incomplete list
+ * cannot match the lists of other members.</li>
  * </ul>
  */
 public final class MemberAdmission {
@@ -53,18 +55,21 @@ public final class MemberAdmission {
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Admission");
 
 	/**
-	 * A full table counts as having room again when one in this many slots is free. The
-	 * hysteresis prevents flapping when the table stays nearly full.
+	 * Defines when a full table has room again: one eighth of its slots must be free.
+	 * This hysteresis prevents flapping while the table stays nearly full.
 	 */
 	private static final int FREE_FRACTION_DIVISOR = 8;
 
 	/**
-	 * The maximum number of rejected members that are remembered for each of the two
-	 * rejection reasons.
+	 * The maximum number of rejected members to remember. The limit applies separately to
+	 * members rejected by a tombstone and to members rejected because the table was full.
 	 */
 	static final int MAX_REJECTED = 64;
 
-	/** The number of rejected members that are pinged during one trial period. */
+	/**
+	 * The number of rejected members that are pinged during one trial period, see
+	 * {@link #trialBackoff}.
+	 */
 	private static final int PINGS_PER_TRIAL = 4;
 
 	private static final Duration MAX_TRIAL_PERIOD = Duration.ofHours(1);
@@ -103,12 +108,16 @@ public final class MemberAdmission {
 	private long lastRejectedNanos;
 
 	/**
-	 * The length of the trial period. A nearly full table counts as having room if no
-	 * live member is rejected for this long.
+	 * The length of the trial period, which tests whether a nearly full table is still
+	 * missing live members. If no live member is rejected for this long, the member list
+	 * counts as complete again.
 	 */
 	private final Backoff trialBackoff;
 
-	/** Is scheduled for as long as this node rejects live members. */
+	/**
+	 * The timer of the trial period. It stays scheduled for as long as this node rejects
+	 * live members, so it also serves as the flag for that state.
+	 */
 	private final PauseAwareClock.Timer trialTimer;
 
 	private final PauseAwareClock.Timer capacityCheck;
@@ -120,7 +129,8 @@ public final class MemberAdmission {
 	/**
 	 * Creates the admission control of one node.
 	 * @param ping pings a URI and reports the result
-	 * @param onCapabilitiesChanged called when this node starts or stops sending digests
+	 * @param onCapabilitiesChanged called when this node starts or stops comparing member
+	 * list digests
 	 */
 	public MemberAdmission(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options,
 			PauseAwareClock clock, MemberTable table, Capabilities capabilities, AddressValidation addresses,
@@ -150,8 +160,8 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Returns whether a rumor may be applied to the table. Evicts a departed member if
-	 * the rumor's subject needs the room.
+	 * Returns whether a rumor may be applied to the member table. If the table is full, a
+	 * member that is dead or has left may be evicted to make room.
 	 */
 	public boolean admits(Rumor rumor, Evidence evidence) {
 		MemberUri uri = rumor.uri();
@@ -171,9 +181,10 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Removes a rumor's payload if it exceeds the memory budget. The payload can still be
-	 * accepted when it arrives again. A payload that fits into one of this node's packets
-	 * is always accepted.
+	 * Removes a rumor's payload (metadata) if the memory reserved for oversized payloads
+	 * is used up. A payload is oversized if it exceeds this node's maximum packet size;
+	 * smaller payloads are always accepted. A removed payload can still be accepted
+	 * later, when it arrives again.
 	 */
 	Rumor limitPayload(Rumor rumor) {
 		int maxPacketSize = this.options.get().maxPacketSize();
@@ -208,8 +219,9 @@ public final class MemberAdmission {
 	// Capacity
 
 	/**
-	 * Evicts departed members, seeds last, to make room for a live member. An evicted
-	 * member gets a tombstone, so that old rumors cannot revive it.
+	 * Makes room for a live member by evicting members that are dead or have left. Seed
+	 * nodes are evicted last. An evicted member gets a tombstone, so that old rumors
+	 * cannot revive it.
 	 */
 	private boolean makeRoomFor(Rumor candidate) {
 		while (this.table.size() >= this.options.get().maxMembers()) {
@@ -258,8 +270,9 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Ends the trial if no member was rejected during the whole trial period, because
-	 * even a full table then holds all live members. Otherwise pings one rejected member.
+	 * Ends the trial period if no live member was rejected during it. The table may still
+	 * be full, but it evidently contains all live members. Otherwise pings one rejected
+	 * member to see whether it is still alive.
 	 */
 	private void continueTrial() {
 		if (this.scheduler.nanoTime() - this.lastRejectedNanos < this.trialBackoff.currentDelay().toNanos()) {

@@ -11,8 +11,11 @@ import io.membership.swim.state.Transport;
 
 /**
  * Collects the items of one packet until the packet is full. Callers add the most
- * important items first. A packet is full when another item would cause IP fragmentation.
- * Only the first item and forced items may use the maximum packet size.
+ * important items first.
+ * <p>
+ * A packet is full when another item would cause IP fragmentation. The first item and
+ * items added with {@link #forceAdd} are exempt from that limit, and may fill the packet
+ * up to the configured maximum size.
  *
  * @param <T> the type of the items, which form one array in the message
  */

@@ -18,13 +18,13 @@ import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
 
 /**
- * Sends PINGs and ACKs with piggybacked rumors. As in Tarantool's {@code send_message}, a
- * packet is filled in this order:
+ * Sends PINGs and ACKs with piggybacked rumors (gossiped member states). As in
+ * Tarantool's {@code send_message}, a packet is filled in this order:
  * <ol>
  * <li>the state of the recipient, so that the recipient can refute it;</li>
  * <li>the state of this node;</li>
  * <li>queued rumors;</li>
- * <li>the states of random members, as filler.</li>
+ * <li>the states of random members, called <em>filler</em>, in any remaining space.</li>
  * </ol>
  */
 public final class PiggybackSender {
@@ -65,8 +65,8 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Sends a PING to the subject of a rumor. The PING starts with that rumor, so that
-	 * the subject can refute it.
+	 * Sends a PING to the member that a rumor describes. The PING carries that rumor
+	 * first, so that the member can refute it.
 	 */
 	public SendResult pingWithRumor(Rumor rumor, ProbeData data) {
 		OutgoingPacket packet = this.dissemination.newPacket(rumor.uri(), pingOf(data));
@@ -76,8 +76,9 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Sends a PING without queued rumors, so that their transmissions are not wasted on a
-	 * member that is probably unreachable.
+	 * Sends a PING without queued rumors. Each rumor is sent only a limited number of
+	 * times, and those transmissions should not be wasted on a member that is probably
+	 * unreachable.
 	 */
 	public void pingWithoutGossip(MemberUri to, ProbeData data) {
 		this.addresses.send(to, startPacket(to, pingOf(data), true).message());
@@ -90,7 +91,10 @@ public final class PiggybackSender {
 		this.addresses.probeRefusal(to, startPacket(to, pingOf(data), true).message(), onRefused);
 	}
 
-	/** Resends an ACK without queued rumors, by the same route as a refusal probe. */
+	/**
+	 * Resends an ACK without queued rumors. The ACK is sent from a second UDP port, in
+	 * case packets from the main port do not reach the recipient.
+	 */
 	public void resendAck(MemberUri to, ProbeData data) {
 		this.addresses.probeRefusal(to, startPacket(to, ackOf(data), true).message(), () -> {
 		});
@@ -126,7 +130,8 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Starts a packet with the states that the recipient needs to refute and to respond.
+	 * Starts a packet with two states: the recipient's state, so that it can refute a
+	 * suspicion, and this node's state, so that the recipient knows the sender.
 	 */
 	private OutgoingPacket startPacket(MemberUri to, Function<List<Rumor>, Message> envelope, boolean includeStates) {
 		OutgoingPacket packet = this.dissemination.newPacket(to, envelope);
@@ -138,8 +143,8 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Adds the state of the recipient. The state in the table can be newer than the
-	 * queued rumor, and then takes precedence.
+	 * Adds the state of the recipient. A queued rumor about the recipient is used if
+	 * there is one, unless the member table has a newer state.
 	 */
 	private void addRecipientState(OutgoingPacket packet, boolean always) {
 		Rumor known = this.table.stateToReportTo(packet.to());
@@ -154,8 +159,9 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Adds a queued rumor about the recipient. The recipient knows its own payload, so
-	 * the payload is included only in Tarantool mode.
+	 * Adds a queued rumor about the recipient. The recipient already knows its own
+	 * payload, so the payload is omitted. It is included only in Tarantool mode (all
+	 * protocol extensions off), to match Tarantool.
 	 */
 	private boolean addRecipientState(OutgoingPacket packet, QueuedRumor pending) {
 		boolean withPayload = this.table.isTarantoolMode()
@@ -173,9 +179,14 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Returns whether to fill the packet with random members. A recipient that compares
-	 * digests gets missing states by anti-entropy. A recipient with a tombstone only
-	 * needs to learn that it was declared dead, and gets the rest after it rejoins.
+	 * Returns whether to fill the spare room in a packet with the states of random
+	 * members. Two kinds of recipient do not need them:
+	 * <ul>
+	 * <li>A member that compares member list digests gets missing states through
+	 * anti-entropy.</li>
+	 * <li>A reaped member first has to learn that it was declared dead. It gets the
+	 * member list after it has rejoined.</li>
+	 * </ul>
 	 */
 	private boolean needsFiller(MemberUri recipient) {
 		return !this.capabilities.isSupportedBy(recipient, Capability.VIEW_DIGEST)

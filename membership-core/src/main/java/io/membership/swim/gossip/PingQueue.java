@@ -13,14 +13,20 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
 
 /**
- * Pings queued addresses at a limited rate, and skips addresses that are no longer
- * missing. A member that responds announces itself or refutes the state that this node
- * holds for it. Each caller has its own queue, so forged rumors cannot delay the pings to
- * seeds.
+ * Pings queued addresses at a limited rate, in order to find members that are missing
+ * from the member list or not alive. A member that responds announces itself, or refutes
+ * its death. An address is skipped if its member has appeared while the address was
+ * queued.
+ * <p>
+ * Each caller has its own queue. Pings that forged gossip triggers therefore cannot delay
+ * the pings to seed nodes.
  */
 public final class PingQueue {
 
-	/** Further addresses are dropped. Later rumors will queue them again. */
+	/**
+	 * The maximum queue length. Further addresses are dropped, and are queued again when
+	 * gossip next mentions them.
+	 */
 	private static final int MAX_QUEUED = 1024;
 
 	private static final int BATCH_SIZE = 16;
@@ -115,25 +121,25 @@ public final class PingQueue {
 	}
 
 	/**
-	 * The rate of pings. The more information a single response provides, the lower the
-	 * rate.
+	 * How fast a queue sends its pings.
 	 */
 	public enum Pace {
 
 		/**
-		 * Pings in batches, because each response reveals only the responding member.
+		 * Pings several addresses at once. Use this if every address has to answer for
+		 * itself.
 		 */
 		BATCHED,
 
 		/**
-		 * Pings one address at a time, because the first response also reveals the other
-		 * members.
+		 * Pings one address at a time. Use this if one response is enough, because the
+		 * responding member gossips the other members.
 		 */
 		ONE_BY_ONE,
 
 		/**
-		 * Pings one random address per protocol period, because all members ping the same
-		 * addresses.
+		 * Pings one random address per protocol period. Use this if all members ping the
+		 * same addresses, which a higher rate would overload.
 		 */
 		ONE_PER_PERIOD
 

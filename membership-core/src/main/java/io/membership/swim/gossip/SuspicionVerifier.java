@@ -13,17 +13,20 @@ import io.membership.support.BoundedMap;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Verifies that a member is unreachable while a Tarantool node is reachable, before the
- * {@link TarantoolVerdictFilter} reports the member to Tarantool nodes.
+ * Confirms that a suspected member is really unreachable, before this node reports the
+ * suspicion to a Tarantool node. {@link TarantoolVerdictFilter} requests the checks.
  * <p>
- * A node that returns from a partition suspects healthy members. Tarantool nodes spread
- * refutations only with their probes, which takes longer than their default timeout from
- * about ten nodes on, so such stale suspicions would end as deaths.
+ * A node that returns from a partition suspects healthy members. Tarantool nodes spread a
+ * refutation only by piggybacking it on their probes. With about ten nodes or more, that
+ * takes longer than their default suspect timeout, so they would declare the healthy
+ * members dead.
  * <p>
- * A check pings the recipient, then the subject, then the recipient again. The subject is
- * unreachable if only the recipient answers. The first ping excludes a partition that
- * ends during the check, and the last one a partition that begins. The ping to the
- * subject carries the suspicion, so a healthy subject refutes it.
+ * A check involves the suspected member (the <em>subject</em>) and the Tarantool node
+ * (the <em>recipient</em>). It pings the recipient, then the subject, then the recipient
+ * again. The subject is unreachable if only the recipient answers. The two pings to the
+ * recipient show that this node was not cut off just before or just after it pinged the
+ * subject. The ping to the subject carries the suspicion, so a healthy subject refutes
+ * it.
  */
 public final class SuspicionVerifier {
 
@@ -33,7 +36,10 @@ public final class SuspicionVerifier {
 	 */
 	public static final int MAX_CHECKS = 16;
 
-	/** A check ends after this many protocol periods, and can then be repeated. */
+	/**
+	 * The lifetime of a check in protocol periods. After this time, the same member can
+	 * be checked again.
+	 */
 	public static final int CHECK_PERIODS = 2;
 
 	/** The size of the result cache. An evicted result only costs another check. */
@@ -62,7 +68,8 @@ public final class SuspicionVerifier {
 	}
 
 	/**
-	 * Returns whether the subject of a rumor was found unreachable in that incarnation.
+	 * Returns whether a check found the suspected member unreachable, in the incarnation
+	 * that the suspicion names.
 	 */
 	boolean isVerified(Rumor suspicion) {
 		Long incarnation = this.unreachable.get(suspicion.uri());

@@ -13,23 +13,26 @@ import io.membership.swim.state.MemberTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downgrades outgoing <em>verdicts</em> (DEAD or non-decryptable rumors) to suspicions
- * when both the subject and the recipient are Tarantool members.
+ * Keeps this node from declaring one Tarantool member dead to another. A <em>verdict</em>
+ * is a rumor (gossiped member state) with the status dead or non-decryptable. If an
+ * outgoing verdict is about a Tarantool member and goes to a Tarantool member, this
+ * filter downgrades it to a suspicion.
  * <p>
- * A Tarantool node accepts a verdict immediately. This node's suspect timeout would then
- * override the timeout that the database's operator chose, and Cartridge would fail over.
- * A suspicion only starts the recipient's own timeout. The suspicion is still sent,
- * because in a large cluster a Tarantool node rarely probes the subject itself.
+ * A Tarantool node accepts a verdict immediately, and Tarantool's cluster manager
+ * (Cartridge) then fails over. This node's suspect timeout would thus override the
+ * timeout that the database's operator chose. A suspicion only starts the recipient's own
+ * timeout. The suspicion is worth sending, because in a large cluster the recipient
+ * rarely probes the failed member itself.
  * <p>
- * A node that {@linkplain Capabilities#usesBootIds can distinguish Java members from
- * Tarantool nodes} withholds the suspicion until the {@link SuspicionVerifier} has ruled
- * out a partition. An old verdict is never sent, because as a suspicion it would revive
- * the subject on every recipient that has reaped it.
+ * If this node {@linkplain Capabilities#usesBootIds can distinguish Java members from
+ * Tarantool nodes}, it withholds the suspicion until the {@link SuspicionVerifier} has
+ * ruled out a partition. A verdict about a member that died long ago is not sent at all.
+ * The recipient may have reaped that member, and a suspicion would add it again.
  * <p>
  * Every member counts as a Tarantool member unless it is
- * {@linkplain Capabilities#hasExtensions known to have extensions}. The filter changes
- * only outgoing messages, never this node's member list, and does nothing in Tarantool
- * mode.
+ * {@linkplain Capabilities#hasExtensions known to have protocol extensions}. The filter
+ * changes only outgoing messages, never this node's member list. It does nothing if all
+ * of this node's protocol extensions are off.
  */
 public final class TarantoolVerdictFilter {
 
@@ -57,7 +60,8 @@ public final class TarantoolVerdictFilter {
 	 * Returns the filtered message for a recipient. The result is never longer than the
 	 * original, and is the same object if nothing changes.
 	 */
-	@SuppressWarnings("ReferenceEquality") // An unchanged list is the same object
+	@SuppressWarnings("ReferenceEquality") // The filter returns the same list instance if
+											// it changes nothing
 	public Message apply(MemberUri to, Message message) {
 		if (this.table.isTarantoolMode() || (message.rumors().isEmpty() && message.entries().isEmpty())
 				|| receivesVerdicts(to)) {
@@ -70,19 +74,22 @@ public final class TarantoolVerdictFilter {
 	}
 
 	/**
-	 * Returns whether a recipient may receive unfiltered verdicts. The recipient must be
-	 * alive, because otherwise a Tarantool node may have started at its address.
+	 * Returns whether a recipient may receive verdicts unfiltered, which requires an
+	 * alive Java member with extensions. If the member is not alive, a Tarantool node may
+	 * have taken over its address.
 	 */
 	private boolean receivesVerdicts(MemberUri to) {
 		return this.table.hasStatus(to, MemberStatus.ALIVE) && this.capabilities.hasExtensions(to);
 	}
 
 	/**
-	 * Filters a list, and copies it only if it changes.
-	 * @param isRefutable whether the recipient refutes an item about itself; a Tarantool
-	 * node accepts and gossips a push-pull entry about itself instead
+	 * Filters a list of rumors, and copies the list only if a rumor changes.
+	 * @param isRefutable whether the recipient would refute a rumor about itself in this
+	 * list. This is false for push-pull entries, which a Tarantool node accepts and
+	 * gossips even if they declare it dead
 	 */
-	@SuppressWarnings("ReferenceEquality") // An unchanged rumor is the same object
+	@SuppressWarnings("ReferenceEquality") // The filter returns the same rumor instance
+											// if it changes nothing
 	private List<Rumor> filter(MemberUri to, List<Rumor> rumors, boolean isRefutable) {
 		List<Rumor> copy = null;
 		for (int i = 0; i < rumors.size(); i++) {

@@ -24,59 +24,65 @@ import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins a cluster by contacting seeds and previously known members, and reconnects the
- * cluster after a network partition. Attempts run in rounds with exponential backoff.
+ * Joins a cluster by contacting seed nodes and previously known members, and reconnects
+ * the cluster after a network partition. Attempts run in rounds with exponential backoff.
  * Jitter keeps nodes that started together from retrying together. The attempts continue
  * after the first member has answered, because stopping there could leave separate groups
  * of members.
  * <p>
- * <em>Seeds</em> are retried indefinitely while they are not alive. They are few, and
- * cost one PING per round. While all seeds are alive, they are checked at the start of
- * each protocol period, which needs no extra timer. Discovered seeds, such as those from
- * DNS, are looked up again in each round, or every 30 seconds while none is missing. They
- * can be numerous, so they are checked only at those times, and only a sample of the
- * missing ones is contacted.
+ * <em>Configured seeds</em> are retried indefinitely while they are not alive. There are
+ * few of them, and each costs one PING per round. While all seeds are alive, this class
+ * checks their status at the start of each protocol period, so it needs no timer of its
+ * own.
+ * <p>
+ * <em>Discovered seeds</em>, such as those from DNS, can be numerous. They are looked up
+ * and checked once per round, or every 30 seconds while all seeds are alive. Of those
+ * that are not alive, only a sample is contacted.
  * <p>
  * <em>Contacts</em> are the members that this node knew before it restarted. They let a
- * cluster form again after a full outage, even without seeds. They are retried for a few
- * rounds, and after that only while this node is alone, because many of them never
- * return. A cluster in which most addresses change during an outage needs seeds from a
- * name service.
+ * cluster form again after a full outage, even without seeds. Many contacts never return,
+ * so they are retried for only a few rounds, unless this node is still alone. If most
+ * addresses change during an outage, contacts do not help, and the cluster needs seeds
+ * from a name service.
  */
 public final class ClusterJoiner {
 
 	/**
-	 * The maximum number of discovered seeds to contact in one round. This is enough to
-	 * form one cluster even if each node picks different seeds, because a random graph is
-	 * connected at about ln(N) links per node.
+	 * The maximum number of discovered seeds to contact in one round. Each node may pick
+	 * different seeds, and the nodes still form one cluster: a random graph of N nodes is
+	 * connected once each node has about ln(N) links.
 	 */
 	static final int MAX_SEEDS_PER_ROUND = 16;
 
 	/**
-	 * The maximum number of contacts. It is higher than the limit for seeds, because half
-	 * of the contacts may be down and every round uses the same sample.
+	 * The maximum number of previously known members to contact after a restart. This
+	 * limit is higher than {@link #MAX_SEEDS_PER_ROUND} for two reasons: half of these
+	 * members may be down, and the sample is not drawn again for later rounds.
 	 */
 	public static final int MAX_CONTACTS = 64;
 
 	/**
-	 * The minimum number of rounds for contacts. They span about 30 seconds, which allows
-	 * for members that start later and for lost packets.
+	 * The minimum number of rounds in which previously known members are contacted. The
+	 * rounds span about 30 seconds, which allows for members that start later and for
+	 * lost packets.
 	 */
 	private static final int MIN_CONTACT_ROUNDS = 5;
 
 	private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
 	/**
-	 * The random fraction of each delay. It is large so that, during a long network
-	 * partition, some member is always about to retry.
+	 * The largest fraction by which the delay between seed rounds is randomly shortened.
+	 * A large value spreads the retries of the members over time, so one of them soon
+	 * notices when a network partition has healed.
 	 */
 	private static final double SEED_JITTER = 0.5;
 
 	private static final double CONTACT_JITTER = 0.2;
 
 	/**
-	 * The backoff factor while a lone node waits for a seed's name to resolve. It is
-	 * small because in a first deployment the name can appear at any moment.
+	 * The backoff factor while this node is alone and a seed's host name does not resolve
+	 * yet. The delay grows slowly, because during a first deployment the DNS record can
+	 * appear at any moment.
 	 */
 	private static final double SLOW_BACKOFF_FACTOR = 33.0 / 32;
 
@@ -140,7 +146,10 @@ public final class ClusterJoiner {
 		contactSeeds();
 	}
 
-	/** Checks for missing seeds, unless a round is in progress. */
+	/**
+	 * Contacts the seeds that are not alive, unless a round of attempts is already in
+	 * progress.
+	 */
 	public void onPeriodStart() {
 		if (!this.seedQueue.isBusy()) {
 			contactSeeds();
@@ -183,8 +192,8 @@ public final class ClusterJoiner {
 	}
 
 	/**
-	 * Handles the result of a seed lookup. New seeds are contacted immediately, and the
-	 * others in the next round.
+	 * Handles the result of a seed lookup. Newly discovered seeds are contacted
+	 * immediately. Seeds that were already known wait for the next round.
 	 */
 	private void onSeedsDiscovered(Collection<MemberUri> uris) {
 		Set<MemberUri> before = this.discovered;
@@ -214,8 +223,9 @@ public final class ClusterJoiner {
 	}
 
 	/**
-	 * Returns whether no alive member has this address. A seed that was discovered by IP
-	 * address may be a member under a host name.
+	 * Returns whether no alive member has this address. Resolved addresses are compared
+	 * too, because a seed that was discovered by IP address may be in the member list
+	 * under its host name.
 	 */
 	private boolean isMissing(MemberUri uri) {
 		return !isAlive(uri) && this.resolver.membersAt(uri).stream().noneMatch(this::isAlive);
@@ -225,7 +235,7 @@ public final class ClusterJoiner {
 		return this.table.hasStatus(uri, MemberStatus.ALIVE);
 	}
 
-	// Contacts
+	// Previously known members (contacts)
 
 	/** Starts contacting previously known members, or a sample if there are many. */
 	public void rejoin(Collection<MemberUri> known) {

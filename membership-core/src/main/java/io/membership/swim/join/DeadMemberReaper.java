@@ -15,21 +15,21 @@ import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Removes members that have been dead, non-decryptable or left for a long time, and
- * replaces them with tombstones. Seeds are never removed, so that the two sides of a long
- * network partition can find each other again.
+ * Removes members whose status has been dead, non-decryptable or left for a long time,
+ * and replaces them with tombstones. Seed nodes are never removed, so that the two sides
+ * of a long network partition can find each other again.
  * <p>
- * Non-decryptable members are removed although they may be running. They never become
- * dead, so they would otherwise stay indefinitely. Each packet from such a member
- * postpones its removal.
+ * A non-decryptable member uses another encryption key, and may still be running. It is
+ * removed anyway: its status never changes to dead, so it would otherwise stay in the
+ * list indefinitely. Each packet from such a member postpones its removal.
  */
 public final class DeadMemberReaper {
 
 	private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
 
 	/**
-	 * The reaper runs this many times per retention period, which bounds how late a
-	 * member is removed.
+	 * How often the reaper runs within the retention time ({@code forgetAfter}). More
+	 * runs mean that a member is removed sooner after its retention has expired.
 	 */
 	private static final int RUNS_PER_RETENTION = 16;
 

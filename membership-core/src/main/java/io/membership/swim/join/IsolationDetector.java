@@ -14,10 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this node gets no responses from its seeds or from members that have not
- * left, and logs a warning. Either this node is cut off or all of them are down, and it
- * cannot tell which. The decision is based on the time since the last response, because
- * declaring every member dead takes long in a large cluster.
+ * Logs a warning when this node gets no responses from any seed node or member. Members
+ * that have left gracefully are not expected to respond. This node cannot tell whether it
+ * is cut off or all other nodes are down.
+ * <p>
+ * Isolation is detected from the time since the last response. Waiting until every member
+ * has been declared dead would take too long in a large cluster.
  */
 public final class IsolationDetector {
 
@@ -25,7 +27,8 @@ public final class IsolationDetector {
 	static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	/**
-	 * The number of consecutive failed probes that packet loss is unlikely to explain.
+	 * The number of consecutive failed probes that suggests isolation rather than packet
+	 * loss.
 	 */
 	private static final int FAILURE_THRESHOLD = 3;
 
@@ -49,7 +52,10 @@ public final class IsolationDetector {
 
 	private final ClusterJoiner joiner;
 
-	/** The last time at which this node received a response or expected none. */
+	/**
+	 * When this node last received a response. This time also advances while there is no
+	 * other node that should respond.
+	 */
 	private long lastResponseNanos;
 
 	private int consecutiveFailures;
@@ -65,7 +71,8 @@ public final class IsolationDetector {
 	}
 
 	/**
-	 * Records that another member answered a probe of this node, or forwarded the ACK.
+	 * Records that this node received an ACK from another member, which is either the
+	 * target of the probe or an indirect prober.
 	 */
 	public void recordResponse() {
 		long now = this.scheduler.nanoTime();
@@ -99,8 +106,9 @@ public final class IsolationDetector {
 	}
 
 	/**
-	 * Returns whether this node expects a response. A node whose seed lookup is failing
-	 * does, although it knows no seed address yet.
+	 * Returns whether any other node should be responding. This is also true while the
+	 * seed lookup is failing, because other nodes may exist whose addresses are not known
+	 * yet.
 	 */
 	private boolean expectsResponse() {
 		return !expectedResponders().isEmpty()
@@ -118,9 +126,9 @@ public final class IsolationDetector {
 	}
 
 	/**
-	 * Returns whether an address should respond, which excludes this node and members
-	 * that have left. Addresses are resolved, because a seed may be a member under
-	 * another name.
+	 * Returns whether a response is expected from an address. None is expected from this
+	 * node itself or from members that have left. Resolved addresses are compared too,
+	 * because a seed may be in the member list under another host name.
 	 */
 	private boolean shouldRespond(MemberUri uri) {
 		boolean isMember = this.table.get(uri) != null;
@@ -152,7 +160,10 @@ public final class IsolationDetector {
 		return this.isolated;
 	}
 
-	/** Returns the last time at which this node received a response or expected none. */
+	/**
+	 * Returns when this node last received a response. This time also advances while
+	 * there is no other node that should respond.
+	 */
 	public long lastResponseNanos() {
 		return this.lastResponseNanos;
 	}

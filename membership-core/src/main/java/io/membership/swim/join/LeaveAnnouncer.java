@@ -22,23 +22,26 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces a graceful leave by sending a LEAVE message, which recipients apply
- * immediately ({@code leave} and {@code mark_left} in Tarantool).
+ * Announces that a member is leaving gracefully. This class sends a LEAVE message, which
+ * recipients apply immediately and then gossip. It corresponds to {@code leave} and
+ * {@code mark_left} in Tarantool's {@code membership} module.
  * <p>
- * A LEAVE is not acknowledged. Tarantool sends it once, to alive members only. With
- * extensions, this node also sends it to suspect and dead members, and to seeds that may
- * have learned of this node. Recipients gossip the leave. In a small cluster each
- * recipient gets several copies, in case packets are lost.
+ * A LEAVE is not acknowledged. Tarantool sends it once, to alive members only. If
+ * protocol extensions are enabled, this node also sends it to suspect and dead members,
+ * and to seed nodes that are not in the member list but may know this node. In a small
+ * cluster each recipient gets several copies, in case packets are lost.
  * <p>
- * The LEAVE carries the member's payload, as in release 2.5.4 of Tarantool's module.
- * Otherwise a recipient that learns of the member or of its last incarnation only from
- * the LEAVE would keep an empty or outdated payload for that incarnation.
+ * The LEAVE carries the member's payload (its metadata), as in release 2.5.4 of
+ * Tarantool's module. The LEAVE may be the first message that a recipient gets about the
+ * member, or about the member's latest incarnation. Without the payload, that recipient
+ * would keep empty or outdated metadata.
  */
 public final class LeaveAnnouncer {
 
 	/**
-	 * The number of packets to aim for in a small cluster, so that losing all is
-	 * unlikely.
+	 * The total number of LEAVE packets to send in a small cluster. Each recipient gets
+	 * several copies until about this total is reached, so that it is unlikely that every
+	 * packet is lost.
 	 */
 	private static final int TARGET_PACKET_COUNT = 8;
 
@@ -91,8 +94,9 @@ public final class LeaveAnnouncer {
 	}
 
 	/**
-	 * Sends a LEAVE on behalf of the leaving member to the other members.
-	 * @return the LEFT rumor, without a payload
+	 * Sends a LEAVE message about the leaving member to the other members.
+	 * @return the member's state with the status LEFT and without a payload, for the
+	 * caller to gossip
 	 */
 	private Rumor announce(Rumor leaver) {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
@@ -104,18 +108,23 @@ public final class LeaveAnnouncer {
 	}
 
 	/**
-	 * Returns the member's payload, or {@code null} if only the payload of an earlier
-	 * incarnation is known. Recipients would mistake that for the current payload.
+	 * Returns the payload of the member's current incarnation, or {@code null} if this
+	 * node knows only the payload of an earlier incarnation. An outdated payload must not
+	 * be sent, because recipients would treat it as current.
 	 */
 	private @Nullable Payload currentPayload(Rumor leaver) {
 		return this.table.flags(leaver.uri()).isPayloadOutdated() ? null : leaver.payload();
 	}
 
 	/**
-	 * Returns the messages for one recipient. The payload must never prevent delivery of
-	 * the LEAVE, so it is omitted if it exceeds the packet size. With extensions, a
-	 * message that some paths may drop because of its size is followed by a copy without
-	 * the payload.
+	 * Returns the LEAVE messages for one recipient. Delivering the LEAVE matters more
+	 * than delivering the payload, so the result depends on the size of the message:
+	 * <ul>
+	 * <li>If it exceeds the maximum packet size, the payload is omitted.</li>
+	 * <li>If it exceeds only {@link #SAFE_PACKET_SIZE}, some networks may drop it. A
+	 * second copy without the payload is then added, unless all protocol extensions are
+	 * off.</li>
+	 * </ul>
 	 */
 	private List<Message> messages(Rumor left, @Nullable Payload payload) {
 		Message bare = new Message.Leave(left.uri(), List.of(left));
@@ -130,9 +139,12 @@ public final class LeaveAnnouncer {
 	}
 
 	/**
-	 * Returns the recipient of each packet. Tarantool nodes come first, because a Java
-	 * member gossips the rumor without the payload. If that copy arrives first, Tarantool
-	 * ignores the payload of the LEAVE.
+	 * Returns the recipients in sending order. A recipient appears once for each copy
+	 * that it gets.
+	 * <p>
+	 * Tarantool nodes come first. A Java member that receives the LEAVE gossips it
+	 * without the payload. If that gossip reached a Tarantool node first, the Tarantool
+	 * node would ignore the original LEAVE and never get the payload.
 	 */
 	private List<MemberUri> recipients(MemberUri leaver) {
 		if (this.table.isTarantoolMode()) {

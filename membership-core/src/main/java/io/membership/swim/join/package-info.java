@@ -1,7 +1,7 @@
 /**
- * Joining and leaving a cluster. This package contacts seeds and previously known
- * members, warns when none of them responds, announces graceful leaves, and reaps members
- * that have been dead or have left for a long time. Not API.
+ * Joining and leaving a cluster. This package contacts seed nodes and previously known
+ * members, and warns when none of them responds. It also announces graceful leaves, and
+ * reaps members that died or left long ago. This package is not public API.
  */
 @NullMarked
 package io.membership.swim.join;

@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class AckHandler {
 
 	/**
-	 * The maximum error of a short ACK's timestamp. The sequence number of a short probe
-	 * can be guessed, so the ACK proves freshness only if its timestamp is plausible too.
+	 * The maximum difference between the timestamp of a short (compact) ACK and the
+	 * expected time. A short ACK is matched to its probe only by a sequence number, which
+	 * an attacker can guess. The ACK therefore rules out a replay only if its timestamp
+	 * is plausible too.
 	 */
 	private static final long MAX_TIMESTAMP_ERROR_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -81,9 +83,9 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Handles a full ACK. A probe that the application requested stays open until the
-	 * target has sent its own state, so that the caller finds the target in the member
-	 * list.
+	 * Handles an ACK in the full format. If the application requested the probe, the
+	 * probe completes only after the target has sent its own member state. The
+	 * application then finds the target in the member list.
 	 */
 	public void receive(Message.Ack ack) {
 		Probe probe = this.probes.findByData(ack.data());
@@ -101,8 +103,9 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Returns whether the ACK omits its sender's own state. The sender withholds that
-	 * state until it has validated this node's address, see {@link AddressValidation}.
+	 * Returns whether the ACK lacks the member state of its sender. The sender withholds
+	 * its state until this node has answered one of its pings, see
+	 * {@link AddressValidation}.
 	 */
 	private static boolean omitsSenderState(Message.Ack ack) {
 		return ack.data().extra().containsKey(ProbeData.TARGET_ANNOUNCEMENT)
@@ -110,8 +113,9 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Handles a short ACK. Short ACKs are never forwarded, so the sender is the process
-	 * that listens at the target's address.
+	 * Handles a short ACK, which is the compact format that members with protocol
+	 * extensions use. Short ACKs are never forwarded, so the sender is the process that
+	 * listens at the target's address.
 	 */
 	public void receive(Message.ShortAck ack) {
 		Probe probe = this.probes.findBySequence(ack.sequence());
@@ -137,9 +141,11 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Updates the target's address and route from the sender of an ACK. Until indirect
-	 * probers are asked, only the target's address has received the PING. An ACK from a
-	 * different member then means that the target has moved.
+	 * Records who sent an ACK: the target itself or an indirect prober.
+	 * <p>
+	 * Before any indirect prober is asked, the PING has gone only to the target's
+	 * address. If a different member answers at that stage, that member has taken over
+	 * the address, so the target's host name is resolved again.
 	 */
 	private void updateRoute(Probe probe, @Nullable MemberUri sender) {
 		if (!this.table.isSelf(sender)) {
@@ -158,9 +164,11 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Records a successful probe: updates the target's measurements, improves the local
-	 * health and compares digests. The target's status does not change here. A suspect's
-	 * timeout restarts, but only its refutation makes it alive again.
+	 * Records a successful probe: updates the target's round-trip time and clock offset,
+	 * improves Lifeguard's local health score, and compares member list digests.
+	 * <p>
+	 * The target's status does not change here. If the target is suspect, its suspicion
+	 * timeout restarts, but it becomes alive only by refuting the suspicion.
 	 */
 	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest) {
 		MemberUri target = probe.target();
@@ -183,7 +191,8 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Records for the replay protection that the sender's later packets are not replays.
+	 * Notifies the replay protection that the sender has just answered this node. Any
+	 * packet that the sender sends after this ACK must be recent too.
 	 */
 	private void markSenderFresh(Probe probe) {
 		if (probe.isDirect()) {

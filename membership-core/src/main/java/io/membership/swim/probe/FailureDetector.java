@@ -65,12 +65,16 @@ public final class FailureDetector implements Probe.Listener {
 
 	private @Nullable Probe periodicProbe;
 
-	/** Whether no member has answered since a direct probe last went unanswered. */
+	/**
+	 * Whether a direct probe has gone unanswered and no other member has answered a probe
+	 * since.
+	 */
 	private boolean lastProbeUnanswered;
 
 	/**
-	 * The time until which no expedited probes of alive members start, because a late ACK
-	 * suggested that members are slow rather than down.
+	 * The time until which {@link #expediteProbe} is not used for alive members. It is
+	 * set when an ACK arrives late, which suggests that members are slow rather than
+	 * down.
 	 */
 	private long slowUntilNanos;
 
@@ -102,9 +106,9 @@ public final class FailureDetector implements Probe.Listener {
 	// Starting probes
 
 	/**
-	 * Starts the protocol periods, the first one immediately. Probes in flight are
-	 * canceled without a suspicion, because after a change of this node's URI their ACKs
-	 * go to the old URI.
+	 * Starts the first protocol period immediately. Any probes in flight are canceled
+	 * without suspecting their targets. Such probes exist only after this node has
+	 * changed its URI, and their ACKs would go to the old URI.
 	 */
 	public void start() {
 		this.probes.cancelAll();
@@ -112,9 +116,9 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Starts a protocol period. The next period is scheduled relative to now rather than
-	 * at a fixed rate, so a late timer never leaves too little time for an ACK. A
-	 * suspicion that starts with a period also expires at the start of a later period.
+	 * Starts a protocol period, and schedules the next one with a fixed delay rather than
+	 * at a fixed rate. A late timer therefore never shortens the wait for an ACK. Expired
+	 * suspicions are also checked here, at the start of each period.
 	 */
 	private void startPeriod() {
 		Duration period = this.health.scale(this.options.get().protocolPeriod());
@@ -143,8 +147,8 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Probes the subject of a DEAD rumor. The PING carries the rumor, so that the member
-	 * can refute it.
+	 * Probes a member that gossip reports as dead. The PING carries that report, so that
+	 * the member can refute it.
 	 */
 	public void verifyDeath(Rumor rumor) {
 		this.probes.create(Probe.Reason.VERIFY_DEATH, rumor.uri(), this).withRumor(rumor).start();
@@ -198,8 +202,8 @@ public final class FailureDetector implements Probe.Listener {
 
 	/**
 	 * Probes one more member with the given status without waiting for the next period.
-	 * Members often fail or recover in groups, so this detects the rest of a group
-	 * sooner.
+	 * Members often fail or recover in groups, so an extra probe finds the rest of the
+	 * group sooner.
 	 */
 	private void expediteProbe(MemberStatus status) {
 		if (this.table.isTarantoolMode()
@@ -221,9 +225,9 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Expedites another probe after two consecutive unanswered probes, because many
-	 * members may have failed. This is skipped while members are slow or this node is
-	 * unhealthy.
+	 * Starts an extra probe after two consecutive probes went unanswered, because many
+	 * members may have failed. No extra probe starts while ACKs are arriving late, or
+	 * while Lifeguard's local health score shows that this node is slow itself.
 	 */
 	@Override
 	public void onDirectProbeFailed(Probe probe) {
@@ -235,9 +239,10 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Suspects the target before the probe ends if every indirect prober sent a NACK, or
-	 * if independent members received a refusal (ICMP port unreachable). The target can
-	 * then refute sooner. If the target is already suspect, every refusal is reported.
+	 * Suspects the target without waiting for the probe's timeout, which also lets a
+	 * running target refute sooner. This happens if every indirect prober sent a NACK, or
+	 * if enough members received a refusal (ICMP port unreachable) from the target's
+	 * host. If the target is already suspect, each new refusal is added to the suspicion.
 	 */
 	@Override
 	public void onFailureConfirmed(Probe probe) {
@@ -279,8 +284,8 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Restarts the probe round in Tarantool mode, as Tarantool does when the allowed
-	 * members change.
+	 * Starts a new round of probe targets, as Tarantool does when the allowed members
+	 * change. This applies only in Tarantool mode (all protocol extensions off).
 	 */
 	public void allowedMembersChanged() {
 		if (this.table.isTarantoolMode()) {

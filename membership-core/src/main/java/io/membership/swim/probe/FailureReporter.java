@@ -26,11 +26,17 @@ import org.jspecify.annotations.Nullable;
  * (SWIM §4.2).
  * <p>
  * The indirect probers show whether the target or this node is at fault (Lifeguard
- * §IV.A). If an indirect prober sends a NACK, or the target's host reports a closed port,
- * this node gossips the suspicion. If the indirect probers do not respond either, this
- * node notifies only the target. A refutation then shows that this node is losing
- * packets, which worsens its local health. Without a refutation the local health is
- * unchanged, because the unresponsive members may all have failed.
+ * §IV.A):
+ * <ul>
+ * <li>If an indirect prober sends a NACK, or the target's host reports a closed port, the
+ * target is probably at fault. This node gossips the suspicion.</li>
+ * <li>If the indirect probers do not respond either, this node may be at fault. It sends
+ * the suspicion only to the target.</li>
+ * </ul>
+ * <p>
+ * If the target then refutes the suspicion, this node must have lost packets, and its
+ * local health score gets worse. If the target does not refute, the score stays the same,
+ * because the target and the indirect probers may all have failed.
  */
 public final class FailureReporter {
 
@@ -52,7 +58,10 @@ public final class FailureReporter {
 
 	private final SelfReachabilityCheck selfCheck;
 
-	/** For each unresponsive member, the local health penalty to apply if it refutes. */
+	/**
+	 * For each member that failed a probe, the amount to add to this node's local health
+	 * score if the member turns out to be alive.
+	 */
 	private final Map<MemberUri, Integer> pendingPenalties = new HashMap<>();
 
 	public FailureReporter(Scheduler scheduler, Supplier<MembershipOptions> options, LocalHealth health,
@@ -70,9 +79,10 @@ public final class FailureReporter {
 	}
 
 	/**
-	 * Reports a failed probe once, and records the local health penalty. There is no
-	 * penalty if the target sends non-decryptable packets, because these show that this
-	 * node can receive.
+	 * Reports a failed probe, unless it was already reported, and records the penalty for
+	 * this node's local health. There is no penalty if the target has recently sent
+	 * packets that could not be decrypted. Those packets show that this node's network
+	 * works.
 	 */
 	void reportFailure(Probe probe) {
 		MemberUri target = probe.target();
@@ -146,9 +156,10 @@ public final class FailureReporter {
 	}
 
 	/**
-	 * Returns the witnesses of a crash, or {@code null} if no crash is proven. A crash is
-	 * proven if the lifeline (idle TCP connection) to the target broke and the target's
-	 * port is closed. The suspicion phase is then skipped.
+	 * Returns the members that witnessed the target's crash, or {@code null} if no crash
+	 * is proven. A crash is proven if this node's lifeline (idle TCP connection) to the
+	 * target broke and the target's UDP port is closed. A proven crash is reported as a
+	 * death, without a suspicion first.
 	 */
 	private @Nullable RumorSupplement proofOfCrash(Probe probe) {
 		return (probe.reason() == Probe.Reason.LIFELINE_BROKEN && this.refusals.mayShortenSuspicion(probe.target()))

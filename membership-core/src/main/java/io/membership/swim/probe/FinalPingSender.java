@@ -14,11 +14,12 @@ import io.membership.swim.state.MemberTable;
 
 /**
  * Sends a last direct ping to a member before this node declares it dead. The ping
- * carries the SUSPECT or DEAD rumor, so a running member answers with a refutation. An
- * isolated node omits the rumor, because it could not receive the refutation.
+ * carries the rumor (gossiped state) that the member is suspect or dead, so a running
+ * member answers with a refutation. If this node has received no packets recently, it
+ * omits the rumor, because the refutation would probably not reach it.
  * <p>
- * The number of pings in flight is limited, because many members fail at once when a zone
- * is lost. Further pings wait in a queue.
+ * The number of pings in flight is limited, because many members fail at once when an
+ * availability zone is lost. Further pings wait in a queue.
  */
 public final class FinalPingSender {
 
@@ -38,7 +39,10 @@ public final class FinalPingSender {
 
 	private final Map<MemberUri, Request> inFlight = new HashMap<>(0);
 
-	/** Prevents recursion when a ping ends immediately, because it cannot be sent. */
+	/**
+	 * Whether {@link #sendQueued} is running. A ping that cannot be sent completes
+	 * immediately and calls that method again, so this flag prevents recursion.
+	 */
 	private boolean sending;
 
 	public FinalPingSender(LocalHealth health, MemberTable table, InflightProbes probes, ProbeRouting routing,
@@ -51,9 +55,10 @@ public final class FinalPingSender {
 	}
 
 	/**
-	 * Pings the subject of a SUSPECT or DEAD rumor, unless a ping about the same
-	 * incarnation is already in flight.
-	 * @param shortTimeout whether a short timeout is enough
+	 * Pings the member that a rumor reports as suspect or dead. Does nothing if a ping
+	 * about the same incarnation is already in flight.
+	 * @param shortTimeout whether to wait only about two round trips, rather than the
+	 * full ack timeout
 	 */
 	public void send(Rumor rumor, boolean shortTimeout) {
 		Request request = new Request(rumor.as(rumor.status()), shortTimeout, false);
@@ -100,7 +105,8 @@ public final class FinalPingSender {
 		if (request == null) {
 			return;
 		}
-		// This node cancels its probes when it changes its URI
+		// A probe that ended before its timeout was canceled, which happens when this
+		// node changes its URI. Its ping is sent again.
 		boolean wasCanceled = result instanceof ProbeResult.NoResponse && !probe.hasTimedOut();
 		if (wasCanceled || request.isUnsent()) {
 			this.queue.put(probe.target(), request.unsent(false));
@@ -120,9 +126,10 @@ public final class FinalPingSender {
 	 * A final ping to send.
 	 *
 	 * @param rumor the SUSPECT or DEAD rumor that the ping carries
-	 * @param shortTimeout whether a short timeout is enough
-	 * @param isUnsent whether the ping is waiting for a ping about an older incarnation
-	 * to end
+	 * @param shortTimeout whether to wait only about two round trips, rather than the
+	 * full ack timeout
+	 * @param isUnsent whether this ping must wait, because a ping about an older
+	 * incarnation of the member is still in flight
 	 */
 	private record Request(Rumor rumor, boolean shortTimeout, boolean isUnsent) {
 

@@ -23,19 +23,22 @@ import io.membership.swim.state.Suspicion;
 /**
  * Detects the failure of several members on one host, which often stop together.
  * <p>
- * Fast detection depends on refusals (ICMP port unreachable), and Linux rate-limits
- * these. It sends each remote host a burst of six and then one per second, across all
- * ports. Any packet to a closed port uses up one. There is no limit within a host.
+ * Fast crash detection depends on <em>refusals</em>: the ICMP port unreachable errors
+ * that a host sends for packets to a closed port. Linux rate-limits these errors. Each
+ * remote host gets a burst of six and then one per second, across all ports. Senders on
+ * the same host are not limited.
  * <p>
- * This class therefore spends the available refusals on the members that share a host
- * with a failed member. It also probes suspects on this node's own host. A member for
- * which no refusal is left gets the normal suspect timeout.
+ * When a member fails, this class therefore probes the other members on its host at once,
+ * before other traffic exhausts the rate limit. It also probes suspects on this node's
+ * own host. If the rate limit suppresses the refusal for a crashed member, that member is
+ * declared dead after the normal suspect timeout.
  */
 public final class HostFailureDetector {
 
 	/**
-	 * The maximum number of concurrent refusal probes, slightly above a host's ICMP
-	 * burst. Each probe of a running member occupies a socket for one second.
+	 * The maximum number of concurrent probes that this class starts. It is slightly
+	 * above the burst of six ICMP errors that a host allows. More probes would be
+	 * wasteful, because each probe of a running member occupies a socket for one second.
 	 */
 	public static final int MAX_REFUSAL_PROBES = 8;
 
@@ -53,7 +56,10 @@ public final class HostFailureDetector {
 
 	private final Consumer<MemberUri> startProbe;
 
-	/** The time of the last reported refusal for each recently refusing host. */
+	/**
+	 * The hosts that have recently sent a refusal (ICMP port unreachable) to any member,
+	 * with the time of the last report.
+	 */
 	private final Map<String, Long> refusingHosts = new BoundedMap<>(MAX_REFUSAL_PROBES);
 
 	public HostFailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
@@ -72,10 +78,13 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Probes the other members on the host of a member that appears to have failed,
-	 * before indirect probes and gossip use up that host's refusals. Without a refusal, a
-	 * host with many members is skipped: it may be overloaded, and each suspicion would
-	 * add load.
+	 * Probes the other members on the host of a member that appears to have failed. The
+	 * probes start at once, before indirect probes and gossip exhaust that host's ICMP
+	 * rate limit.
+	 * <p>
+	 * A host with many members is skipped if the failed member merely did not answer. The
+	 * host may be overloaded, and each further suspicion would add to its load.
+	 * @param wasRefused whether the failed member's port was found closed
 	 */
 	void probeHostOf(MemberUri member, boolean wasRefused) {
 		Rumor failed = this.table.get(member);
@@ -97,8 +106,9 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Handles a new confirmation of a suspicion. Checks the suspect's port if no member
-	 * has reported a refusal yet and this node is likely to get one.
+	 * Handles another member's confirmation of a suspicion. If no member has found the
+	 * suspect's port closed yet, this node may check the port itself. It does so only if
+	 * it is likely to get an ICMP error that the other members could not get.
 	 */
 	public void onSuspicionConfirmed(Suspicion suspicion) {
 		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
@@ -115,10 +125,12 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Returns whether the suspect's host has recently sent refusals and may have run out.
-	 * With lifelines (idle TCP connections for crash detection) this check is
-	 * unnecessary, because the suspect's lifeline peers have already asked members on
-	 * other hosts.
+	 * Returns whether the suspect's host has recently sent refusals, so that its ICMP
+	 * rate limit may have suppressed the refusal for this suspect.
+	 * <p>
+	 * The result is {@code false} if the suspect uses lifelines (idle TCP connections for
+	 * crash detection). The members whose lifelines broke have then already asked members
+	 * on other hosts to check the port.
 	 */
 	private boolean needsMoreRefusals(MemberUri suspect) {
 		Long nanos = this.refusingHosts.get(suspect.host());
@@ -127,8 +139,9 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Returns whether this node is one of the few candidates that follow the suspect on
-	 * the ring. Probes from all members would overload a slow host.
+	 * Returns whether this node is among the first few candidates after the suspect in
+	 * the hash order of the {@code MemberRing}. Only those candidates probe the suspect,
+	 * because probes from all members would overload a slow host.
 	 */
 	private boolean isAmongNearest(MemberUri suspect, Predicate<MemberUri> candidates) {
 		return this.table.ring()
@@ -139,8 +152,9 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Probes a suspect because the suspecting members may have used up their refusals.
-	 * This node may have some left, and it always does if it runs on the suspect's host.
+	 * Checks whether a suspect's port is closed. The suspect's host may have exhausted
+	 * its ICMP rate limit for the suspecting members, but not for this node. No limit
+	 * applies if this node runs on the suspect's host.
 	 */
 	private void checkPort(MemberUri suspect) {
 		Suspicion suspicion = this.table.suspicionOf(suspect);

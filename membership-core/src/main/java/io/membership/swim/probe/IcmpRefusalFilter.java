@@ -22,24 +22,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a refusal (ICMP port unreachable) means that a process has ended, or
- * may come from a firewall that rejects packets for a running process.
+ * Decides whether a refusal (ICMP port unreachable) means that a member's process has
+ * ended. A refusal can also come from a firewall that rejects packets for a running
+ * process.
  * <p>
  * This node ignores a refusal in three cases:
  * <ul>
- * <li>Its lifeline (idle TCP connection for crash detection) to the member is intact.
- * When a process ends on a running host, its lifelines break.</li>
- * <li>The member last answered through another member, so the direct path was already
- * failing while the member was running.</li>
- * <li>This node suspects its own network, because it has recently lost most of its
- * lifelines or was refused by several hosts.</li>
+ * <li>Its lifeline (idle TCP connection for crash detection) to the member is still open.
+ * If the process had ended, the operating system would have closed the connection.</li>
+ * <li>The member's last ACK came through an indirect prober. The direct path was
+ * therefore already failing while the member was running.</li>
+ * <li>This node's own network may be faulty: several of its lifelines broke at once, or
+ * several hosts sent refusals.</li>
  * </ul>
- * The member is then probed as usual, and gets the normal suspect timeout.
+ * If the refusal is ignored, the member is probed as usual and gets the normal suspect
+ * timeout.
  */
 public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	/**
-	 * The number of refusing hosts, or of broken lifelines, that suggests a local fault.
+	 * If this many hosts send refusals, or this many lifelines break within a short time,
+	 * the fault is probably in this node's own network.
 	 */
 	static final int LOCAL_FAULT_THRESHOLD = 3;
 
@@ -96,7 +99,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 				.removeIf((refusal) -> now - refusal.nanos() >= this.options.get().suspectTimeout().toNanos());
 			this.refusals.put(member, new Refusal(known.incarnation(), now));
 			if (areOnSeveralHosts(this.refusals.keySet())) {
-				suspectLocalFault("was refused by members on several hosts", this.refusals.keySet());
+				suspectLocalFault("received ICMP port unreachable errors from several hosts", this.refusals.keySet());
 			}
 		}
 		return isCredible(member);
@@ -112,13 +115,15 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 		this.brokenLifelines.values().removeIf((nanos) -> now - nanos >= this.options.get().protocolPeriod().toNanos());
 		this.brokenLifelines.put(member, now);
 		if (this.brokenLifelines.size() >= LOCAL_FAULT_THRESHOLD) {
-			suspectLocalFault("lost several lifelines at once", this.brokenLifelines.keySet());
+			suspectLocalFault("lost several lifelines (TCP connections for crash detection) at once",
+					this.brokenLifelines.keySet());
 		}
 	}
 
 	/**
-	 * Returns whether the member's current incarnation refused this node within the last
-	 * ack timeout. Hosts rate-limit refusals, so a refusal is reused for that long.
+	 * Returns whether this node received a credible refusal for the member's current
+	 * incarnation within the last ack timeout. Callers reuse such a refusal, because the
+	 * host's ICMP rate limit may suppress a second one.
 	 */
 	boolean isRecent(MemberUri member) {
 		Refusal refusal = this.refusals.get(member);
@@ -129,13 +134,16 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	}
 
 	/**
-	 * Returns whether refusals, including those that other members report, may shorten
-	 * the member's suspicion on this node.
-	 * <p>
-	 * Where lifelines work, a crash always breaks some of them. Only the members that
-	 * held those lifelines use the short timeout, and the others learn of the death by
-	 * gossip. A node that reaches the member only by TCP never uses the short timeout,
-	 * because it knows that UDP was already failing while the member was running.
+	 * Returns whether this node may shorten a member's suspicion timeout because of
+	 * refusals, including refusals that other members report. It may not in these cases:
+	 * <ul>
+	 * <li>This node's own network may be faulty.</li>
+	 * <li>This node reaches the member only by TCP. UDP was therefore already failing
+	 * while the member was running.</li>
+	 * <li>Lifelines work in this cluster, but this node has not seen a lifeline to the
+	 * member break. A real crash always breaks some lifelines. The members at their other
+	 * ends use the short timeout, and this node learns of the death by gossip.</li>
+	 * </ul>
 	 */
 	public boolean mayShortenSuspicion(MemberUri member) {
 		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact()
@@ -173,8 +181,10 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	private void suspectLocalFault(String symptom, Set<MemberUri> members) {
 		if (!isLocalFaultSuspected()) {
-			logger.info("This node {}, which may be a fault of its own network. It ignores refusals until"
-					+ " that stops, so it may detect crashes later: members={}", symptom, List.copyOf(members));
+			logger.info(
+					"This node {}, which may be a fault of its own network. Until that stops, it ignores ICMP port unreachable"
+							+ " errors and may take longer to detect crashes: members={}",
+					symptom, List.copyOf(members));
 		}
 		this.localFaultUntilNanos = this.scheduler.nanoTime() + this.options.get().suspectTimeout().toNanos();
 	}

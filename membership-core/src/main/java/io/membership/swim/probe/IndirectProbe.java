@@ -81,7 +81,10 @@ final class IndirectProbe {
 		return !this.probers.isEmpty() && this.nackSenders.size() == this.probers.size();
 	}
 
-	/** Returns whether independent witnesses each received a refusal. */
+	/**
+	 * Returns whether the refusals alone prove that the target's port is closed, see
+	 * {@link CrashWitnessQuorum}.
+	 */
 	boolean areRefusalsConclusive(MemberUri target, CrashWitnessQuorum witnesses) {
 		return witnesses.areConclusive(target, List.of(), this.refusalWitnesses);
 	}
@@ -92,8 +95,8 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns the suspecting members for a SUSPECT rumor: the prober, and every indirect
-	 * prober that sent a NACK.
+	 * Returns the list of suspecting members to gossip with the suspicion. It contains
+	 * the member that started the probe, and every indirect prober that sent a NACK.
 	 */
 	RumorSupplement suspectingMembers(MemberUri prober) {
 		return RumorSupplement.ofSuspicion(Stream.concat(Stream.of(prober), this.nackSenders.stream()).toList(),
@@ -101,9 +104,10 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns the two witnesses for a DEAD rumor, or {@code null} if they do not prove a
-	 * crash. The prober counts as a witness even without a refusal, because its lifeline
-	 * (idle TCP connection) to the target broke.
+	 * Returns the two witnesses to name when the target's death is gossiped, or {@code
+	 * null} if no crash is proven. Call this only after the prober's lifeline (idle TCP
+	 * connection) to the target broke. Because of the broken lifeline, the prober counts
+	 * as a witness even if it received no refusal.
 	 */
 	@Nullable RumorSupplement proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
 		if (areRefusalsConclusive(target, witnesses)) {
@@ -127,10 +131,12 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns whether the suspicion may be gossiped. That is the case after a NACK or a
-	 * refusal, or if none of the indirect probers supports NACKs. Without any indirect
-	 * prober the result is {@code false} unless this node was refused, since there is no
-	 * member to gossip to either.
+	 * Returns whether the suspicion may be gossiped. It may be gossiped after a NACK or a
+	 * refusal. It may also be gossiped if indirect probers were asked and none of them
+	 * supports NACKs, because no confirmation can then arrive.
+	 * <p>
+	 * If no indirect prober was available, only a refusal makes the result {@code true}.
+	 * Nothing is lost in that case, because there is also no member to gossip to.
 	 */
 	boolean isConfirmed() {
 		return !this.nackSenders.isEmpty() || !this.refusalWitnesses.isEmpty()
@@ -138,9 +144,12 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns the local health penalty for a failed probe, which is the number of missed
-	 * NACKs. If no NACK could be expected, or not yet, either side may be at fault. The
-	 * penalty is then 1, or 0 if the target's port was found closed.
+	 * Returns how much to add to this node's local health score (Lifeguard) for a failed
+	 * probe. The penalty is normally the number of NACKs that did not arrive.
+	 * <p>
+	 * If no indirect prober supports NACKs, or the NACKs are not overdue yet, it is
+	 * unclear whether this node or the target is at fault. The penalty is then 1, or 0 if
+	 * the target's port was found closed.
 	 * @param nackTimeout the time after which a NACK counts as missed
 	 */
 	int healthPenalty(long nowNanos, Duration nackTimeout) {

@@ -14,15 +14,20 @@ import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks this node's probes in flight, and matches ACKs to them. An ACK belongs to the
- * probe with the same target and timestamp, regardless of its sender and path. A short
- * ACK belongs to the probe with the same sequence number. While the target's address is
- * not validated, the timestamp and the sequence number are randomized so that they are
- * hard to guess.
+ * Tracks this node's probes in flight, and matches ACKs to them. A full ACK matches the
+ * probe with the same target and timestamp, whichever member delivers it. A short
+ * (compact) ACK matches the probe with the same sequence number.
+ * <p>
+ * If the target's address has never answered, the probe gets a randomized timestamp and
+ * sequence number. This makes it hard for an attacker to forge the first ACK from that
+ * address.
  */
 public final class InflightProbes {
 
-	/** The maximum number of concurrent extra probes for one reason. */
+	/**
+	 * The maximum number of concurrent probes with the same {@link Probe.Reason}. It
+	 * limits probes that start in addition to the periodic probe.
+	 */
 	static final int MAX_CONCURRENT = 16;
 
 	/** The number of distinct sequence numbers. Each is encoded in at most 3 bytes. */
@@ -84,7 +89,8 @@ public final class InflightProbes {
 	/** Assigns the probe a sequence number that no other probe in flight uses. */
 	int assignSequence(Probe probe) {
 		if (this.lastSequence < 0) {
-			// Start at a random number, so that ACKs for a previous process do not match
+			// Start at a random number, so that late ACKs addressed to the process before
+			// a restart do not match new probes
 			this.lastSequence = this.scheduler.random().nextInt(SEQUENCE_RANGE);
 		}
 		boolean isValid = this.addresses.isValid(probe.target());
@@ -131,7 +137,8 @@ public final class InflightProbes {
 	}
 
 	/**
-	 * Closes the answered probes that were still waiting for their target's own state.
+	 * Closes the probes of a target that has now sent its own member state. These probes
+	 * already had their ACK, and were kept open only to wait for that state.
 	 */
 	void closeAnswered(@Nullable MemberUri target) {
 		if (!this.byTimestamp.isEmpty()) {

@@ -28,17 +28,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Selects and monitors this node's lifelines. A lifeline is an idle TCP connection for
  * crash detection: the operating system closes it when the process at either end exits.
+ * The {@link Transport} manages the connections.
  * <p>
- * Each member with lifelines enabled connects to the two nearest such members on either
- * side of the {@code MemberRing}. A crash therefore has four witnesses in a cluster of
- * any size, and almost always at least one when many members crash together. The
- * {@link Transport} owns the connections.
+ * The {@code MemberRing} orders all members by hash. Each member connects to its two
+ * nearest neighbors on either side, skipping members that do not support lifelines. Four
+ * members therefore notice each crash, in a cluster of any size. Even if many members
+ * crash together, at least one of the four almost always survives.
  */
 public final class LifelineMonitor {
 
 	private static final int PEERS_PER_SIDE = 2;
 
-	/** The delay before peers are selected again, which batches membership changes. */
+	/**
+	 * The delay between a membership change and the new selection of lifeline peers.
+	 * Changes within this delay cause only one selection.
+	 */
 	private static final Duration SELECTION_DELAY = Duration.ofSeconds(1);
 
 	private final Transport transport;
@@ -133,8 +137,9 @@ public final class LifelineMonitor {
 		return this.transport.openLifeline(member, new LifelineListener() {
 
 			/**
-			 * Also validates the member's address, because the handshake required a
-			 * secret that was sent only to that address.
+			 * Records the open lifeline, and marks the member's address as validated. The
+			 * address is genuine, because the handshake required a secret that this node
+			 * sent only to that address.
 			 */
 			@Override
 			public void opened() {
@@ -155,9 +160,10 @@ public final class LifelineMonitor {
 	}
 
 	/**
-	 * Returns another member with a lifeline to the given member, preferably on a
-	 * different host than that member. The list is rotated so that each watcher picks a
-	 * different one.
+	 * Returns another member that has a lifeline to the given member, to serve as an
+	 * indirect prober. A member on a different host than the given member is preferred.
+	 * Each node starts the search at its own position in the list, so that different
+	 * nodes pick different probers.
 	 */
 	private @Nullable MemberUri otherWatcher(MemberUri member) {
 		List<MemberUri> watchers = new ArrayList<>(watchersOf(member));

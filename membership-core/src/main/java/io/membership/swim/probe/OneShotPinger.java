@@ -13,8 +13,8 @@ import io.membership.swim.state.SendResult;
 
 /**
  * Sends single pings that are not part of failure detection, so a missing ACK starts no
- * suspicion. These pings contact seeds, validate addresses, and check a member for the
- * application.
+ * suspicion. These pings contact seed nodes, confirm that an address is genuine, or check
+ * a member for the application.
  */
 public final class OneShotPinger {
 
@@ -53,8 +53,8 @@ public final class OneShotPinger {
 	}
 
 	/**
-	 * Pings an address that the application supplied, which therefore needs no
-	 * validation.
+	 * Pings an address that the application supplied. Such an address is trusted, so the
+	 * traffic limit for addresses that have never answered does not apply.
 	 */
 	public void pingTrusted(MemberUri uri, Consumer<ProbeResult> callback) {
 		this.runState.enter();
@@ -89,15 +89,19 @@ public final class OneShotPinger {
 		}
 	}
 
-	/** Sends the smallest possible ping, whose answer validates the address. */
+	/**
+	 * Sends the smallest possible ping. An answer proves that the address is genuine, and
+	 * lifts the limit on traffic to it.
+	 */
 	public void validate(MemberUri address) {
 		this.probes.create(Probe.Reason.VALIDATION, address, (probe, result) -> {
 		}).start();
 	}
 
 	/**
-	 * Broadcasts a ping on every local network. The ping names this node as its target,
-	 * so each recipient forwards it back, and this node learns of the recipient.
+	 * Broadcasts a ping on every local network. The ping names this node as its target.
+	 * Each recipient therefore forwards the ping back to this node, and this node learns
+	 * the recipient's URI from the forwarded packet.
 	 * @return the number of networks to which the ping was sent
 	 */
 	public int broadcast(int port) {

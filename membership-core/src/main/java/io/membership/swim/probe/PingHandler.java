@@ -43,8 +43,8 @@ public final class PingHandler {
 	private static final int MAX_TRACKED_SENDERS = 4096;
 
 	/**
-	 * The number of recent probers to remember. It exceeds the number of members that
-	 * ping this node between a PING and its retry.
+	 * The number of members whose last PING is remembered, in order to recognize a retry.
+	 * Fewer members than this ping this node between a PING and its retry.
 	 */
 	private static final int MAX_RECENT_PROBERS = 64;
 
@@ -127,8 +127,8 @@ public final class PingHandler {
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
 		}
-		// A broadcast names its sender as the target. Forwarding it back introduces this
-		// node to the sender.
+		// A broadcast PING names its own sender as the target. This node forwards it
+		// back, even to a non-member, so that the sender discovers this node.
 		else if (mayForward(sender, target, target.equals(sender))) {
 			probeOnBehalfOf(sender, target, ping.data());
 		}
@@ -156,9 +156,13 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Checks whether the target's port is closed before forwarding the PING. This is
-	 * faster than the usual order. It also avoids spending one of the host's rate-limited
-	 * ICMP errors on the forwarded PING, whose socket cannot report it.
+	 * Acts as an indirect prober for a target that has probably crashed. This method
+	 * checks whether the target's port is closed first, and forwards the PING afterward,
+	 * which reverses the usual order.
+	 * <p>
+	 * The crash is then confirmed sooner. The order also matters because hosts rate-limit
+	 * ICMP errors: the forwarded PING would use up one error, and the unconnected socket
+	 * that sends it cannot see that error.
 	 */
 	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();
@@ -176,8 +180,9 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Answers a full PING. A repeated PING suggests that packets from this node's main
-	 * port do not reach the prober, so the ACK is then also sent from a second port.
+	 * Answers a PING in the full format. If the same PING arrives twice, the first ACK
+	 * was lost, and packets from this node's main port may not reach the prober. The ACK
+	 * is then also sent from a second port.
 	 */
 	private void answer(ProbeData ping, MemberUri sender) {
 		Long digest = this.capabilities.recordSource(ping);
@@ -193,8 +198,9 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Answers a short PING. If the digests differ, the ACK also carries the member states
-	 * that the prober may be missing.
+	 * Answers a short (compact) PING, which carries a digest (hash) of the prober's
+	 * member list. If that digest differs from this node's digest, the ACK also carries
+	 * the states of the prober and of this node.
 	 */
 	public void answer(Message.ShortPing ping) {
 		MemberUri source = ping.sender();
@@ -243,9 +249,11 @@ public final class PingHandler {
 
 	/**
 	 * Schedules a NACK, which is sent unless the target answers. The NACK shows the
-	 * prober that it can still receive packets (Lifeguard §IV.A). The delay is not scaled
-	 * by this node's local health, because a late NACK would worsen the prober's local
-	 * health.
+	 * prober that its own network works (Lifeguard §IV.A).
+	 * <p>
+	 * Unlike other timeouts, the delay is not multiplied by this node's local health
+	 * multiplier. The prober would count a late NACK as missed, and wrongly conclude that
+	 * it is unhealthy itself.
 	 */
 	private void scheduleNack(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();
@@ -278,7 +286,10 @@ public final class PingHandler {
 		return timer != null;
 	}
 
-	/** Discards all pending NACKs, so that a later ICMP error is not reported. */
+	/**
+	 * Discards all pending NACKs, so that an ICMP error that arrives after the stop does
+	 * not trigger a NACK.
+	 */
 	public void stop() {
 		this.pendingNacks.clear();
 	}

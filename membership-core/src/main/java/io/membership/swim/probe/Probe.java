@@ -29,11 +29,16 @@ import io.membership.swim.sync.AntiEntropyScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One probe of one member (SWIM §4.1). This node first pings the target. If the ACK is
- * late, it sends a {@linkplain ProbeRouting#probeRefusal refusal probe} to find out
- * whether the target's port is closed. If there is still no ACK, or the port is closed,
- * it asks other members to probe the target indirectly. The probe ends with an ACK over
- * any path, or with a timeout.
+ * One probe of one member (SWIM §4.1). A probe has up to three steps:
+ * <ol>
+ * <li>This node pings the target.</li>
+ * <li>If the ACK is late, this node sends a {@linkplain ProbeRouting#probeRefusal refusal
+ * probe}. This is a second PING, sent so that a refusal (ICMP port unreachable) from the
+ * target's host can be detected.</li>
+ * <li>If there is still no ACK, or the port is closed, this node asks other members to
+ * probe the target indirectly.</li>
+ * </ol>
+ * The probe ends with a direct or indirect ACK, or with a timeout.
  * <p>
  * The {@link Reason} determines the first step, and whether a missing ACK starts a
  * suspicion.
@@ -90,7 +95,8 @@ public final class Probe {
 	private @Nullable Duration timeLimit;
 
 	/**
-	 * The extra time that the target gets because TCP connections may have to be opened.
+	 * The extra time that the target has to answer if the PING travels over TCP and the
+	 * connections must be opened first.
 	 */
 	private final Duration connectionDelay;
 
@@ -140,7 +146,10 @@ public final class Probe {
 		this.stepTimer = clock.deadline();
 	}
 
-	/** Sets the SUSPECT or DEAD rumor that the PING carries for the target to refute. */
+	/**
+	 * Sets a rumor (gossiped state) that reports the target as suspect or dead. The PING
+	 * carries the rumor, so that the target can refute it.
+	 */
 	Probe withRumor(Rumor rumor) {
 		this.rumor = rumor;
 		return this;
@@ -153,8 +162,8 @@ public final class Probe {
 	}
 
 	/**
-	 * Sets the member that forwards a {@link Reason#ROLL_CALL} ping. For other reasons,
-	 * sets the preferred indirect prober.
+	 * Sets the preferred indirect prober. If the reason is {@link Reason#ROLL_CALL}, the
+	 * ping is sent only through this member.
 	 */
 	Probe via(@Nullable MemberUri member) {
 		this.via = member;
@@ -196,8 +205,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Sends a short PING if possible, and otherwise a full one. In the short form, a
-	 * member list digest replaces the states of the sender and the target.
+	 * Sends a short PING if possible, and otherwise a full one. A full PING carries the
+	 * states of the sender and the target. A short PING carries only a digest (hash) of
+	 * the member list instead.
 	 */
 	private SendResult sendShortPingIfPossible() {
 		return canUseShortPing() ? this.piggyback.send(this.target, shortPing(), !this.antiEntropy.isInSync())
@@ -210,9 +220,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Returns whether a short PING can be used. A member that is not alive may have
-	 * restarted with other capabilities. An ack timeout of zero leaves no time to retry
-	 * with a full PING.
+	 * Returns whether a short PING can be used. The target must be alive, because a
+	 * suspect or dead member may have restarted without support for short PINGs. The ack
+	 * timeout must not be zero, because there must be time to retry with a full PING.
 	 */
 	private boolean canUseShortPing() {
 		return startedWithStatus(MemberStatus.ALIVE) && this.table.self().isAlive()
@@ -226,8 +236,8 @@ public final class Probe {
 	}
 
 	/**
-	 * Handles the result of sending a PING, which is reported immediately or after name
-	 * resolution.
+	 * Handles the result of sending a PING. The result arrives immediately, or later if
+	 * the target's host name must be resolved first.
 	 */
 	public void onSendResult(SendResult sendResult) {
 		if (sendResult == SendResult.SENT) {
@@ -245,8 +255,9 @@ public final class Probe {
 	// Handling a missing ACK
 
 	/**
-	 * Waits for a direct ACK. With a timeout of zero, indirect probing starts
-	 * immediately, so that no ACK can beat a zero-delay timer.
+	 * Waits for a direct ACK. If the timeout is zero, indirect probing starts
+	 * immediately. A timer with zero delay would not guarantee that, because an ACK could
+	 * be processed before the timer fires.
 	 */
 	private void awaitAck(SendResult sendResult) {
 		Duration timeout = this.routing.timeout(this.target);
@@ -260,8 +271,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Handles a late ACK. The target's address is resolved again, because successful
-	 * indirect probes would otherwise hide that it has changed.
+	 * Handles a direct ACK that is overdue. The target's host name is resolved again,
+	 * because its address may have changed. Indirect probes would still succeed after
+	 * such a change, so this node would otherwise never notice it.
 	 */
 	private void onAckLate(Duration timeout, Duration remaining) {
 		this.resolver.recheckAddress(this.target);
@@ -278,10 +290,13 @@ public final class Probe {
 	}
 
 	/**
-	 * Sends two refusal probes. An exiting process closes its sockets one by one, so the
-	 * first may arrive too early. Indirect probing starts together with the second,
-	 * because the target's host may have exhausted its ICMP rate limit for this node's
-	 * host.
+	 * Checks twice whether the target's port is closed, after the TCP connection to the
+	 * target broke. An exiting process closes its sockets one by one, so its UDP port may
+	 * still be open at the first check.
+	 * <p>
+	 * Indirect probing starts together with the second check. The target's host may have
+	 * exhausted its ICMP rate limit for this node, but can still send errors to members
+	 * on other hosts.
 	 */
 	private void probeRefusalTwice() {
 		if (!probeRefusal(Duration.ZERO)) {
@@ -315,9 +330,12 @@ public final class Probe {
 	}
 
 	/**
-	 * Starts indirect probing. Unless the target's port was found closed, the target also
-	 * gets a full PING if it has not had one. It may have been replaced by a Tarantool
-	 * node, which ignores short PINGs, and the refusal probe may have been blocked.
+	 * Starts indirect probing. The target also gets a full PING now, unless it has
+	 * already had one or its port was found closed.
+	 * <p>
+	 * The full PING covers the case in which a Tarantool node has taken over the target's
+	 * address, because Tarantool ignores short PINGs. The refusal probe is a full PING
+	 * too, but it uses another source port, which a firewall may have blocked.
 	 */
 	private void startIndirectProbe() {
 		if (isCompleted() || !isDirect()) {
@@ -353,9 +371,10 @@ public final class Probe {
 	}
 
 	/**
-	 * Handles a NACK from an indirect prober. If this node was paused since it sent the
-	 * request, the NACK is stale and the target's ACK may be next in the receive queue.
-	 * The decision is then left to the probe's timeout.
+	 * Handles a NACK from an indirect prober. If this process was paused after it asked
+	 * the prober, the NACK may be outdated, and the target's ACK may be waiting in the
+	 * receive buffer. Such a NACK is recorded, but does not start a suspicion before the
+	 * probe times out.
 	 */
 	void onNack(MemberUri prober, boolean wasRefused) {
 		this.indirect.recordNack(prober, wasRefused);
@@ -366,8 +385,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Returns whether TCP connections to the target may still be opening. Indirect
-	 * probers send their NACK before a distant member can answer over new connections.
+	 * Returns whether TCP connections to the target may still be opening. A NACK is not
+	 * conclusive during that time, because indirect probers give up before a distant
+	 * target can answer over a new connection.
 	 */
 	private boolean mayBeConnecting() {
 		return !this.connectionDelay.isZero()
@@ -496,7 +516,8 @@ public final class Probe {
 
 	/**
 	 * Returns whether the target has joined or raised its incarnation since the probe
-	 * started. The target was then running, so a missing ACK is no longer evidence.
+	 * started. Either event shows that the target was running after the probe started, so
+	 * the missing ACK does not indicate a failure.
 	 */
 	boolean isSupersededBy(Rumor current) {
 		return !this.table.isTarantoolMode()
@@ -520,7 +541,8 @@ public final class Probe {
 		EXPEDITED(true),
 
 		/**
-		 * A DEAD rumor about the target is being verified, see {@code DeathVerifier}.
+		 * Gossip reports the target as dead, and this node verifies the report, see
+		 * {@code DeathVerifier}.
 		 */
 		VERIFY_DEATH(true),
 
@@ -533,7 +555,8 @@ public final class Probe {
 		LIFELINE_BROKEN(true),
 
 		/**
-		 * The target's host may report its port as closed, see
+		 * This node checks whether the target's port is closed, because the target shares
+		 * a host with a failed member or is already suspect. See
 		 * {@link HostFailureDetector}.
 		 */
 		SAME_HOST(true),
@@ -554,7 +577,8 @@ public final class Probe {
 		ROLL_CALL(false),
 
 		/**
-		 * A minimal PING that validates the target's address.
+		 * A minimal PING that checks whether the target's address is genuine, before this
+		 * node sends more data to it.
 		 */
 		VALIDATION(false);
 

@@ -30,14 +30,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how a probe reaches a member: computes the timeouts, sends refusal probes and
- * selects the indirect probers. A refusal probe repeats a PING from a connected socket,
- * so that an ICMP port unreachable (a refusal) becomes visible.
+ * selects the indirect probers.
+ * <p>
+ * A <em>refusal</em> is an ICMP port unreachable error. Only a connected UDP socket
+ * reports that error, so a <em>refusal probe</em> repeats a PING from a connected socket.
  */
 public final class ProbeRouting {
 
 	/**
-	 * The minimum adaptive timeout, so that a short pause on either side causes no extra
-	 * packets.
+	 * The lower bound of the timeout that is derived from round-trip times. It keeps a
+	 * short pause of this node or the target from triggering indirect probes.
 	 */
 	private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
 
@@ -49,7 +51,9 @@ public final class ProbeRouting {
 	private static final Duration MIN_INDIRECT_PROBE_DELAY = Duration.ofMillis(5);
 
 	/**
-	 * Two round trips for each of the two TCP connections, and one for the ping itself.
+	 * The number of round trips that a ping needs over new TCP connections. One
+	 * connection is opened in each direction, and each takes two round trips. The ping
+	 * itself takes the fifth.
 	 */
 	private static final int ROUND_TRIPS_TO_CONNECT = 5;
 
@@ -125,12 +129,16 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns how long to wait for the answer to a final ping. The timeout covers twice
-	 * the member's round-trip time. It also covers twice this node's slowest recent round
-	 * trips, because most members of a large cluster have never been measured. A single
-	 * slow sample is ignored: it is usually the first answer of a new process.
-	 * @param shortTimeout whether a short timeout is enough. This is ignored while
-	 * members are reached by TCP, because the ping may try UDP first
+	 * Returns how long to wait for the answer to the last ping before a member is
+	 * declared dead. The timeout is at least twice the member's round-trip time.
+	 * <p>
+	 * In a large cluster, this node has never measured most members. The timeout is
+	 * therefore also at least twice the second-slowest recent round trip to any member.
+	 * The slowest one is ignored, because it is usually the first answer of a process
+	 * that has just started.
+	 * @param shortTimeout whether the timeout may be shorter than the ack timeout. This
+	 * is ignored while this node reaches members by TCP, because the ping may lose time
+	 * by trying UDP first
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean shortTimeout) {
 		Duration minimum = (shortTimeout && this.transport.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
@@ -154,9 +162,9 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns the time that a probe may spend on opening TCP connections. The member's
-	 * own round-trip time limits it, so that distant members do not slow down failure
-	 * detection for nearby ones.
+	 * Returns the time that a probe may spend on opening TCP connections. The time is
+	 * capped at a few round trips to this particular member, so that distant members do
+	 * not slow down failure detection for nearby ones.
 	 */
 	Duration connectionDelay(MemberUri member) {
 		Duration delay = this.transport.connectionDelay(member);
@@ -165,8 +173,9 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns the extra time that a refusal probe adds to the timeout. It is limited so
-	 * that enough of the period remains for indirect probing.
+	 * Returns how much longer to wait for a direct ACK after a refusal probe was sent.
+	 * The extra time is limited, so that enough of the protocol period remains for
+	 * indirect probing.
 	 */
 	public static Duration refusalProbeExtension(Duration timeout, Duration period) {
 		return Durations.longer(Durations.shorter(period.minus(timeout), timeout), Duration.ZERO).dividedBy(2);
@@ -195,18 +204,19 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns whether the target refused so recently that another refusal probe is not
-	 * needed.
+	 * Returns whether this node found the target's port closed so recently that it need
+	 * not check again.
 	 */
 	boolean wasRecentlyRefused(MemberUri target) {
 		return this.refusals.isRecent(target);
 	}
 
 	/**
-	 * Returns whether refusal probes apply to a member. They apply to dead members too.
-	 * After a process behind NAT is replaced, packets from this node's main port may
-	 * still be routed to the old process, while packets from a new port reach the new
-	 * one.
+	 * Returns whether refusal probes may be sent to a member. They are also sent to dead
+	 * members, because each refusal probe uses a new source port. This helps when a
+	 * process behind NAT has been replaced: the NAT may still route packets from this
+	 * node's main port to the old process, while packets from a new port reach the new
+	 * process.
 	 */
 	boolean canProbeRefusal(MemberUri member) {
 		Rumor known = this.table.get(member);
@@ -229,18 +239,21 @@ public final class ProbeRouting {
 	 * Returns a supplier of indirect probers, which returns {@code null} when none is
 	 * left. The order is:
 	 * <ol>
-	 * <li>a member on a third host, if a crash needs a witness</li>
-	 * <li>the given watcher, or the member that last relayed an ACK</li>
+	 * <li>if {@code needsWitness} is set, a member that runs neither on this node's host
+	 * nor on the target's host</li>
+	 * <li>the given watcher, or otherwise the member that last relayed an ACK</li>
 	 * <li>a member that supports NACKs</li>
 	 * <li>random members (SWIM §4.1)</li>
-	 * <li>members on the target's host, which may have failed with it</li>
+	 * <li>members on the target's host, which may have failed with the target</li>
 	 * </ol>
-	 * The last rule applies only in a small cluster. In a large one, a paused host may
-	 * run hundreds of members, and probers on other hosts would confirm a suspicion of
-	 * each.
-	 * @param watcher a member that had a lifeline to the target, or {@code null}
-	 * @param needsWitness whether a crash is likely, so that one indirect prober should
-	 * run on a third host
+	 * <p>
+	 * Members on the target's host are put last only in a small cluster. In a large
+	 * cluster, one paused host may run hundreds of members. Probers on other hosts would
+	 * confirm the suspicion of every one of them.
+	 * @param watcher a member that had a lifeline (idle TCP connection for crash
+	 * detection) to the target, or {@code null}
+	 * @param needsWitness whether a crash is likely, so that it should be confirmed from
+	 * an independent host
 	 */
 	Supplier<@Nullable MemberUri> indirectProbers(MemberUri target, @Nullable MemberUri watcher, boolean needsWitness) {
 		MemberUri preferred = (watcher != null) ? watcher : lastRelay(target);
@@ -268,8 +281,9 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Picks a random indirect prober on a third host, unless the first one already runs
-	 * on such a host.
+	 * Picks a random indirect prober that runs neither on this node's host nor on the
+	 * target's host. Returns {@code null} if {@code firstProber} already meets that
+	 * condition, or if no member does.
 	 */
 	private @Nullable MemberUri independentWitness(MemberUri target, @Nullable MemberUri firstProber) {
 		Predicate<Rumor> isIndependent = (member) -> member.isAlive()
@@ -282,9 +296,10 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns the member that last relayed an ACK from the target, or otherwise from any
-	 * member that this node cannot reach directly. If only a few members connect two
-	 * parts of a cluster, random selection would rarely find one.
+	 * Returns the member that last relayed an ACK from the target. If there is none,
+	 * returns a member that relayed an ACK from some other member. A known relay is
+	 * valuable when only a few members connect two parts of a cluster, because random
+	 * selection would rarely find one of them.
 	 */
 	private @Nullable MemberUri lastRelay(MemberUri target) {
 		List<MemberUri> unreached = this.table.membersWithFlags((flags) -> flags.via() != null);

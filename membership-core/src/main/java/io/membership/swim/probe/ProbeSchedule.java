@@ -20,19 +20,20 @@ import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the member to probe in each protocol period. Each round is a new random order
- * of all members that have not left (SWIM §4.3, {@code _protocol_round_list} in
- * Tarantool). It includes this node, and also dead members, because probing them detects
- * a healed network partition.
+ * Selects the member to probe in each protocol period. Each round visits all members that
+ * have not left, in a new random order (SWIM §4.3, {@code _protocol_round_list} in
+ * Tarantool). A round includes this node. It also includes dead members, because probing
+ * them detects a healed network partition.
  * <p>
- * With a random order, some members get many probes in a period and others get none. With
- * any extension enabled, the round therefore only decides whether a live or a dead member
- * is probed. The {@code MemberRing} then assigns each live member exactly one prober per
- * period. This requires clocks that differ by less than a period. Otherwise the
- * assignment is effectively random again.
+ * If all nodes choose randomly, some members get several probes in a period and others
+ * get none. With any protocol extension enabled, the round therefore only decides whether
+ * a live or a dead member is probed next. A live target is then taken from the {@code
+ * MemberRing}, which gives each live member exactly one prober per period. This works
+ * only if the members' clocks differ by less than a period. With larger differences, the
+ * targets are effectively random again.
  * <p>
- * If dead members are reaped, at most every fifth probe goes to a dead member, so that a
- * large number of them does not delay failure detection.
+ * If the reaping of dead members is enabled, no more than one probe in five goes to a
+ * dead member. Many dead members therefore do not delay failure detection.
  */
 public final class ProbeSchedule {
 
@@ -40,8 +41,8 @@ public final class ProbeSchedule {
 	private static final int PROBES_PER_DEAD = 5;
 
 	/**
-	 * The number of periods after which the backoff for probing a dead member stops
-	 * growing.
+	 * A dead member may be probed less often the longer it has been dead. After this many
+	 * protocol periods, the frequency stops decreasing.
 	 */
 	private static final int MAX_BACKOFF_PERIODS = 120;
 
@@ -114,8 +115,9 @@ public final class ProbeSchedule {
 	}
 
 	/**
-	 * Starts a round. Dead members are included only when all postponed ones have been
-	 * probed, so one pass over the dead members can span many rounds.
+	 * Starts a round. The round includes dead members only if no postponed probes of dead
+	 * members remain. Because of their rate limit, probing every dead member once can
+	 * take many rounds.
 	 */
 	private void startRound() {
 		boolean withDead = this.postponed.isEmpty();
@@ -173,11 +175,16 @@ public final class ProbeSchedule {
 	}
 
 	/**
-	 * Randomly decides whether to skip a dead member in this round. This applies to a
-	 * member that never answered, because it may never have existed, and to a member
-	 * whose probes would {@linkplain #wastesRefusals waste refusals}. The longer it has
-	 * been dead, the less often it is probed, down to one round in sixty. Probing never
-	 * stops, because the member may be the only remaining link to the cluster.
+	 * Randomly decides whether to skip a dead member in this round. Only two kinds of
+	 * member are skipped:
+	 * <ul>
+	 * <li>a member that has never answered, because it may never have existed</li>
+	 * <li>a member whose probes would {@linkplain #wastesRefusals use up the ICMP rate
+	 * limit of its host}</li>
+	 * </ul>
+	 * The longer the member has been dead, the less often it is probed, down to one round
+	 * in sixty. Probing never stops, because the member may be this node's only way back
+	 * into the cluster.
 	 */
 	private boolean shouldSkip(MemberUri dead) {
 		Long since = this.table.departed().departedAtNanos(dead);
@@ -188,10 +195,10 @@ public final class ProbeSchedule {
 	}
 
 	/**
-	 * Returns whether a dead member's port was found closed on another host that still
-	 * runs members. Each probe of that port uses up one of the host's rate-limited
-	 * refusals (ICMP port unreachable), which could delay the detection of the next crash
-	 * there.
+	 * Returns whether probing a dead member would waste ICMP errors. That is the case if
+	 * the member's port was found closed, and its host is a remote host that still runs
+	 * other members. Hosts rate-limit ICMP port unreachable errors. Each error spent on
+	 * the dead member could therefore delay the detection of the next crash on that host.
 	 */
 	private boolean wastesRefusals(MemberUri dead) {
 		Evidence evidence = this.table.flags(dead).evidence();

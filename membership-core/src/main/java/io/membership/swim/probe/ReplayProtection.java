@@ -26,22 +26,27 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects published events against replay, by checking that a message was sent recently
- * and during the lifetime of this process. Rumors need no such check, because a later
- * incarnation supersedes an old rumor.
+ * Protects published application events against replay attacks. It checks that a message
+ * is <em>fresh</em>: sent recently, and after this process started. Gossiped member
+ * states need no such check, because a replayed state loses to the member's newer
+ * incarnation.
  * <p>
- * A message is fresh if its sender sent it after answering a request from this process.
- * Authenticated packets carry sequence numbers, which establish that order. OSCORE
- * recovers its replay window in the same way (RFC 8613 §B.1.2).
+ * When a member answers a request from this process, the answer is known to be fresh.
+ * Authenticated packets carry sequence numbers, so every later packet from that member is
+ * known to be fresh too. OSCORE recovers its replay window in the same way (RFC 8613
+ * §B.1.2).
  * <p>
- * The ACK of any probe serves as the answer. If there has been none, this node sends a
- * challenge: a PING with a token that members of all versions echo. An unanswered
- * challenge starts no suspicion, and its answer may take longer than the ack timeout.
+ * The ACK of any probe can serve as that answer. If there is no recent ACK, this node
+ * sends a <em>challenge</em>: a PING with a token, which members of every release echo in
+ * their ACK. An unanswered challenge starts no suspicion, and the answer is accepted even
+ * after the ack timeout.
  */
 public final class ReplayProtection {
 
 	/**
-	 * The PING data keys of a challenge's token: this process's boot id and its uptime.
+	 * The key of the boot id in the PING of a challenge. The boot id is a random number
+	 * that identifies this process. Together with the uptime, it forms the token that the
+	 * member must echo.
 	 */
 	private static final String BOOT_ID_KEY = "b";
 
@@ -51,8 +56,8 @@ public final class ReplayProtection {
 	private static final long PROOF_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	/**
-	 * The number of protocol periods for which a member can be paused before it is
-	 * declared dead.
+	 * The longest pause of a member, in protocol periods, that may pass without the
+	 * member being declared dead.
 	 */
 	private static final int UNDETECTED_PAUSE_PERIODS = 10;
 
@@ -102,10 +107,14 @@ public final class ReplayProtection {
 	}
 
 	/**
-	 * Challenges the source of a PING that is not proven fresh. The PING may describe an
-	 * earlier process of the source, and the answer corrects that. The early challenge
-	 * also lets this node accept a joining member's first event, even if the member stops
-	 * right after publishing it.
+	 * Challenges the member that started a probe, unless its PING is known to be fresh.
+	 * This has two purposes:
+	 * <ul>
+	 * <li>A replayed PING may announce the capabilities from before the member restarted.
+	 * The answer to the challenge provides the current capabilities.</li>
+	 * <li>A joining member is verified before it publishes its first event. This node can
+	 * then accept the event even if the member stops right after publishing it.</li>
+	 * </ul>
 	 */
 	public void challengeUnprovenSource(ProbeData ping) {
 		MemberUri source = ping.source();
@@ -182,10 +191,11 @@ public final class ReplayProtection {
 	}
 
 	/**
-	 * Checks the freshness of an event in the message that is being received, and
-	 * challenges the sender if proof is missing.
+	 * Checks whether a published event in the current message is fresh. Challenges the
+	 * sender if freshness cannot be proven yet.
 	 * @param ageNanos the age of the event according to the sender
-	 * @param marginNanos how much older the event could be without predating this process
+	 * @param marginNanos the tolerated error in that age. If the event were older by more
+	 * than this margin, it would have been published before this process started
 	 */
 	public Verdict check(MemberUri sender, long ageNanos, long marginNanos) {
 		boolean proven = this.transport.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
@@ -197,10 +207,13 @@ public final class ReplayProtection {
 	}
 
 	/**
-	 * Checks whether the sender may have understated the event's age. The clocks of a
-	 * suspended virtual machine stop, so after resuming it reports old events as new.
-	 * This node sees two signs of that: the member was absent, and its clock is behind.
-	 * Either sign alone is harmless, so the shorter of the two durations is used.
+	 * Checks whether an event may be older than its sender claims. The clocks of a
+	 * suspended virtual machine stop, so after resuming, the sender reports old events as
+	 * new.
+	 * <p>
+	 * A suspension leaves two signs: the sender was dead or unknown for some time, and
+	 * its clock is now behind. Either sign alone is harmless. The event is therefore
+	 * stale only if both the absence and the clock lag exceed the margin.
 	 */
 	private Verdict checkAge(MemberUri sender, long ageNanos, long marginNanos) {
 		long now = this.scheduler.nanoTime();
@@ -238,10 +251,10 @@ public final class ReplayProtection {
 	/**
 	 * A challenge sent to a member.
 	 *
-	 * @param nanos the time of the answer, or the time of sending while there is no
-	 * answer
-	 * @param clockLagNanos the minimum lag of the member's clock, or {@code null} while
-	 * there is no answer
+	 * @param nanos when the answer arrived, or when the challenge was sent if it is still
+	 * unanswered
+	 * @param clockLagNanos a lower bound of how far the member's clock is behind this
+	 * node's clock, or {@code null} if the challenge is still unanswered
 	 * @param isRetry whether the previous challenge was unanswered
 	 */
 	private record Challenge(long nanos, @Nullable Long clockLagNanos, boolean isRetry) {

@@ -10,14 +10,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Evaluates the probes that a node sends to its own advertised address. A failed
  * self-probe does not mean that the node is down. It only shows that the address does not
- * lead back to the node, for example behind NAT without hairpinning (RFC 4787 §6). The
- * node logs one warning for each advertised address. With extensions off it also suspects
- * itself, as Tarantool does.
+ * lead back to the node, for example behind NAT without hairpinning (RFC 4787 §6).
+ * <p>
+ * The node logs one warning for each advertised address. If all protocol extensions are
+ * off, the node also suspects itself, as Tarantool does.
  */
 public final class SelfReachabilityCheck {
 
 	/**
-	 * The number of consecutive failures at which packet loss is an unlikely explanation.
+	 * The number of consecutive failed self-probes after which the warning is logged.
+	 * Fewer failures could be ordinary packet loss.
 	 */
 	static final int FAILURES_BEFORE_WARNING = 3;
 

@@ -8,8 +8,8 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps member URIs to network addresses, and discovers seeds. The protocol reports which
- * members respond, so that the resolver can refresh outdated addresses.
+ * Maps member URIs to network addresses, and discovers seed nodes. The protocol reports
+ * which members respond, so that the resolver can refresh outdated addresses.
  */
 public interface AddressResolver {
 
@@ -36,16 +36,16 @@ public interface AddressResolver {
 
 	/**
 	 * Reports that a member's address may have changed, because the member does not
-	 * respond or a different member responds in its place. This has no effect on members
-	 * without a host name.
+	 * respond or a different member responds in its place. This has no effect if the
+	 * member's URI contains an IP address rather than a host name.
 	 * @param member the member
 	 */
 	default void recheckAddress(MemberUri member) {
 	}
 
 	/**
-	 * Reports that the message being processed is a member's response to the last message
-	 * sent to it. This confirms the address that was used.
+	 * Confirms that a member's current address is correct. Call this while processing the
+	 * member's response to the last message that was sent to it.
 	 * @param member the member
 	 */
 	default void confirmAddress(MemberUri member) {
@@ -86,9 +86,10 @@ public interface AddressResolver {
 	}
 
 	/**
-	 * Returns whether the host name of a seed has never been resolved.
-	 * @param missingSeeds the configured seeds that have not responded
-	 * @return whether a DNS record may still be missing
+	 * Returns whether any of the given seed nodes has a host name that has never been
+	 * resolved.
+	 * @param missingSeeds the configured seed nodes that have not responded
+	 * @return {@code true} if a seed node's DNS record may not exist yet
 	 */
 	default boolean hasUnresolvedSeed(Collection<MemberUri> missingSeeds) {
 		return false;

@@ -14,10 +14,10 @@ import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Negotiates which protocol extensions this node and its peers support. A member
- * announces its capabilities in rumors about itself. An announcement is only a hint,
- * because another process may have taken over the URI. A direct PING or ACK confirms or
- * clears the hint.
+ * Negotiates which protocol extensions (<em>capabilities</em>) this node and its peers
+ * support. A member announces its capabilities when it gossips its own state. A gossiped
+ * announcement is only a hint, because another process may since have taken over the
+ * member's URI. A direct PING or ACK from the member confirms or corrects the hint.
  */
 public final class Capabilities {
 
@@ -50,8 +50,8 @@ public final class Capabilities {
 	}
 
 	/**
-	 * Returns the random number that distinguishes this process from other processes with
-	 * the same URI.
+	 * Returns the boot id: a random number that distinguishes this process from other
+	 * processes with the same URI.
 	 */
 	public long bootId() {
 		return this.bootId;
@@ -69,9 +69,10 @@ public final class Capabilities {
 	}
 
 	/**
-	 * Returns whether this node has enabled a capability. Digests are disabled while the
-	 * member list is restricted or full, because such a list never equals the list of
-	 * another member.
+	 * Returns whether this node has enabled a capability. Comparing member list digests
+	 * (hashes) is disabled while an allow list is set or the member list is full. This
+	 * node's list is then incomplete, so its digest would never match another member's
+	 * digest.
 	 */
 	public boolean has(Capability capability) {
 		return capability.isAllowedBy(this.options.get()) && switch (capability) {
@@ -104,13 +105,18 @@ public final class Capabilities {
 		return has(Capability.VIEW_DIGEST) ? this.table.digest() : null;
 	}
 
-	/** Returns whether this node's SUSPECT rumors name the suspecting members. */
+	/**
+	 * Returns whether this node names the suspecting members when it gossips a suspicion.
+	 */
 	public boolean reportsSuspectingMembers() {
 		MembershipOptions current = this.options.get();
 		return current.uses(MembershipExtension.DYNAMIC_SUSPICION) || current.uses(MembershipExtension.REFUSAL_PROBE);
 	}
 
-	/** Returns the extension fields that this node adds to rumors about itself. */
+	/**
+	 * Returns the extension fields, such as capabilities and boot id, that this node adds
+	 * when it gossips its own state.
+	 */
 	public RumorSupplement ownSupplement() {
 		if (this.table.isTarantoolMode()) {
 			return RumorSupplement.NONE;
@@ -125,7 +131,8 @@ public final class Capabilities {
 	}
 
 	/**
-	 * Removes the extension fields from a rumor if this node runs in Tarantool mode.
+	 * Removes the extension fields from a rumor (gossiped member state) if all of this
+	 * node's protocol extensions are off.
 	 */
 	public Rumor stripUnsupportedFields(Rumor rumor) {
 		return this.table.isTarantoolMode() ? rumor.with(RumorSupplement.NONE) : rumor;
@@ -145,12 +152,19 @@ public final class Capabilities {
 
 	/**
 	 * Returns whether the current incarnation of a member is known to be a Java member
-	 * with extensions.
+	 * with protocol extensions.
 	 * <p>
-	 * Announced capabilities do not prove this, because members keep relaying them after
-	 * a Tarantool node has taken over the URI. A boot id is proof if it arrived with the
-	 * current incarnation. For a member without a boot id, the last direct exchange
-	 * decides. A node that does not use boot ids has to rely on the announcement.
+	 * Gossiped capabilities do not prove this, because members keep relaying them after a
+	 * Tarantool node has taken over the URI. The result therefore depends on what is
+	 * known:
+	 * <ul>
+	 * <li>If the member has a boot id, that boot id must have arrived with the current
+	 * incarnation.</li>
+	 * <li>If the member has no boot id, its last direct PING or ACK must have announced
+	 * capabilities.</li>
+	 * <li>If this node does not use boot ids, it has to rely on the gossiped
+	 * capabilities.</li>
+	 * </ul>
 	 */
 	public boolean hasExtensions(MemberUri member) {
 		if (this.table.isSelf(member)) {
@@ -176,24 +190,25 @@ public final class Capabilities {
 	}
 
 	/**
-	 * Adds this node's capabilities, digest and cluster tag to the data of an outgoing
-	 * PING.
+	 * Adds this node's <em>introduction</em> to the data of an outgoing PING. An
+	 * introduction contains the capabilities, the member list digest, and a tag that
+	 * identifies the cluster.
 	 */
 	public ProbeData withIntroduction(ProbeData ping) {
 		return sendsClusterTag() ? addIntroduction(ProbeData.SOURCE_ANNOUNCEMENT, ping) : ping;
 	}
 
 	/**
-	 * Returns whether this node sends its cluster tag. A node with a cluster name always
-	 * does, even if it has no capabilities.
+	 * Returns whether this node's PINGs carry the tag that identifies its cluster. If a
+	 * cluster name is configured, they always do, even if this node has no capabilities.
 	 */
 	public boolean sendsClusterTag() {
 		return ownCapabilities() != 0 || this.transport.cluster() != 0;
 	}
 
 	/**
-	 * Returns the data of the ACK for a PING. This node adds its own introduction only if
-	 * the PING contained an introduction.
+	 * Returns the data of the ACK for a PING. The ACK announces this node's capabilities
+	 * only if the PING announced the capabilities of its source.
 	 */
 	public ProbeData ackDataFor(ProbeData ping) {
 		ProbeData ack = ping.withAnsweredAt(this.scheduler.nowMicros());
@@ -218,8 +233,8 @@ public final class Capabilities {
 
 	/**
 	 * Records the capabilities of the member that answered a probe of this node. If the
-	 * PING contained an introduction and the ACK adds none, the member has no
-	 * capabilities.
+	 * PING announced this node's capabilities and the ACK announces none in return, the
+	 * member has no capabilities.
 	 * @return the digest of the target's member list, or {@code null} if the ACK has none
 	 */
 	@Nullable public Long recordTarget(ProbeData ack) {
@@ -237,10 +252,12 @@ public final class Capabilities {
 	}
 
 	/**
-	 * Returns the capabilities that are already stored for a member. To save memory, a
-	 * direct exchange that only confirms an announcement is not stored. The exception is
-	 * a member without a boot id, for which {@link #hasExtensions} needs the result of
-	 * the exchange.
+	 * Returns the stored capabilities with which a member's direct PING or ACK is
+	 * compared. The directly reported capabilities are stored only if they differ, which
+	 * saves memory.
+	 * <p>
+	 * Gossiped capabilities normally count as stored. For a member without a boot id they
+	 * do not, because {@link #hasExtensions} then needs the directly reported value.
 	 */
 	private int recordedCapabilities(MemberUri member) {
 		Rumor known = this.table.get(member);

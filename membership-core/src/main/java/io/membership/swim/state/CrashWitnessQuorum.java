@@ -8,12 +8,13 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 
 /**
- * Decides whether the members that failed to reach a target are independent witnesses of
- * a closed port.
+ * Decides whether enough independent members (<em>witnesses</em>) have failed to reach a
+ * target to conclude that its port is closed.
  * <p>
- * A refusal is an ICMP "port unreachable". Java cannot see which host sent it, so a
- * firewall that rejects packets looks like the target's host. Members of one host share
- * their firewall and their routes, and therefore count as one witness.
+ * The main evidence is a <em>refusal</em>, which is an ICMP port unreachable error. Java
+ * cannot see which host sent the error, so a firewall that rejects packets looks like a
+ * closed port. Members on one host share their firewall and their routes, and therefore
+ * count as one witness.
  */
 public final class CrashWitnessQuorum {
 
@@ -30,10 +31,13 @@ public final class CrashWitnessQuorum {
 	}
 
 	/**
-	 * Returns whether at least two known members failed to reach the target, at least one
-	 * of them received a refusal, and they run on different hosts. Witnesses on a single
-	 * host suffice in two cases: they share the target's host, so no network lies in
-	 * between; or the cluster has no third host.
+	 * Returns whether the target's port can be considered closed. At least two known
+	 * members must have failed to reach the target, and at least one of them must have
+	 * received a refusal.
+	 * <p>
+	 * The witnesses must also run on different hosts, with two exceptions. Witnesses on
+	 * the target's own host are enough, because no firewall lies in between. Witnesses on
+	 * any single host are enough if the cluster has no third host to ask.
 	 * @param suspectingMembers the members that got no response
 	 * @param refused the members that received a refusal
 	 */
@@ -63,9 +67,12 @@ public final class CrashWitnessQuorum {
 	}
 
 	/**
-	 * Returns whether a member can report on the target, and runs neither on the
-	 * witness's host nor on the target's. A suspect counts, because a witness with a
-	 * faulty network suspects all other hosts.
+	 * Returns whether a member could serve as another independent witness. It must
+	 * support NACKs, and run neither on the given witness's host nor on the target's
+	 * host.
+	 * <p>
+	 * Suspect members qualify too. Otherwise a witness with a faulty network, which
+	 * suspects all other hosts, would conclude that there is no third host to ask.
 	 */
 	public boolean isOnThirdHost(Rumor member, MemberUri witness, MemberUri target) {
 		return !member.isGone() && !this.resolver.isSameHost(member.uri(), witness)
@@ -74,8 +81,8 @@ public final class CrashWitnessQuorum {
 	}
 
 	/**
-	 * Returns two of the witnesses, from different hosts if possible. A DEAD rumor names
-	 * only two, so that many such rumors fit into one packet.
+	 * Returns two of the witnesses, from different hosts if possible. A death report
+	 * names only two witnesses, so that many reports fit into one packet.
 	 */
 	public List<MemberUri> pairOf(List<MemberUri> witnesses) {
 		MemberUri first = witnesses.get(0);

@@ -17,20 +17,21 @@ import org.jspecify.annotations.Nullable;
  * departure. After a member is reaped, this class keeps its tombstone.
  * <p>
  * A member that had already departed when this node learned of it is reaped sooner.
- * Otherwise each new node would keep the member for the full time and pass it on to the
- * next new node. A cluster with daily joins would then never reap any member.
+ * Otherwise each new node would keep the member for the full retention time, and pass it
+ * on to the next new node. A cluster with daily joins would then never reap any member.
  * <p>
- * A tombstone rejects rumors that are not newer than the tombstone, so that outdated
- * gossip cannot revive the member. Each rejected rumor renews the tombstone, because
- * nodes without the forgetting extension gossip about departed members indefinitely.
+ * A tombstone rejects rumors (gossiped member states) that are not newer than the
+ * tombstone, so that outdated gossip cannot revive the member. Each rejected rumor
+ * extends the tombstone's lifetime. This is needed because nodes that never reap, such as
+ * Tarantool nodes, gossip about departed members indefinitely.
  */
 public final class DepartedMembers {
 
 	static final int MAX_TOMBSTONES = 10_000;
 
 	/**
-	 * Divides the retention time of a member that had already departed when this node
-	 * learned of it.
+	 * The factor by which the retention time is shorter for a member that had already
+	 * departed when this node learned of it.
 	 */
 	private static final int SECONDHAND_RETENTION_DIVISOR = 8;
 
@@ -39,8 +40,8 @@ public final class DepartedMembers {
 	private final LongSupplier nanoTime;
 
 	/**
-	 * The members that departed while this node knew them. All maps are ordered oldest
-	 * first.
+	 * The members whose departure this node observed. This map and the other maps in this
+	 * class are ordered oldest first.
 	 */
 	private final Map<MemberUri, DepartureRecord> observed = new LinkedHashMap<>();
 
@@ -49,7 +50,10 @@ public final class DepartedMembers {
 
 	private final Map<MemberUri, DepartureRecord> tombstones = new BoundedMap<>(MAX_TOMBSTONES);
 
-	/** The last absence of each of the members that joined or returned most recently. */
+	/**
+	 * For each member that recently joined or returned, the preceding period in which it
+	 * was unknown or departed.
+	 */
 	private final Map<MemberUri, Absence> absences = new BoundedMap<>(MAX_ABSENCES);
 
 	DepartedMembers(LongSupplier nanoTime) {
@@ -207,12 +211,13 @@ public final class DepartedMembers {
 	/**
 	 * The record of a departed member.
 	 *
-	 * @param last the last status and incarnation, without the payload, which would
-	 * escape the table's memory limit
-	 * @param nanos the time from which the retention counts
-	 * @param restarted whether the retention was restarted, so that the actual departure
-	 * was earlier
-	 * @param hadExtensions whether this is the tombstone of a Java member with extensions
+	 * @param last the last status and incarnation. The payload is omitted, because the
+	 * member table's memory limit would not account for it here
+	 * @param nanos the start of the retention time
+	 * @param restarted whether the retention time was restarted, in which case the member
+	 * departed before {@code nanos}
+	 * @param hadExtensions whether this is the tombstone of a Java member with protocol
+	 * extensions
 	 */
 	public record DepartureRecord(Rumor last, long nanos, boolean restarted, boolean hadExtensions) {
 	}

@@ -18,15 +18,16 @@ public interface EventSink {
 	/**
 	 * Reports that a message from a member of another cluster was dropped.
 	 * @param peer the sender, or {@code null} if unknown
-	 * @param cluster the tag of the sender's cluster name, 0 for the default name
+	 * @param cluster the number that identifies the sender's cluster name, or 0 for the
+	 * default name
 	 */
 	void onForeignCluster(@Nullable MemberUri peer, long cluster);
 
 	/**
-	 * Returns a canonical instance of a rumor that the member table is about to store, so
-	 * that many nodes in one process can share memory.
-	 * @param known the rumor to store
-	 * @return the same rumor or an equal one
+	 * Returns a canonical instance of a member state that the member table is about to
+	 * store. Many nodes in one process, as in a simulation, can then share one instance.
+	 * @param known the state to store
+	 * @return the same state or an equal one
 	 */
 	default Rumor intern(Rumor known) {
 		return known;
@@ -51,7 +52,7 @@ public interface EventSink {
 	void notifyChange(Supplier<MembershipEvent> event);
 
 	/**
-	 * Delivers an event that another member published to the listeners.
+	 * Delivers an application event from another member to this node's listeners.
 	 * @param event the event
 	 */
 	default void deliver(PublishedEvent event) {

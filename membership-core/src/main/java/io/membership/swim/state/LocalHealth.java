@@ -10,9 +10,10 @@ import io.membership.message.Rumor;
 
 /**
  * Maintains the local health multiplier (Lifeguard §IV.A). A node that misses responses
- * from many members is probably slow itself. It then probes, contacts seeds and runs
- * anti-entropy less often, and uses longer timeouts. The multiplier is always 1 if the
- * extension is disabled.
+ * from many members is probably slow itself. Such a node raises its score, where 0 means
+ * healthy. With a higher score it uses longer timeouts, and it probes, contacts seed
+ * nodes and runs anti-entropy less often. The multiplier is always 1 if
+ * {@link MembershipExtension#LOCAL_HEALTH} is disabled.
  */
 public final class LocalHealth {
 
@@ -44,16 +45,22 @@ public final class LocalHealth {
 		this.lastReceivedNanos = this.scheduler.nanoTime();
 	}
 
-	/** Excludes a pause of this process from the time since the last received packet. */
+	/**
+	 * Moves the time of the last received packet forward by the length of a pause of this
+	 * process, so that the pause does not look like isolation.
+	 */
 	void onPause(Duration pause) {
 		this.lastReceivedNanos = Math.min(this.lastReceivedNanos + pause.toNanos(), this.scheduler.nanoTime());
 	}
 
 	/**
-	 * Returns whether this node may gossip a rumor. SUSPECT and DEAD rumors are withheld
-	 * while this node has received nothing for two protocol periods. An isolated node
-	 * declares one member after another dead, and each of them would have to refute that.
-	 * If the members really failed, a packet from a survivor soon ends the delay.
+	 * Returns whether this node may gossip a member state. The states SUSPECT and DEAD
+	 * are withheld if this node has received no packet for two protocol periods.
+	 * <p>
+	 * Such a node is probably isolated, and declares healthy members dead one after
+	 * another. If it gossiped those states, each of those members would have to refute
+	 * them. If the members really failed, the gossip resumes with the next packet from
+	 * any surviving member.
 	 */
 	public boolean mayGossip(Rumor rumor) {
 		boolean reportsFailure = rumor.status() == MemberStatus.SUSPECT || rumor.status() == MemberStatus.DEAD;

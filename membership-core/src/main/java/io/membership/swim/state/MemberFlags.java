@@ -7,10 +7,10 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds per-member state that only few members have at any time. The {@link MemberTable}
- * stores an instance only while a field is set, which saves memory in a large cluster.
- * The instance is removed together with its member, so other classes need no cleanup.
- * Modify it only through {@link MemberTable#updateFlags}.
+ * Holds per-member state that few members have at any one time. The {@link MemberTable}
+ * stores an instance only while at least one field is set, which saves memory in a large
+ * cluster. The instance is removed together with its member, so other classes need no
+ * cleanup. Modify an instance only through {@link MemberTable#updateFlags}.
  */
 public final class MemberFlags {
 
@@ -23,7 +23,10 @@ public final class MemberFlags {
 	/** Whether the payload is missing or belongs to an earlier incarnation. */
 	private boolean payloadOutdated;
 
-	/** Whether the boot id belongs to an earlier incarnation. */
+	/**
+	 * Whether the member's boot id (the random id of its process) was received with an
+	 * earlier incarnation, and may no longer be correct.
+	 */
 	private boolean bootIdOutdated;
 
 	/**
@@ -54,8 +57,8 @@ public final class MemberFlags {
 	private @Nullable MemberUri via;
 
 	/**
-	 * Since when the member's digest has differed from this node's digest, see {@code
-	 * DivergenceTracker}.
+	 * The time since which the member's list has differed from this node's member list,
+	 * see {@code DivergenceTracker}.
 	 */
 	private @Nullable Long divergedSinceNanos;
 

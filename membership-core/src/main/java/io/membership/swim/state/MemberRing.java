@@ -12,18 +12,18 @@ import io.membership.message.MemberListDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders members by the hash of their URI, so that all nodes with the same member list
- * agree on the order. The order is independent of hosts, so neighbors on the ring rarely
- * fail together.
+ * Arranges members in a ring, ordered by the hash of their URI. All nodes with the same
+ * member list therefore agree on the order. The order is independent of hosts, so
+ * neighbors on the ring rarely fail together.
  * <p>
- * The ring is a plain array of references, to save memory in a large cluster. New members
- * are sorted lazily, because many can join at once.
+ * The ring is a plain array, to save memory in a large cluster. New members are sorted
+ * only when the order is needed, because many can join at once.
  */
 public final class MemberRing {
 
 	/**
-	 * The whole array is sorted again if more than one in this many members is new.
-	 * Otherwise new members are inserted one by one.
+	 * The threshold for a full sort. If more than one eighth of the members are new, the
+	 * whole array is sorted. Otherwise the new members are inserted one by one.
 	 */
 	private static final int FULL_SORT_DIVISOR = 8;
 
@@ -31,8 +31,8 @@ public final class MemberRing {
 		.thenComparing(Position::member);
 
 	/**
-	 * Sorted up to the index {@link #sortedCount}, followed by new members in insertion
-	 * order.
+	 * The members. The first {@link #sortedCount} entries are sorted, and new members
+	 * follow in insertion order.
 	 */
 	private @Nullable MemberUri[] members = new MemberUri[8];
 
@@ -41,7 +41,8 @@ public final class MemberRing {
 	private int sortedCount;
 
 	/**
-	 * Caches the index of the last prober, which does not change in a stable cluster.
+	 * The cached index of the member last passed to {@link #targetOf}. That member is
+	 * normally this node, whose index does not change in a stable cluster.
 	 */
 	private int proberIndex;
 
@@ -97,10 +98,13 @@ public final class MemberRing {
 	}
 
 	/**
-	 * Returns the probe target of a member for a protocol period. All members use the
-	 * same distance on the ring, so each member has exactly one prober. The distance
-	 * varies pseudo-randomly between periods. Otherwise, neighbors with packet loss would
-	 * suspect the same member in consecutive periods.
+	 * Returns the member that a given member should probe in a protocol period. Within
+	 * one period, every member probes the member at the same distance ahead of it on the
+	 * ring. Each member therefore has exactly one prober.
+	 * <p>
+	 * The distance varies pseudo-randomly between periods. If it grew by one each period,
+	 * a group of neighbors with packet loss would probe and suspect the same member in
+	 * consecutive periods.
 	 * @param member the prober, which must be on the ring
 	 * @param period the number of the protocol period
 	 * @return the target, or the prober if there is no other member

@@ -11,9 +11,12 @@ import io.membership.support.UriIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the members of a {@link MemberTable} in dense parallel arrays. Each member takes
- * about 34 bytes, plus 4 bytes once any member has measurements. This excludes the
- * member's rumor, which the tables of one process can share.
+ * Stores the members of a {@link MemberTable} in dense parallel arrays. A member's index
+ * in the arrays is its <em>slot</em>.
+ * <p>
+ * Each member takes about 34 bytes, plus 4 bytes once any member has measurements. These
+ * figures exclude the {@link Rumor} that holds the member's state, because several nodes
+ * in one process can share that object.
  */
 public final class MemberStore {
 
@@ -33,8 +36,8 @@ public final class MemberStore {
 	private short[] credits = new short[INITIAL_CAPACITY];
 
 	/**
-	 * Grows only when measurements are stored, so it can be shorter than the other
-	 * arrays.
+	 * The measurements of each member. This array grows only when measurements are
+	 * stored, so it can be shorter than the other arrays.
 	 */
 	private @Nullable PeerMeasurements[] measurementsBySlot = {};
 
@@ -73,7 +76,7 @@ public final class MemberStore {
 				? Math.max(0, member.payload().bytes() - DEFAULT_PACKET_SIZE) : 0;
 	}
 
-	/** Returns the digest of the member list. */
+	/** Returns the digest (hash) of the member list. */
 	public long digest() {
 		return this.digest;
 	}
@@ -119,8 +122,8 @@ public final class MemberStore {
 	}
 
 	/**
-	 * Returns how many bytes may be sent to the member in a slot, see {@code
-	 * AddressValidation}.
+	 * Returns how many more bytes may be sent to the member in a slot before its address
+	 * must answer a ping, see {@code AddressValidation}.
 	 */
 	public short credit(int slot) {
 		return this.credits[slot];

@@ -35,25 +35,29 @@ import io.membership.support.RandomOrderIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the state of all known members. This is the only class that applies rumors to the
- * member list and publishes the resulting changes.
+ * Holds the state of all known members. This is the only class that applies rumors
+ * (gossiped member states) to the member list and publishes the resulting changes.
  * <p>
- * A rumor about a new incarnation can lack the payload or the boot id. This happens if
- * the sender added the member by URI, suspected it, had no room in the packet, or has no
- * extensions. The application then keeps seeing the previous values, but this node does
- * not gossip them as part of the new incarnation. The missing values are accepted
- * whenever they arrive.
+ * A rumor about a new incarnation can lack the member's payload (its metadata) or boot id
+ * (the random id of its process). For example, the sender may have had no room in the
+ * packet, or may not support boot ids. Rumors that report a suspicion or add a member by
+ * URI lack them too.
+ * <p>
+ * The application then keeps seeing the values of the previous incarnation, but this node
+ * does not gossip those values as part of the new incarnation. The missing values are
+ * filled in when a later rumor provides them.
  */
 public final class MemberTable {
 
 	/**
-	 * The memory limit for evidence. Beyond it, the names of suspecting members are not
-	 * stored.
+	 * The memory limit for the stored {@link Evidence} of all members. Above the limit,
+	 * evidence is stored without the list of suspecting members.
 	 */
 	private static final int MAX_EVIDENCE_BYTES = 2 << 20;
 
 	/**
-	 * The shared memory budget for payloads that are larger than this node's packets.
+	 * The memory limit for oversized payloads, for all members together. Only the bytes
+	 * above the default packet size count against it.
 	 */
 	private static final int MAX_EXCESS_PAYLOAD_BYTES = 4 << 20;
 
@@ -163,7 +167,7 @@ public final class MemberTable {
 		return this.members.size();
 	}
 
-	/** Returns the digest of the member list, see {@link MemberListDigest}. */
+	/** Returns the digest (hash) of the member list, see {@link MemberListDigest}. */
 	public long digest() {
 		return this.members.digest();
 	}
@@ -250,7 +254,7 @@ public final class MemberTable {
 
 	/**
 	 * Clears a member's stale flag, because the member responded or another node gossiped
-	 * about it.
+	 * about it. A long pause of this process sets the flag.
 	 */
 	public void clearStale(MemberUri uri) {
 		if (!mayGossipAbout(uri)) {
@@ -259,8 +263,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether this node may gossip about a member, which requires that its state
-	 * is not stale.
+	 * Returns whether this node may gossip about a member. After a long pause of this
+	 * process, it may not until the member's state has been confirmed.
 	 */
 	public boolean mayGossipAbout(MemberUri uri) {
 		return !flags(uri).isStale();
@@ -368,8 +372,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Fills in the missing payload or boot id of a known incarnation, even if the rumor's
-	 * status is outdated.
+	 * Copies a payload or boot id from a rumor about the current incarnation, if this
+	 * node lacks that value. The value is copied even if the rumor's status is outdated.
 	 * @return whether the rumor should be gossiped
 	 */
 	private boolean fillMissingFields(Rumor before, Rumor rumor, Evidence evidence) {
@@ -394,10 +398,12 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Discards the capabilities from a direct exchange if the member has announced its
-	 * capabilities since then. Without a boot id only a changed announcement counts,
-	 * because members keep relaying the old announcement after a Tarantool node has taken
-	 * over the URI.
+	 * Discards the capabilities (supported protocol extensions) that a member reported in
+	 * a direct PING or ACK, if this rumor announces newer ones.
+	 * <p>
+	 * If the rumor has no boot id, its capabilities count as newer only if they differ
+	 * from the previously gossiped ones. Unchanged capabilities may be outdated, because
+	 * members keep relaying them after a Tarantool node has taken over the URI.
 	 */
 	private void preferAnnouncedCapabilities(int slot, Rumor rumor, Rumor before) {
 		int announced = rumor.supplement().capabilities();
@@ -442,7 +448,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Records which fields a rumor lacks. Also stores the evidence if the member's status
+	 * Records whether the stored payload and boot id belong to an earlier incarnation,
+	 * because the rumor lacks them. Also stores the evidence if the member's status
 	 * changed or the member restarted.
 	 */
 	private void recordFlags(Rumor rumor, @Nullable Rumor before, Evidence fullEvidence) {
@@ -490,8 +497,9 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns a member's capabilities, or {@link RumorSupplement#UNKNOWN}. The result of
-	 * a direct exchange takes precedence over a gossiped announcement.
+	 * Returns a member's capabilities (supported protocol extensions), or
+	 * {@link RumorSupplement#UNKNOWN}. Capabilities from a direct PING or ACK take
+	 * precedence over gossiped ones.
 	 */
 	public int capabilities(MemberUri uri) {
 		int reported = measurements(uri).capabilities();
@@ -614,8 +622,9 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether two payloads differ. They are decoded only if their bytes differ
-	 * and their hashes are equal.
+	 * Returns whether two payloads differ. Different bytes can encode the same content,
+	 * so the content hashes are compared next. The payloads are decoded only if those
+	 * hashes are equal.
 	 */
 	private static boolean hasDifferentPayload(Rumor before, Rumor after) {
 		return !Objects.equals(before.payload(), after.payload())

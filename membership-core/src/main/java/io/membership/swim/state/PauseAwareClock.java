@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
  * <p>
  * On many systems the monotonic clock stops while the machine is suspended, so a forward
  * jump of the wall clock also counts as a pause. If the wall clock was merely set ahead,
- * the compensation is harmless, and the jump does not cause any member to be reaped.
+ * treating the jump as a pause is harmless. In particular, the jump does not cause any
+ * member to be reaped.
  */
 public final class PauseAwareClock {
 
-	/** Keeps the logger name that users configure for pause warnings. */
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Deadlines");
 
 	/** The minimum delay before a failed task is retried, which prevents a busy loop. */
@@ -39,20 +39,25 @@ public final class PauseAwareClock {
 	 */
 	private static final long MIN_LOGGED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** After a pause warning, only longer pauses are logged for this interval. */
+	/**
+	 * The interval after a pause warning during which another pause is logged only if it
+	 * is longer.
+	 */
 	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
 	/** The time allowed for reading the packets that queued up during a pause. */
 	private static final long DRAIN_TIME_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
 	/**
-	 * The tolerance for comparing the two clocks, which are not read at the same instant.
+	 * The tolerance for comparing the wall clock with the monotonic clock, which are not
+	 * read at the same instant.
 	 */
 	private static final long CLOCK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	/**
-	 * The most time that one suspension adds to {@link #nanoTime}. Older state has
-	 * expired anyway.
+	 * The maximum time that one suspension of the machine adds to {@link #nanoTime}.
+	 * Adding more would change nothing, because any state that is this old has already
+	 * expired.
 	 */
 	private static final long MAX_SUSPENSION_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -82,7 +87,10 @@ public final class PauseAwareClock {
 	/** The longest time that a packet may have been queued during the last pause. */
 	private long queueDelayNanos;
 
-	/** The time by which the packets queued during the last pause have been read. */
+	/**
+	 * The time at which all packets that were queued during the last pause are assumed to
+	 * have been read.
+	 */
 	private long drainedAtNanos;
 
 	/** The length of the last pause that was logged. */
@@ -143,7 +151,8 @@ public final class PauseAwareClock {
 		List.copyOf(this.pending).forEach(Timer::cancel);
 	}
 
-	// Time for measuring ages, which may be overestimated but never underestimated
+	// Time for measuring the age of packets and events. An age may be overestimated, but
+	// never underestimated.
 
 	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
 	public long nanoTime() {
@@ -160,7 +169,8 @@ public final class PauseAwareClock {
 
 	/**
 	 * Returns the longest pause, in nanoseconds, that can go undetected. A running node
-	 * receives at least the ACK for its probe in each protocol period.
+	 * is active at least once per protocol period, when it receives the ACK for its
+	 * probe. A gap of up to one period plus the ack timeout is therefore normal.
 	 */
 	public long maxUndetectedPauseNanos() {
 		return period() + this.options.get().ackTimeout().toNanos();
@@ -205,7 +215,10 @@ public final class PauseAwareClock {
 		}
 	}
 
-	/** Detects a pause from a deadline that fires more than half an ack timeout late. */
+	/**
+	 * Checks how late a timer has fired. A delay of more than half the ack timeout counts
+	 * as a pause.
+	 */
 	private void measureLateness(long dueNanos) {
 		long late = this.tickNanos - dueNanos;
 		if (late > Math.max(MIN_LOGGED_PAUSE_NANOS, period())
@@ -236,8 +249,8 @@ public final class PauseAwareClock {
 	}
 
 	/**
-	 * Formats a duration without a formatter, which would load locale data while the
-	 * process is short of CPU time.
+	 * Formats a duration as seconds. This avoids {@code String.format}, which would load
+	 * locale data just when the process is short of CPU time.
 	 */
 	private static String formatSeconds(long nanos) {
 		long tenths = Math.round(nanos / 1e8);
@@ -307,8 +320,9 @@ public final class PauseAwareClock {
 		}
 
 		/**
-		 * Cancels the previous task only after the next one has been allocated, so that
-		 * an {@code OutOfMemoryError} cannot leave the timer without a task.
+		 * Replaces the scheduled task. The caller schedules the next task before this
+		 * method cancels the previous one, so that an {@code OutOfMemoryError} cannot
+		 * leave the timer without a task.
 		 */
 		private void replace(@Nullable Cancellable next) {
 			Cancellable last = this.scheduled;
@@ -351,7 +365,8 @@ public final class PauseAwareClock {
 	public interface Listener {
 
 		/**
-		 * Called when a deadline fired late. The delay must not count against any member.
+		 * Called when a timer for a response fired late because of a pause. The listener
+		 * must not count the paused time against any member's timeout.
 		 */
 		void onPause(Duration pause);
 

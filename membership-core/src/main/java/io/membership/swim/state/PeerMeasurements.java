@@ -6,13 +6,13 @@ import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what this node has measured in direct exchanges with a member: capabilities,
- * clock offset and round-trip time.
+ * Holds what this node has learned from direct PINGs and ACKs of a member: its
+ * capabilities (supported protocol extensions), clock offset and round-trip time.
  * <p>
- * The record is immutable, so that the published member list can share it. It has only
- * primitive fields and takes 32 bytes, because there is eventually one instance per
- * member. Round-trip times are floats, which are exact to the nanosecond up to 16 ms and
- * have seven significant digits above that.
+ * The record is immutable, so that the member list that the application reads can share
+ * it. There is eventually one instance per member, so the record has only primitive
+ * fields and takes 32 bytes. Round-trip times are floats, which are exact to the
+ * nanosecond up to 16 ms and have seven significant digits above that.
  *
  * @param capabilities the capabilities that the member reported directly, or
  * {@link RumorSupplement#UNKNOWN}
@@ -27,10 +27,16 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 
 	private static final float UNKNOWN_TIME = -1;
 
-	/** The inverse of a new sample's weight in the mean (RFC 6298: alpha). */
+	/**
+	 * The smoothing factor of the mean: a new sample has a weight of 1/8 (RFC 6298:
+	 * alpha).
+	 */
 	private static final int SMOOTHING = 8;
 
-	/** The inverse of a new sample's weight in the deviation (RFC 6298: beta). */
+	/**
+	 * The smoothing factor of the deviation: a new sample has a weight of 1/4 (RFC 6298:
+	 * beta).
+	 */
 	private static final int DEVIATION_SMOOTHING = 4;
 
 	/** The number of deviations that the timeout adds to the mean (RFC 6298: K). */
@@ -77,10 +83,11 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 	}
 
 	/**
-	 * Returns a copy updated for an ACK whose round-trip time is ambiguous. Such an ACK
-	 * is not a valid sample, but the timeout is raised to allow an equally slow response
+	 * Returns a copy updated for an ACK that may answer either of two PINGs. The
+	 * round-trip time of such an ACK is unknown, so the mean does not change. The
+	 * deviation is raised, so that the timeout allows an equally slow response next time
 	 * (RFC 6298 §3 and §5.5).
-	 * @param elapsed the upper bound of the round-trip time
+	 * @param elapsed the time since the first PING
 	 */
 	public PeerMeasurements withAmbiguousSample(Duration elapsed) {
 		long deviation = Math.max((long) this.deviationNanos, (elapsed.toNanos() - mean()) / TIMEOUT_DEVIATIONS);
@@ -93,8 +100,9 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 	}
 
 	/**
-	 * Returns the part of the round trip that is consistent between samples, and
-	 * therefore due to distance. A slow first answer from a cold JVM yields zero.
+	 * Returns an estimate of the pure network latency: the mean round-trip time minus two
+	 * deviations. The result is zero if the samples vary widely or there is only one,
+	 * such as the slow first answer of a JVM that has just started.
 	 */
 	public Duration steadyRoundTrip() {
 		return Duration.ofNanos(Math.max(0, mean() - 2 * (long) this.deviationNanos));

@@ -7,7 +7,7 @@ import io.membership.swim.Cancellable;
 
 /**
  * Supplies the protocol with time, delayed tasks and random numbers. The protocol has no
- * other source of these, so a simulation with a fixed seed is repeatable.
+ * other source of these, so a simulation with a fixed random seed is repeatable.
  */
 public interface Scheduler {
 
@@ -30,8 +30,9 @@ public interface Scheduler {
 	RandomGenerator random();
 
 	/**
-	 * Runs a task after a delay. A task that runs out of memory or stack is retried after
-	 * at least the same delay, unless it has been canceled.
+	 * Runs a task after a delay. If the task throws an {@code OutOfMemoryError} or a
+	 * {@code StackOverflowError}, it is retried after at least the same delay, unless it
+	 * has been canceled.
 	 * @param delay the delay, zero or more
 	 * @param task the task
 	 * @return a handle that cancels the task

@@ -13,8 +13,10 @@ import io.membership.support.Durations;
 
 /**
  * Tracks one suspect member and the time that it has left to refute the suspicion (SWIM
- * §4.2). The timeout depends on how many members confirm the suspicion, and on refusals
- * (ICMP port unreachable).
+ * §4.2). The timeout gets shorter as more members confirm the suspicion. It is shortest
+ * if members receive <em>refusals</em> (ICMP port unreachable errors) from the suspect's
+ * host. Shortly before the timeout expires, this node sends the suspect one <em>final
+ * ping</em>.
  * <p>
  * A refutation ends the suspicion. An ACK only restarts the timeout, because the member
  * may answer this node without having learned that it is suspected.
@@ -57,8 +59,8 @@ public final class Suspicion {
 	private List<MemberUri> refused = List.of();
 
 	/**
-	 * Tracked separately, because the list of suspecting members may already be full when
-	 * this node's own probe fails.
+	 * Whether this node's own probe of the suspect has failed. {@link #suspectingMembers}
+	 * cannot tell, because that list may already be full when the probe fails.
 	 */
 	private boolean isSuspectedLocally;
 
@@ -94,9 +96,10 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Adds suspecting members. When the refusals become conclusive, the short refusal
-	 * timeout starts from zero, because a restarting process also refuses packets for a
-	 * moment.
+	 * Adds the suspecting members and refusals from a report. Once the refusals show that
+	 * the port is closed, the short refusal timeout applies. That timeout counts from
+	 * this moment rather than from the start of the suspicion, so that a process that is
+	 * just restarting still has time to refute.
 	 * @return whether a suspecting member or a refusal was added
 	 */
 	public boolean confirm(RumorSupplement report) {
@@ -119,9 +122,12 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Adds known members other than the suspect, up to a limit. If all members of a full
-	 * list share one host, the list still accepts a member from another host, because
-	 * only that member is an independent witness.
+	 * Returns the present members plus the offered members, up to a limit. Non-members
+	 * and the suspect itself are skipped.
+	 * <p>
+	 * The limit has one exception: if all listed members run on one host, the first
+	 * member from another host is still added. A crash can be proven only by members on
+	 * different hosts.
 	 */
 	private List<MemberUri> merge(List<MemberUri> present, List<MemberUri> offered, int limit) {
 		List<MemberUri> all = present;
@@ -159,10 +165,12 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Schedules the final ping or the expiry. Without dynamic suspicion and refusal
-	 * probes no timer is needed, because expiry is checked at the start of each protocol
-	 * period, as in Tarantool. Those extensions need an exact timer, because the periods
-	 * of an unhealthy node last several seconds.
+	 * Sets the timer for the final ping or for the expiry of the suspicion.
+	 * <p>
+	 * The timer is used only with the extensions for dynamic suspicion or refusal probes.
+	 * Without them, the expiry is checked at the start of each protocol period, as in
+	 * Tarantool. That check is too coarse for these extensions, because the protocol
+	 * periods of an unhealthy node last several seconds.
 	 */
 	public void setTimer() {
 		Duration untilFinalPing = untilFinalPing();
@@ -200,8 +208,9 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Declares the suspect dead if it has missed this node's final ping, and otherwise
-	 * sends that ping. Tarantool mode has no final ping.
+	 * Declares the suspect dead if it has not answered this node's final ping. If that
+	 * ping has not been sent yet, sends it instead. If all protocol extensions are off,
+	 * the suspect is declared dead without a final ping, as in Tarantool.
 	 */
 	public void expire() {
 		if (isFinalPingUnanswered() || this.table.isTarantoolMode()) {
@@ -242,12 +251,14 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Returns the time that the suspect has to refute. The time is very short after
-	 * conclusive refusals. It is longer if there are few confirmations although enough
-	 * members are alive.
+	 * Returns the time that the suspect has to refute. The time is very short if refusals
+	 * show that the suspect's port is closed. It is longer than the configured suspect
+	 * timeout if confirmations are missing although enough members are alive to send
+	 * them.
 	 * <p>
-	 * Alive members count even if they cannot send confirmations. Such a member declares
-	 * the suspect dead after its own timeout, and gossips that to this node.
+	 * The number of alive members includes members that cannot send confirmations, such
+	 * as Tarantool nodes. This does not delay detection: such a member declares the
+	 * suspect dead after its own timeout, and gossips the death to this node.
 	 */
 	Duration timeout() {
 		MembershipOptions current = this.options.get();
@@ -276,9 +287,9 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Returns whether the refusals show that the suspect's port is closed. One refusal
-	 * and a second witness that got no response suffice, because hosts rate-limit ICMP
-	 * messages.
+	 * Returns whether the refusals show that the suspect's port is closed. One refusal is
+	 * enough if a second member got no response at all. The host's ICMP rate limit may
+	 * have suppressed the second member's refusal.
 	 */
 	public boolean isRefused() {
 		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)
@@ -321,7 +332,10 @@ public final class Suspicion {
 		/** Called when more members have confirmed the suspicion. */
 		void onConfirmed(Suspicion suspicion);
 
-		/** Returns whether refusals may shorten a member's suspicion on this node. */
+		/**
+		 * Returns whether this node trusts refusals for the suspect enough to shorten the
+		 * suspicion timeout.
+		 */
 		boolean mayShortenSuspicion(MemberUri suspect);
 
 		/**

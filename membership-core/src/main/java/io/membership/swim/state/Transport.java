@@ -31,12 +31,12 @@ public interface Transport {
 	/**
 	 * Resends a message in a way that detects a refusal (ICMP port unreachable) from the
 	 * recipient's host. The call is harmless on networks that do not deliver refusals.
-	 * Nothing is sent if the recipient's address is unknown or too many refusal probes
-	 * are in progress.
+	 * Nothing is sent if the recipient's address is unknown, or if too many earlier calls
+	 * are still waiting for a refusal.
 	 * @param to the recipient of the original message
 	 * @param message the message
 	 * @param onRefused called asynchronously, at most once, if the host refuses the
-	 * packet; the absence of a refusal proves nothing
+	 * packet. If it is not called, the port may still be closed
 	 */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused);
 
@@ -72,9 +72,11 @@ public interface Transport {
 	}
 
 	/**
-	 * Returns whether a member's last message arrived by TCP, and UDP is known to fail.
+	 * Returns whether a member is reachable only by TCP: its last message arrived by TCP,
+	 * and UDP is known to fail. An ICMP port unreachable error for such a member may come
+	 * from a firewall rather than from a crash.
 	 * @param member the member
-	 * @return whether a refusal for the member may come from a firewall that rejects UDP
+	 * @return whether only TCP reaches the member
 	 */
 	default boolean isReachedOnlyByTcp(MemberUri member) {
 		return false;
@@ -106,26 +108,28 @@ public interface Transport {
 	WireFormat format();
 
 	/**
-	 * Returns the tag that identifies this cluster.
-	 * @return the tag of the cluster name, 0 for the default name
+	 * Returns the cluster tag, a number that is derived from the cluster name and
+	 * identifies this cluster in packets.
+	 * @return the tag, or 0 for the default cluster name
 	 */
 	default long cluster() {
 		return 0;
 	}
 
 	/**
-	 * Returns the cluster tags that this node accepts.
-	 * @return the tags of all accepted names, of which there are several while the
-	 * cluster is being renamed
+	 * Returns the tags of the cluster names that this node accepts. There are several
+	 * while the cluster is being renamed.
+	 * @return the accepted tags
 	 */
 	default Set<Long> clusters() {
 		return Set.of(cluster());
 	}
 
 	/**
-	 * Returns the key fingerprints that this node announces.
-	 * @return the fingerprints of the decryption keys, starting with the encryption key;
-	 * empty if the keys have no fingerprints
+	 * Returns the fingerprints of this node's encryption keys, which it announces to
+	 * other members.
+	 * @return the fingerprints of all keys that this node can decrypt with, starting with
+	 * the key that it encrypts with; empty if the keys have no fingerprints
 	 */
 	default List<Integer> keys() {
 		return List.of();

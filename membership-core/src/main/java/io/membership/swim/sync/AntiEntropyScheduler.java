@@ -27,22 +27,28 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules anti-entropy, in which this node compares its member list with a peer's. The
- * delay is one protocol period after an exchange that changed something. It doubles after
- * each exchange that did not, up to the anti-entropy period. A permanent difference
- * therefore costs no more traffic than in Tarantool, which always waits the full
- * anti-entropy period.
+ * Schedules anti-entropy, in which this node compares its member list with a peer's.
+ * {@link PushPullExchange} builds the messages. There are two kinds of exchange:
+ * <ul>
+ * <li>A <em>range exchange</em> transfers only the parts of the list that differ. It
+ * requires a peer that sends a digest (hash) of its member list, and starts when the
+ * digest in an ACK differs from this node's digest.</li>
+ * <li>A <em>full-state exchange</em> is used with randomly selected peers that do not
+ * support digests.</li>
+ * </ul>
  * <p>
- * Peers that do not support digests are selected at random for a full-state exchange.
- * With other peers, a range exchange starts only when the digest in an ACK differs from
- * this node's. Each kind of exchange has its own backoff, so that neither starves the
- * other. {@link PushPullExchange} builds the messages.
+ * After an exchange that changed something, the delay until the next exchange is one
+ * protocol period. Otherwise the delay doubles, up to the anti-entropy period. A
+ * difference that never goes away therefore costs no more traffic than in Tarantool,
+ * which always waits the full anti-entropy period. Each kind of exchange has its own
+ * backoff, so that neither starves the other.
  */
 public final class AntiEntropyScheduler {
 
 	/**
-	 * The number of random members examined to find one without digest support. The limit
-	 * keeps a few such members from receiving the requests of the whole cluster.
+	 * The number of random members to examine when looking for a peer without digest
+	 * support. Without this limit, every node would find the same few such peers in a
+	 * large cluster, and overload them with requests.
 	 */
 	private static final int MAX_CANDIDATES = 4;
 
@@ -83,8 +89,8 @@ public final class AntiEntropyScheduler {
 	private @Nullable Long lastStartNanos;
 
 	/**
-	 * Whether the last range exchange changed either list, which suggests that other
-	 * peers differ too.
+	 * Whether the last range exchange changed this node's or the peer's member list. If
+	 * so, the lists of other peers probably differ too.
 	 */
 	private boolean lastExchangeUseful;
 
@@ -133,8 +139,8 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Cancels all exchanges in progress, because they are based on an earlier member
-	 * list.
+	 * Cancels all exchanges in progress. They are based on a snapshot of the member list,
+	 * which may no longer be valid.
 	 */
 	public void cancelExchanges() {
 		this.current = null;
@@ -159,8 +165,8 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Applies a member state from a peer, which may be old, and returns whether it
-	 * changed the member list.
+	 * Applies a member state received from a peer, and returns whether the member list
+	 * changed. The received state may be outdated.
 	 */
 	private boolean apply(@Nullable MemberUri sender, Rumor entry) {
 		Rumor before = this.table.get(entry.uri());
@@ -198,7 +204,7 @@ public final class AntiEntropyScheduler {
 
 	/**
 	 * Returns a random alive member without digest support, or {@code null}. In Tarantool
-	 * mode this node may select itself, as Tarantool does.
+	 * mode (all protocol extensions off), this node may select itself, as Tarantool does.
 	 */
 	private @Nullable MemberUri selectPeerWithoutDigests() {
 		RandomOrderIterator<Rumor> members = this.table.sample();
@@ -253,8 +259,8 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Records a peer's digest. Returns {@code false} if it was ignored because this node
-	 * does not support digests or sent the digest itself.
+	 * Records a peer's digest. Returns {@code false} if the digest was ignored, because
+	 * this node does not support digests or the peer is this node itself.
 	 */
 	public boolean recordDigest(MemberUri peer, long digest) {
 		boolean accepted = supportsDigests() && !this.table.isSelf(peer);
@@ -266,8 +272,8 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Handles the digest in an ACK, and starts a range exchange if it differs and an
-	 * exchange is due.
+	 * Handles the digest in an ACK. Starts a range exchange if the digest differs from
+	 * this node's digest and an exchange is due.
 	 */
 	public void syncIfDifferent(MemberUri peer, long digest) {
 		if (!recordDigest(peer, digest)) {
@@ -309,10 +315,11 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Returns whether a range exchange should start. Most differences are updates that
-	 * gossip is still spreading. An exchange therefore waits until the local list has
-	 * been stable for one period, or the difference has lasted for two. It also waits for
-	 * the end of any death broadcast.
+	 * Returns whether a range exchange should start now. Most differences disappear on
+	 * their own, because gossip is still spreading an update. An exchange therefore waits
+	 * until this node's member list has been unchanged for one protocol period, or until
+	 * the difference has lasted for two periods. No exchange starts while this node is
+	 * broadcasting reports of crashed members.
 	 */
 	private boolean isDue(long now, long differingNanos) {
 		long period = period().toNanos();
@@ -337,8 +344,9 @@ public final class AntiEntropyScheduler {
 		long before = this.table.digest();
 		this.divergence.receive(range);
 		for (Rumor entry : range.entries()) {
-			// An entry for this node without a payload counts as an empty payload, which
-			// this node refutes unless its payload is empty
+			// Treat a missing payload in the entry about this node as an empty payload.
+			// If this node's real payload is not empty, it then refutes the entry, and
+			// the peer learns the real payload.
 			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
 			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}
@@ -356,8 +364,14 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * A range exchange: the peer, the local list that the request was based on, and the
-	 * progress so far.
+	 * A range exchange in progress.
+	 *
+	 * @param peer the other member
+	 * @param localList the snapshot of this node's member list from which the request was
+	 * built
+	 * @param lastActivityNanos when the request was sent or the last response arrived
+	 * @param answered whether the peer has responded
+	 * @param useful whether the exchange has changed either member list
 	 */
 	private record RangeExchange(MemberUri peer, MemberListDigest localList, long lastActivityNanos, boolean answered,
 			boolean useful) {

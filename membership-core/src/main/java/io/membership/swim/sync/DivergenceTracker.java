@@ -25,18 +25,26 @@ import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which members have the same member list as this node, based on the digests that
- * they send. A mismatch shortly before or after a local change is ignored, because the
- * update is probably still spreading.
+ * Tracks which members have the same member list as this node. Members send a digest
+ * (hash) of their list with their PINGs and ACKs, and this class records each mismatch
+ * with this node's digest.
  * <p>
- * An operator can also request the exact differences from one member. The member's
- * response is applied like any other update, so most differences disappear as a result. A
- * missing response does not count as agreement: the lists are reported as equal only if
- * the member answers with the same digest.
+ * While gossip is spreading an update, the lists differ for a short time. A mismatch is
+ * therefore ignored if it occurs within a grace period before or after a change of this
+ * node's list.
+ * <p>
+ * An operator can also request a <em>comparison</em>, which lists the exact differences
+ * from one member. This node applies the member states in the response as usual, so a
+ * comparison also repairs most of the differences that it reports. The lists are reported
+ * as equal only if the member answers with the same digest, never merely because it sent
+ * no differences.
  */
 public final class DivergenceTracker {
 
-	/** The number of protocol periods that an update needs to reach all members. */
+	/**
+	 * The length of the grace period in protocol periods. An update needs about this long
+	 * to reach all members.
+	 */
 	private static final int PROPAGATION_PERIODS = 2;
 
 	/**
@@ -44,7 +52,10 @@ public final class DivergenceTracker {
 	 */
 	private static final int MAX_COMPARISONS = 8;
 
-	/** A comparison is complete when the member has sent nothing for this long. */
+	/**
+	 * The idle timeout of a comparison. A response can consist of many packets, and
+	 * counts as complete when no packet has arrived for this long.
+	 */
 	private static final Duration IDLE_TIMEOUT = Duration.ofMillis(500);
 
 	private final Scheduler scheduler;
@@ -76,13 +87,15 @@ public final class DivergenceTracker {
 		this.changedNanos = scheduler.nanoTime();
 	}
 
-	/** Records whether a peer's digest matches this node's. */
+	/** Records whether the digest of a peer's member list matches this node's digest. */
 	void recordDigest(MemberUri peer, boolean isSame) {
 		long now = this.scheduler.nanoTime();
 		if (this.table.digest() != this.digest) {
 			this.digest = this.table.digest();
-			// Mismatches are recorded only while the list is stable, so only then can
-			// there be any to clear
+			// This node's list has changed. Mismatches seen just before the change were
+			// probably caused by the same update, so clear them. Skip the scan if the
+			// previous change was also recent: no mismatch can have been recorded since
+			// then.
 			if (now - this.changedNanos >= gracePeriodNanos()) {
 				this.table.membersWithFlags((flags) -> flags.divergedSinceNanos() != null && agrees(flags, now))
 					.forEach(this::clearMismatch);
@@ -105,8 +118,8 @@ public final class DivergenceTracker {
 	}
 
 	/**
-	 * Returns, for each member that has answered and supports digests, whether its member
-	 * list matches this node's.
+	 * Returns, for each member, whether its member list matches this node's list. The
+	 * result includes only members that support digests and have answered a probe.
 	 */
 	public Map<MemberUri, Boolean> agreement() {
 		long now = this.scheduler.nanoTime();
@@ -135,11 +148,13 @@ public final class DivergenceTracker {
 	// Comparisons requested by an operator
 
 	/**
-	 * Requests the differences between a member's list and this node's.
+	 * Starts a comparison, which requests the differences between a member's list and
+	 * this node's list.
 	 * @param callback receives the differences, or an empty optional if the member does
 	 * not respond
-	 * @return whether the caller must also probe the member, because a member with an
-	 * identical list sends no response
+	 * @return whether the caller must now probe the member. A member with an identical
+	 * list does not respond to the request, so only the digest in its ACK can confirm
+	 * that the lists are equal
 	 */
 	public boolean requestDifferences(MemberUri peer, Consumer<Optional<List<ViewDifference>>> callback) {
 		PendingComparison comparison = this.comparisons.get(peer);
@@ -160,8 +175,9 @@ public final class DivergenceTracker {
 	}
 
 	/**
-	 * Handles the result of the probe that accompanies a comparison.
-	 * @param isSame whether the ACK carried this node's digest
+	 * Handles the result of the probe that the caller sent after
+	 * {@link #requestDifferences}.
+	 * @param isSame whether the digest in the member's ACK equals this node's digest
 	 */
 	public void onProbeCompleted(MemberUri peer, boolean isSame) {
 		PendingComparison comparison = this.comparisons.get(peer);
@@ -173,8 +189,9 @@ public final class DivergenceTracker {
 	}
 
 	/**
-	 * Compares a range of a member's list with this node's. Must be called before the
-	 * range is applied.
+	 * Compares one part of a member's list with the same part of this node's list, if a
+	 * comparison with that member is pending. Call this before the received states are
+	 * applied to the member table.
 	 */
 	void receive(Message.SyncRange range) {
 		PendingComparison comparison = this.comparisons.get(range.sender());
@@ -210,7 +227,11 @@ public final class DivergenceTracker {
 			this.peer = peer;
 		}
 
-		/** Sends the request once, as soon as the member is known to support digests. */
+		/**
+		 * Sends the comparison request, unless it has already been sent. Does nothing
+		 * while it is unknown whether the member supports digests. This method is called
+		 * again after the probe, whose ACK provides that information.
+		 */
 		void send() {
 			if (!this.isSent && hasDigest(this.peer)) {
 				this.isSent = true;

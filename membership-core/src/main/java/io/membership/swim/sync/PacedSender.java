@@ -13,12 +13,13 @@ import io.membership.message.Message;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Sends a series of packets at a limited rate, one packet per recipient in each interval,
- * so that they do not overflow the recipients' receive buffers. When the queues are full,
- * new packets are dropped, and the requester retries or asks another member.
+ * Sends a series of packets at a limited rate, so that they do not overflow the
+ * recipient's receive buffer. Each recipient gets one packet per interval. When the
+ * queues are full, new packets are dropped. The member that requested them then retries
+ * or asks another member.
  * <p>
- * Queued packets contain member states that quickly become stale. They are discarded
- * automatically if the process or its machine was paused.
+ * Queued packets contain member states that quickly become stale. The packets are
+ * therefore discarded if this process or its machine was paused.
  */
 public final class PacedSender {
 
@@ -26,23 +27,27 @@ public final class PacedSender {
 	static final int MAX_RECIPIENTS = 32;
 
 	/**
-	 * The maximum queue length per recipient: twice the packets needed for 10,000
-	 * members.
+	 * The maximum number of queued packets per recipient. This is twice as many as a list
+	 * of 10,000 members needs.
 	 */
 	static final int MAX_QUEUE_LENGTH = 1024;
 
 	/**
-	 * The total number of queued packets, about 12 MB, at which new packets are dropped.
+	 * The maximum number of queued packets for all recipients together, which take about
+	 * 12 MB. Further packets are dropped.
 	 */
 	static final int MAX_QUEUED = 8192;
 
 	/**
-	 * The interval between packets, which gives 140 kB/s per recipient at the default
-	 * size.
+	 * The interval between packets. With the default packet size, each recipient gets 140
+	 * kB/s.
 	 */
 	public static final Duration INTERVAL = Duration.ofMillis(10);
 
-	/** The gap in sending after which all queued packets count as stale. */
+	/**
+	 * If no packet was sent for this long, the process was probably paused, and all
+	 * queued packets are discarded.
+	 */
 	static final Duration STALE_AFTER = Duration.ofSeconds(1);
 
 	private final PauseAwareClock clock;
@@ -95,8 +100,9 @@ public final class PacedSender {
 	}
 
 	/**
-	 * Sends the next packet to each recipient. An empty queue is removed one interval
-	 * after its last packet, so that a new series cannot exceed the rate.
+	 * Sends the next packet to each recipient. A queue is kept for one more interval
+	 * after its last packet. Otherwise the first packet of a new series could follow
+	 * immediately and exceed the rate limit.
 	 */
 	private void sendOneToEach() {
 		discardIfStale();

@@ -19,15 +19,24 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
 
 /**
- * Corrects this node's state after its process was paused. After a short pause, suspects
- * get more time to refute. After a missed protocol period, this node stops gossiping its
- * suspicions and pings the suspects.
+ * Corrects this node's state after its process was paused. The correction depends on the
+ * length of the pause:
+ * <ul>
+ * <li>After a short pause, suspects get more time to refute.</li>
+ * <li>After a pause longer than a protocol period, this node stops gossiping its
+ * suspicions and pings the suspects.</li>
+ * <li>After a pause longer than the retention time of dead members, all member states
+ * count as stale.</li>
+ * </ul>
  * <p>
- * After a pause that outlasts the tombstones of other members, gossip from this node
- * could revive members that the cluster has reaped. This node therefore gossips about a
- * member only after the member has answered, or another node has mentioned it. It pings
- * all members, and marks the unresponsive ones as dead in its own member list only. This
- * procedure is harmless if the wall clock was merely set ahead.
+ * During such a long pause, the cluster may have reaped members that this node still
+ * lists as alive. Gossip from this node could revive them. This node therefore gossips
+ * about a member only after the member has answered a ping, or another node has gossiped
+ * about it. It pings all members, and marks those that do not answer as dead, without
+ * gossiping their deaths.
+ * <p>
+ * A forward jump of the wall clock looks like a pause. The recovery is harmless in that
+ * case.
  */
 public final class PauseRecovery implements PauseAwareClock.Listener {
 
@@ -43,7 +52,11 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 	 */
 	private static final int ROUNDS = 3;
 
-	/** How many suspects a healthy node pings after a missed protocol period. */
+	/**
+	 * The maximum number of suspects to ping after a missed protocol period. The number
+	 * is divided by Lifeguard's local health multiplier, so an overloaded node pings
+	 * fewer.
+	 */
 	private static final int MAX_SUSPECTS_PINGED = 16;
 
 	private final Supplier<MembershipOptions> options;
@@ -101,7 +114,9 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 			.forEach((suspicion) -> this.ping.accept(suspicion.suspect()));
 	}
 
-	/** Marks the state of all other members as stale, and starts verifying it. */
+	/**
+	 * Marks the states of all other members as stale, and starts pinging those members.
+	 */
 	@Override
 	public void onLongPause() {
 		this.draining = true;

@@ -40,29 +40,34 @@ import org.jspecify.annotations.Nullable;
  * are two formats:
  * <ul>
  * <li><em>Full state</em> ({@code anti_entropy_step} in Tarantool): the request is one
- * packet of random member states. The response contains states that are missing from the
- * request or newer.</li>
- * <li><em>Ranges</em>: the request has a digest for each hash range of the member list.
- * The response has all members in the ranges that differ. The requester then sends back
- * its own newer states.</li>
+ * packet of random member states. The response contains the states that the request
+ * lacks, or for which the responder has a newer version.</li>
+ * <li><em>Ranges</em>: the member list is split into ranges by the hash of each member's
+ * URI. The request contains one digest (hash) per range. The response contains all
+ * members of the ranges whose digests differ. The requester then sends back the states
+ * for which it has a newer version.</li>
  * </ul>
  * A response is much larger than its request, so each peer gets one response at a time,
  * through {@link PacedSender}.
  */
 public final class PushPullExchange {
 
-	/** Limits responses to scanning 200,000 members per second, plus one response. */
+	/**
+	 * The rate limit for building responses, each of which scans the member list. This
+	 * node scans up to 200,000 members per second. The response that crosses the limit is
+	 * still completed.
+	 */
 	private static final RateLimit SCAN_LIMIT = new RateLimit(5_000, 1_000_005_000);
 
 	/**
-	 * The maximum number of extra full-state packets per exchange. The remaining updates
-	 * wait for the next exchange.
+	 * The maximum number of packets with recent updates that follow the first packet of a
+	 * full-state exchange. The remaining updates wait for the next exchange.
 	 */
 	private static final int MAX_RESPONSE_PACKETS = 256;
 
 	/**
-	 * The target number of members per range, which balances the sizes of request and
-	 * response.
+	 * The target number of members per range. Smaller ranges would make the request
+	 * larger, and larger ranges would make the response larger.
 	 */
 	private static final int MEMBERS_PER_RANGE = 8;
 
@@ -108,7 +113,10 @@ public final class PushPullExchange {
 		this.busyUntilNanos = scheduler.nanoTime();
 	}
 
-	/** Records that a member has changed, for peers that cannot compare digests. */
+	/**
+	 * Records that a member has changed, so that the change can be sent to peers that do
+	 * not support digests.
+	 */
 	public void recordUpdate(MemberUri member) {
 		this.recentUpdates.add(member, this.scheduler.nanoTime());
 	}
@@ -124,8 +132,9 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Runs a response that scans the whole member list. It runs only after the sender's
-	 * address is validated, and is dropped if the rate limit is exceeded.
+	 * Runs a task that builds and sends a response. Such a task is expensive, because it
+	 * scans the whole member list. It runs only after the sender's address has answered a
+	 * ping, and is dropped if the rate limit is exceeded.
 	 */
 	void respondWithinLimits(MemberUri sender, Message request, Runnable response) {
 		this.addresses.whenValid(sender, request, () -> {
@@ -165,10 +174,11 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Returns the recently changed member states in random order. Peers without digest
-	 * support would otherwise receive each update only by chance.
-	 * @param requester the requesting peer, if any. If its own state changed recently, it
-	 * may have just started, so all members are returned
+	 * Returns the recently changed member states in random order. A peer without digest
+	 * support would otherwise receive an update only if it happened to be in a random
+	 * sample.
+	 * @param requester the peer that sent the request, if any. A peer whose own state
+	 * changed recently may have just started, so it gets all members
 	 */
 	private Queue<Rumor> recentUpdates(@Nullable MemberUri requester, Predicate<Rumor> wanted) {
 		Set<MemberUri> members = this.capabilities.has(Capability.VIEW_DIGEST) ? this.recentUpdates.members()
@@ -212,8 +222,10 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Adds a member to the packet. Returns {@code false} if it must wait for the next
-	 * packet, and {@code true} if it was added, must not be sent, or can never fit.
+	 * Tries to add a member's state to the packet.
+	 * @return {@code false} if the packet is full and the state must wait for the next
+	 * packet; {@code true} if the state was added, or was skipped because it must not be
+	 * sent or is too large for any packet
 	 */
 	private boolean offer(PacketBuilder<Rumor> packet, Rumor known) {
 		Rumor entry = this.table.forGossip(known);
@@ -254,9 +266,10 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Replies to a peer's range with the states that are missing from it or newer on this
-	 * node.
-	 * @param localList the local list that the request was based on
+	 * Sends a peer the states in one range that the peer lacks, or for which this node
+	 * has a newer version.
+	 * @param localList the snapshot of this node's member list from which the request was
+	 * built
 	 * @return whether there were any such states
 	 */
 	boolean pushNewerStates(MemberUri peer, Message.SyncRange response, MemberListDigest localList) {
@@ -280,8 +293,9 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Returns whether this node's state is newer, or has a payload that the peer lacks
-	 * for the same incarnation.
+	 * Returns whether this node's version of a member's state is newer than the peer's.
+	 * It also counts as newer if the incarnations are equal and only this node knows the
+	 * payload.
 	 */
 	private static boolean isNewer(Rumor mine, @Nullable Rumor theirs) {
 		return theirs == null || mine.supersedes(theirs)
@@ -320,8 +334,9 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Adds the first entry of a packet, without its payload if necessary. The payload may
-	 * have arrived in a larger packet than this node can send.
+	 * Adds the first entry of a packet, and omits the entry's payload if it does not fit.
+	 * This can happen if the payload came from a member with a larger maximum packet
+	 * size.
 	 */
 	private static void addFirstEntry(PacketBuilder<Rumor> packet, Rumor first) {
 		if (!packet.add(first)) {

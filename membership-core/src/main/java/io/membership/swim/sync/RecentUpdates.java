@@ -11,18 +11,18 @@ import io.membership.message.Rumor;
 
 /**
  * Remembers which members have changed recently. Anti-entropy sends these changes to
- * peers that cannot compare digests, which would otherwise receive each update only by
- * chance.
+ * peers that cannot compare member list digests. Such a peer otherwise gets only random
+ * samples of the member list, and could miss a change for a long time.
  * <p>
- * Entries are kept in two generations, for between one and two times {@link #LIFETIME}.
- * They therefore need no timestamps, and take only a few bytes each when a node joins a
- * cluster of thousands.
+ * Entries are kept in two generations. After each {@link #LIFETIME}, the older generation
+ * is dropped. The entries therefore need no timestamps, which saves memory when a node
+ * joins a cluster of thousands.
  */
 public final class RecentUpdates {
 
 	/**
-	 * Long enough for a peer that syncs with random members to receive an update with
-	 * near certainty.
+	 * The minimum time for which a change is remembered. Within this time, a peer that
+	 * syncs with random members almost certainly receives the change.
 	 */
 	public static final Duration LIFETIME = Duration.ofMinutes(1);
 
