@@ -25,7 +25,7 @@ final class MisplacedPropertyChecker {
 	 * before a value that a syntax error has made part of the name.
 	 */
 	private static final Pattern MISPLACED = Pattern
-		.compile("(?i)\ufeff?(spring[._](?:cloud[._])?(membership[._][\\w.\\[\\]/-]+))");
+		.compile("(?i)\ufeff?(spring[._](?:cloud[._])?(membership(?:[._][\\w.\\[\\]/-]+|(?![\\w-]))))");
 
 	/** Matches the variables that Kubernetes injects for a service of that name. */
 	private static final Pattern KUBERNETES_VARIABLE = Pattern.compile(

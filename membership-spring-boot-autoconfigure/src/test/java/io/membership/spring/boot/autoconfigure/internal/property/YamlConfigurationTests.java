@@ -100,6 +100,14 @@ class YamlConfigurationTests {
 	}
 
 	@Test
+	void warnsIfASyntaxErrorTurnsTheGroupBelowSpringIntoText() throws IOException {
+		bind("spring:\n  membership-fee: 5\n  membership:\n    encryption.key:hidden");
+		assertThat(this.output.toString()).containsOnlyOnce("is ignored")
+			.contains("Property 'spring.membership'")
+			.doesNotContain("hidden");
+	}
+
+	@Test
 	void warnsAboutAVariableBelowSpringUnlessKubernetesInjectedIt() throws IOException {
 		this.environment.getPropertySources()
 			.addLast(new SystemEnvironmentPropertySource("variables", Map.of("SPRING_MEMBERSHIP_SEEDS", "a",
