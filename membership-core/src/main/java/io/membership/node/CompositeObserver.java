@@ -110,8 +110,8 @@ final class CompositeObserver implements MembershipObserver {
 	}
 
 	/**
-	 * Passes the arguments separately, so that the calls for each packet do not allocate
-	 * a capturing lambda.
+	 * Calls every observer. The arguments are passed separately instead of being captured
+	 * by the lambda, so that the calls made for each packet allocate nothing.
 	 */
 	private <A, B> void forEach(Notification<A, B> notification, A first, B second) {
 		for (MembershipObserver observer : this.observers) {

@@ -43,7 +43,10 @@ final class MemberChangeHandler {
 
 	private final ListenerRegistry listeners;
 
-	/** A field, so that an update does not allocate a lambda. */
+	/**
+	 * Looks up a member's address. The function is kept in a field, so that each update
+	 * does not allocate a new lambda.
+	 */
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
 	MemberChangeHandler(MemberView view, AddressBook addresses, RejectedSenderTracker rejectedSenders,

@@ -106,8 +106,9 @@ public final class MemberChangeLogger {
 	}
 
 	/**
-	 * Returns the member's service name, by which operators recognize it
-	 * (docs/discovery.md, "Layout of the payload").
+	 * Returns the service name in a member's metadata, or {@code null} if there is none.
+	 * Operators recognize a member by this name. The format is described in
+	 * docs/discovery.md.
 	 */
 	private static @Nullable String serviceOf(Member member) {
 		return (member.payload().get("discovery") instanceof Map<?, ?> description
@@ -166,8 +167,8 @@ public final class MemberChangeLogger {
 		}
 
 		/**
-		 * Counts a change and returns its log level, which is DEBUG if the summary covers
-		 * the change.
+		 * Counts a change and returns its log level: INFO for the first changes in the
+		 * window, and DEBUG for the later ones, which the summary reports.
 		 */
 		Level count(MemberUri member) {
 			this.count++;

@@ -214,8 +214,9 @@ public final class MembershipFacade implements Membership {
 	}
 
 	/**
-	 * Stops the node and its listener threads. Only the wait happens outside the lock, so
-	 * that a concurrent start does not have its listener threads shut down.
+	 * Stops the node and its listener threads. The threads are told to stop while the
+	 * lock is held; otherwise this call could stop the threads of a concurrent
+	 * {@link #start()}. Waiting for them to end happens after the lock is released.
 	 */
 	private void shutdown(Consumer<SwimProtocol> stopAction, boolean graceful) {
 		locked(() -> {
@@ -259,8 +260,8 @@ public final class MembershipFacade implements Membership {
 			running.awaitLeaveSent();
 		}
 		catch (RejectedExecutionException ex) {
-			// The protocol thread has ended, for example with its event loop group, so
-			// nothing can be sent
+			// The protocol thread has already ended, for example because its event loop
+			// group was closed. No leave message can be sent.
 		}
 		catch (Throwable ex) {
 			this.failures.report("leaving the cluster", ex);
@@ -291,8 +292,8 @@ public final class MembershipFacade implements Membership {
 			}
 		}
 		finally {
-			// The address has changed, even if another process took the TCP port after it
-			// was checked
+			// The node has moved even if listening failed, for example because another
+			// process has just taken the TCP port. So the URI is always updated.
 			MemberUri self = this.address.movedUri(survey);
 			this.view.renameSelf(self);
 			protocol.moveTo(self);
@@ -460,8 +461,9 @@ public final class MembershipFacade implements Membership {
 	}
 
 	/**
-	 * Completes a future on another thread, or on this thread if that fails for lack of
-	 * memory.
+	 * Completes a future on another thread, so that the application's callbacks do not
+	 * run on the protocol thread. If no task can be submitted, for example for lack of
+	 * memory, the future is completed on the current thread.
 	 */
 	private static <T> void complete(CompletableFuture<T> future, T result) {
 		try {
@@ -531,7 +533,8 @@ public final class MembershipFacade implements Membership {
 		while (!isDone) {
 			Encryption previous = this.encryption;
 			Encryption changed = change.apply(previous);
-			// Derive the keys here, because that takes too long for the protocol thread
+			// Derive the encryption keys on the calling thread. Deriving them on the
+			// protocol thread would delay probes.
 			NodeEncryption.format(changed);
 			isDone = locked(() -> this.encryption.equals(previous) && applyEncryption(changed));
 		}

@@ -47,7 +47,7 @@ public record NodeSettings(Platform platform, NodeAddressManager address, SeedSe
 
 	public NodeSettings {
 		acceptedClusterNames = Set.copyOf(acceptedClusterNames);
-		// Not Map.copyOf, because values may be null
+		// Map.copyOf cannot be used, because payload values may be null
 		payload = Collections.unmodifiableMap(new LinkedHashMap<>(payload));
 		allowedMembers = Set.copyOf(allowedMembers);
 		allowedNetworks = Set.copyOf(allowedNetworks);

@@ -75,7 +75,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunningNode {
 
-	/** Half of the total time that a graceful leave may take. */
+	/** The maximum time to wait until the leave messages are sent. */
 	private static final Duration LEAVE_SEND_TIMEOUT = Duration.ofSeconds(1);
 
 	private final Platform platform;
@@ -246,8 +246,9 @@ final class RunningNode {
 	}
 
 	/**
-	 * Waits, with a timeout, until the LEAVE messages are sent. They are delayed for
-	 * members that this node has never contacted, whose names must be resolved first.
+	 * Waits, with a timeout, until the LEAVE messages are sent. A message is delayed if
+	 * this node has never contacted its recipient, because the recipient's host name must
+	 * be resolved first.
 	 */
 	void awaitLeaveSent() {
 		CompletableFuture<Void> leaveSent = call((running) -> this.sender.pendingLeaves());
@@ -404,8 +405,8 @@ final class RunningNode {
 			this.log.logSummaries();
 		}
 		if (this.listeners.checkOwners()) {
-			// Schedule a wake-up, because reassigned keys get their new owner only after
-			// the handover delay
+			// Keys change their owner only after a delay. This empty task makes the loop
+			// run again then, so that the owners are checked again.
 			this.loop.schedule(options().protocolPeriod(), () -> {
 			});
 		}
@@ -415,7 +416,8 @@ final class RunningNode {
 		this.failures.report("the protocol thread", error);
 	}
 
-	// Callbacks for the components, which are created before the protocol
+	// The components are created before the protocol, so they reach it through the
+	// following methods
 
 	private SwimProtocol protocol() {
 		return this.protocol;

@@ -37,26 +37,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries seeds for their member lists without joining. Each response holds a random
- * sample that fits one packet, so a large cluster takes several requests.
+ * Queries seed nodes for their member lists without joining the cluster. Each response
+ * holds a random sample of members that fits one packet, so a large cluster takes several
+ * requests.
  * <p>
- * The client starts on an ephemeral port, and a seed responds to the source address of
- * the request ({@code LookupSenderRewriter}). Older releases, Tarantool and TCP
- * connections respond only to the sender address in the request. While no seed responds,
- * the client therefore adds these fallbacks in order:
+ * The client sends from an ephemeral port. A current seed node responds to the packet's
+ * source address. Older releases of this library and Tarantool respond only to the sender
+ * address written in the request, and so does any node that is queried by TCP. That
+ * address may be wrong behind NAT. While no seed responds, the client therefore adds
+ * these fallbacks in order:
  * <ol>
- * <li>It uses the advertised host with the ephemeral port as the sender, which works
- * through NAT that preserves source ports.</li>
- * <li>It also sends by TCP, if the transport allows that.</li>
- * <li>It binds the node's own port, if that is free, and uses the advertised URI as the
- * sender, which works through a published port.</li>
+ * <li>It writes the advertised host and the ephemeral port as the sender address. This
+ * works through NAT that preserves source ports.</li>
+ * <li>It also sends by TCP, if the configured transport allows TCP.</li>
+ * <li>It binds the node's own port, if that port is free, and writes the advertised URI
+ * as the sender address. This works through a port that a container publishes.</li>
  * </ol>
  */
 public final class SeedClient implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Visitor");
 
-	/** After this time without new members, the requests are repeated. */
+	/**
+	 * The length of one round of requests. If no new member is learned for this long, the
+	 * requests are repeated.
+	 */
 	private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
 	/** Each further fallback starts after this many rounds without a response. */
@@ -72,14 +77,17 @@ public final class SeedClient implements AutoCloseable {
 
 	private final SeedAddressResolver seeds;
 
-	/** Owns the codec, the endpoints and the fields that are not final. */
+	/** The only thread that may use the codec, the sockets and the mutable fields. */
 	private final ProtocolThread loop;
 
 	private final SeedClientSocket ephemeral;
 
 	private final Map<MemberUri, Rumor> known = new ConcurrentSkipListMap<>();
 
-	/** Has a permit when {@link #known} has changed. */
+	/**
+	 * Released whenever {@link #known} changes, to wake the thread that waits in
+	 * {@link #find}.
+	 */
 	private final Semaphore updates = new Semaphore(0);
 
 	private volatile @Nullable SeedClientSocket published;
@@ -96,7 +104,8 @@ public final class SeedClient implements AutoCloseable {
 	 */
 	public SeedClient(SeedClientSettings settings, AddressBook.Lookup names) {
 		this.settings = settings;
-		// A seed encrypts for a recipient only if that URI is in its member list
+		// The cipher needs a URI for this side. Any URI works, because a seed binds a
+		// packet to its recipient only if the recipient is a member.
 		MemberUri self = Objects.requireNonNullElse(settings.advertised(), MemberUri.of("localhost", 0));
 		this.encryptionContext = new PacketCipherContext(settings.clusterName(), settings.acceptedNames(), () -> self,
 				new SecureRandom(), new SenderReplayCache(), Platform.REAL::wallMicros, System::nanoTime);
@@ -136,7 +145,8 @@ public final class SeedClient implements AutoCloseable {
 		try {
 			while (found.isEmpty() && deadline - System.nanoTime() > 0) {
 				Set<InetSocketAddress> addresses = this.seeds.current();
-				// The first names usually resolve in much less than a round
+				// No seed name is resolved yet. That usually takes much less than a
+				// round, so check again soon.
 				long wait = addresses.isEmpty() ? ROUND_NANOS / 10 : ROUND_NANOS;
 				this.loop.execute(() -> query(addresses));
 				if (this.updates.tryAcquire(Math.min(wait, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
@@ -239,9 +249,9 @@ public final class SeedClient implements AutoCloseable {
 	}
 
 	/**
-	 * Answers the PING with which a seed validates this client's address before it
-	 * responds. Behind NAT, a TCP connection does not reveal which seed opened it, so the
-	 * ACK then goes to all seeds.
+	 * Answers a PING from a seed. Before a seed sends its member list, it pings the
+	 * client to check that the client's address is real. If the PING came by TCP through
+	 * NAT, the client cannot tell which seed sent it, so it sends the ACK to all seeds.
 	 */
 	private void acknowledge(ProbeData ping, SeedClientSocket endpoint, InetSocketAddress from, boolean byTcp) {
 		MemberUri target = ping.target();
@@ -268,7 +278,8 @@ public final class SeedClient implements AutoCloseable {
 	}
 
 	/**
-	 * Checks the cluster tag that members without encryption include in their probes.
+	 * Returns whether a PING comes from this cluster. Members without encryption include
+	 * a hash of their cluster name in their probes.
 	 */
 	private boolean isOfThisCluster(ProbeData data) {
 		Object introduction = data.extra().get(ProbeData.SOURCE_ANNOUNCEMENT);

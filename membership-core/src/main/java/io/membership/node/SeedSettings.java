@@ -30,7 +30,9 @@ public record SeedSettings(Set<Seed> listed, List<Iterable<? extends SeedProvide
 		return this.listed.stream().filter(MemberUri.class::isInstance).map(MemberUri.class::cast).toList();
 	}
 
-	/** Returns the seeds that are DNS names of several members. */
+	/**
+	 * Returns the seeds that are DNS names, each of which may resolve to several members.
+	 */
 	List<Seed> names() {
 		return this.listed.stream().filter((seed) -> !(seed instanceof MemberUri)).toList();
 	}

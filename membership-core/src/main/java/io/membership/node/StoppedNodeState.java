@@ -24,8 +24,8 @@ final class StoppedNodeState {
 	private final Set<MemberUri> added = new LinkedHashSet<>();
 
 	/**
-	 * The members to contact at the next start. While the node runs, the members that it
-	 * knew before this start.
+	 * The members to contact at the next start. While the node runs, this field still
+	 * holds the members that the node knew before it started.
 	 */
 	private volatile Set<MemberUri> contacts = Set.of();
 

@@ -109,7 +109,7 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 		return this.environment.events();
 	}
 
-	@Nullable public Member member(MemberUri uri) {
+	public @Nullable Member member(MemberUri uri) {
 		return this.environment.members().get(uri);
 	}
 
@@ -121,7 +121,7 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 	 * Returns the status of an endpoint in this node's member list, or {@code null} if it
 	 * is not listed.
 	 */
-	@Nullable public MemberStatus statusOf(VirtualSwimCluster.Endpoint other) {
+	public @Nullable MemberStatus statusOf(VirtualSwimCluster.Endpoint other) {
 		Member member = member(other.uri());
 		return (member != null) ? member.status() : null;
 	}

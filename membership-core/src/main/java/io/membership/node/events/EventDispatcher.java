@@ -115,8 +115,9 @@ final class EventDispatcher {
 	}
 
 	/**
-	 * The pending events: a queue, followed by the merged events that did not fit into
-	 * it.
+	 * The events that await delivery. Events go into a bounded queue. Once it is full,
+	 * further events are merged into one entry for each member, and those entries are
+	 * delivered after the queue.
 	 */
 	private final class EventQueue implements Backlog {
 
@@ -141,8 +142,8 @@ final class EventDispatcher {
 		}
 
 		/**
-		 * Returns the memory that only the event retains. A payload that is still in the
-		 * member list does not count.
+		 * Returns the bytes of heap that are kept alive only by this event. A payload
+		 * that is still in the member list is not counted.
 		 */
 		private static long retainedBytes(MembershipEvent event) {
 			if (event instanceof MemberPayloadChangedEvent change) {
@@ -177,8 +178,9 @@ final class EventDispatcher {
 		}
 
 		/**
-		 * Moves the oldest merged change into the empty queue. The change is removed
-		 * last, so that an {@code OutOfMemoryError} cannot lose it.
+		 * Moves the oldest merged change into the queue, which must be empty. The change
+		 * leaves the overflow map only after it was queued, so that an {@code
+		 * OutOfMemoryError} in between cannot lose it.
 		 */
 		private void takeMerged() {
 			Iterator<Overflow> merged = this.overflow.values().iterator();
@@ -210,7 +212,12 @@ final class EventDispatcher {
 	}
 
 	/**
-	 * A queued event, and the number of events that the predecessor must deliver first.
+	 * An event in the queue.
+	 *
+	 * @param predecessor the dispatcher that must deliver this event first, or {@code
+	 * null}
+	 * @param predecessorCount this event is delivered only after that dispatcher has
+	 * delivered this many events
 	 */
 	private record QueuedEvent(MembershipEvent event, List<Subscriber> listeners, long bytes,
 			@Nullable EventDispatcher predecessor, long predecessorCount) implements Delivery<Subscriber> {

@@ -18,9 +18,10 @@ import io.membership.node.state.ErrorReporter;
 import io.membership.ownership.OwnershipRegistry;
 
 /**
- * Holds all listeners of a node and the dispatchers that notify them.
- * {@linkplain MembershipListener#isPrompt() Prompt} listeners receive each event first,
- * on their own thread, so that slow listeners cannot delay them. Thread-safe.
+ * Holds all listeners of a node and the dispatchers that notify them. A
+ * {@linkplain MembershipListener#isPrompt() prompt} listener is one that promises to
+ * return quickly. Prompt listeners receive each event first and on a separate thread, so
+ * that slow listeners cannot delay them. Thread-safe.
  */
 public final class ListenerRegistry {
 
@@ -47,7 +48,8 @@ public final class ListenerRegistry {
 	/**
 	 * Creates an empty registry whose threads are not started yet.
 	 * @param executorFactory creates a single-thread executor from a thread factory
-	 * @param work the key ownership, which is notified first and on the publishing thread
+	 * @param work computes the owners of keys. It receives each event before any listener
+	 * does, directly on the thread that reports the event.
 	 */
 	public ListenerRegistry(MembershipObserver observer, ErrorReporter failures,
 			Function<ThreadFactory, ExecutorService> executorFactory, OwnershipRegistry work) {
@@ -83,8 +85,8 @@ public final class ListenerRegistry {
 	}
 
 	/**
-	 * Queues an event for all listeners until the next {@link #flush()}. The two methods
-	 * must not be called concurrently.
+	 * Queues an event for all listeners. They may not receive it until {@link #flush()}
+	 * is called. This method and {@code flush()} must not be called concurrently.
 	 */
 	public void publish(MembershipEvent event) {
 		this.work.onMembershipEvent(event);
@@ -112,7 +114,7 @@ public final class ListenerRegistry {
 		return Math.max(Math.max(this.prompt.backlog(), this.regular.backlog()), this.published.backlog());
 	}
 
-	/** Must be called periodically. See {@link ListenerThread#checkProgress}. */
+	/** Logs listeners that are slow. Must be called periodically. */
 	public void checkProgress() {
 		this.prompt.checkProgress();
 		this.regular.checkProgress();

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 public final class ListenerThread {
 
 	/**
-	 * All warnings about listeners use the dispatcher's logger, which users configure.
+	 * This class shares the logger of {@link EventDispatcher}, so that one logger name
+	 * covers all warnings about listeners.
 	 */
 	private static final Logger logger = LoggerFactory.getLogger(EventDispatcher.class);
 
@@ -51,7 +52,8 @@ public final class ListenerThread {
 	private boolean delivering;
 
 	/**
-	 * Whether deliveries are pending but the loop has not started. Starting it can fail.
+	 * Whether deliveries are pending although the delivery loop is not running yet. The
+	 * flag stays set if the loop failed to start, so that starting is retried.
 	 */
 	private volatile boolean isWakePending;
 
@@ -61,7 +63,10 @@ public final class ListenerThread {
 
 	private volatile @Nullable Call call;
 
-	/** The elapsed time at which the current slow call is logged next. */
+	/**
+	 * The next warning about the current slow call is logged when the call has run this
+	 * long.
+	 */
 	private Duration nextWarningAfter = SLOW_CALL_THRESHOLD;
 
 	/**
@@ -110,9 +115,11 @@ public final class ListenerThread {
 	}
 
 	/**
-	 * Adds to the backlog if the thread is started, and returns whether it is. May be
-	 * called by any thread. The executor is called outside the lock to avoid a deadlock:
-	 * a simulated executor holds its own lock while it calls this class.
+	 * Runs an action that adds to the backlog, unless the thread is stopped. May be
+	 * called by any thread. The executor is called without holding this object's lock.
+	 * Otherwise the simulator could deadlock, because its executor calls this class while
+	 * holding its own lock.
+	 * @return whether the action was run
 	 */
 	boolean addIfStarted(Runnable addition) {
 		ExecutorService target;
@@ -294,8 +301,8 @@ public final class ListenerThread {
 			return Termination.of(List.of());
 		}
 		if (isPending) {
-			// The thread that added the last event may not wake the executor before it
-			// shuts down
+			// Another thread has queued an event but has not woken the executor yet. Do
+			// it now, because a stopped executor accepts no tasks.
 			wake(stopping);
 		}
 		stopping.shutdown();

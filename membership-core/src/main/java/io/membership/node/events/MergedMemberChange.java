@@ -24,8 +24,8 @@ final class MergedMemberChange {
 	private @Nullable Member before;
 
 	/**
-	 * Only the boot ID and the restart flag of the first event are kept, because its
-	 * payload may be large and outdated.
+	 * The boot ID (which identifies the member's process) in the first event. The event
+	 * itself is not kept, because its payload may be large and is outdated.
 	 */
 	private final @Nullable Long firstBootId;
 
@@ -67,8 +67,9 @@ final class MergedMemberChange {
 	}
 
 	/**
-	 * Adds the next event. A simultaneous change of status and payload arrives as two
-	 * events with an equal member, and only the second one carries the previous payload.
+	 * Merges the next event into this change. One case is special: if status and payload
+	 * change together, two events arrive for the same member state. Only the second event
+	 * has the previous payload, so the earlier state is completed from it.
 	 */
 	void add(MembershipEvent event) {
 		if (this.isSingle && this.before != null && event instanceof MemberPayloadChangedEvent change
@@ -80,9 +81,9 @@ final class MergedMemberChange {
 	}
 
 	/**
-	 * Replaces the payload in a removal event with the payload that the listeners know,
-	 * if that is smaller. No limit applies to the total size of the payloads of removed
-	 * members.
+	 * Reduces the memory that a queued removal event uses. The event keeps the smaller of
+	 * two payloads: the member's last one, or the one that the listeners saw last. This
+	 * matters because the limit on payload memory covers only current members.
 	 */
 	private MembershipEvent withSmallerPayload(MembershipEvent event) {
 		if (event instanceof MemberRemovedEvent && this.before != null && HeapSizeEstimator

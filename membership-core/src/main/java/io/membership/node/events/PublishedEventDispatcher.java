@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the events that other members publish to listeners, each on the
- * {@linkplain PublishedEventListener#threadName() thread} that it names. The queue of
- * each thread is limited in bytes. Events that exceed the limit are dropped and counted.
- * Thread-safe.
+ * Delivers application events that other members published. A listener can choose its
+ * thread by {@linkplain PublishedEventListener#threadName() name}, and listeners with the
+ * same thread name share a queue. Each queue is limited in bytes. Events that exceed the
+ * limit are dropped and counted. Thread-safe.
  */
 public final class PublishedEventDispatcher {
 
@@ -91,8 +91,8 @@ public final class PublishedEventDispatcher {
 	}
 
 	/**
-	 * Starts the listener threads that are not started yet. Each thread is created for
-	 * its first event.
+	 * Enables delivery. Each listener thread is created only when its first event
+	 * arrives.
 	 */
 	synchronized void start(String threadName) {
 		this.defaultThreadName = threadName;
@@ -100,8 +100,7 @@ public final class PublishedEventDispatcher {
 	}
 
 	/**
-	 * Queues an event for all current listeners. Their threads run
-	 * {@link QueuedEvent#call}.
+	 * Queues an event for all listeners that are registered now.
 	 */
 	public void enqueue(PublishedEvent event) {
 		long bytes = bytes(event);

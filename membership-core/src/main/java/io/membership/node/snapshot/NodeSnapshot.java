@@ -30,8 +30,8 @@ import io.membership.node.state.MemberView;
 public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> members) {
 
 	/**
-	 * Far more than a node contacts, so that enough of them are still running after an
-	 * outage.
+	 * The maximum number of members in a snapshot. It is far more than a node contacts at
+	 * startup, so that enough of the stored members are still running after an outage.
 	 */
 	static final int MAX_MEMBERS = 1000;
 
@@ -40,8 +40,9 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 	}
 
 	/**
-	 * Takes a snapshot of a member list. A node without alive peers has not rejoined its
-	 * cluster yet, so it also keeps the members that it knew earlier.
+	 * Takes a snapshot of a member list. If no other member is alive, the node has not
+	 * rejoined its cluster yet. The snapshot then also keeps the members from the
+	 * previous snapshot, so that they are not forgotten.
 	 */
 	public static NodeSnapshot of(MemberView view, Collection<MemberUri> earlier) {
 		Map<MemberUri, Member> known = view.snapshot();
@@ -65,8 +66,9 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 	}
 
 	/**
-	 * Orders the members for truncation. The order is stable, but differs for each node,
-	 * so that nodes keep different subsets.
+	 * Returns a sort key that decides which members are kept if there are too many. The
+	 * key is the same at every call, but depends on this node's URI, so that different
+	 * nodes keep different members.
 	 */
 	private static int rank(Member self, Member member) {
 		int hash = self.uri().hashCode() * 31 + member.uri().hashCode();

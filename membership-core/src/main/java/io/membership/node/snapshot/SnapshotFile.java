@@ -34,7 +34,10 @@ public final class SnapshotFile {
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.SnapshotFile");
 
-	/** The limit of Linux for following symbolic links. */
+	/**
+	 * The maximum number of symbolic links to follow, which is the same limit that Linux
+	 * has.
+	 */
 	private static final int MAX_LINKS = 40;
 
 	private final Path file;
@@ -48,7 +51,7 @@ public final class SnapshotFile {
 	/**
 	 * Returns the stored snapshot, or {@code null} if the file is missing or invalid.
 	 */
-	@Nullable public NodeSnapshot read() {
+	public @Nullable NodeSnapshot read() {
 		if (!this.failing && isMountPoint()) {
 			this.failing = true;
 			logger.warn("Snapshots cannot be saved because the file is a mount point and cannot be replaced: file={}."
@@ -152,8 +155,8 @@ public final class SnapshotFile {
 
 	/** Follows symbolic links to the target path, which need not exist yet. */
 	private Path target() throws IOException {
-		// Let the operating system follow the link first, because it rejects other users'
-		// links in shared directories
+		// Let the operating system follow the link before this code does. In a shared
+		// directory such as /tmp, it refuses a link that another user planted.
 		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
 			throw new IOException("the symbolic link does not point to a regular file");
 		}

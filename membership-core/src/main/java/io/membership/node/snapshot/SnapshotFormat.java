@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotFormat {
 
-	/** Exceeds the size of the largest snapshot with the longest URIs. */
+	/** The limit for the file size. It is larger than any valid snapshot. */
 	static final int MAX_BYTES = 1 << 20;
 
 	private static final String VERSION = "membership-snapshot 1";
@@ -32,7 +32,9 @@ final class SnapshotFormat {
 
 	private static final String END = "end ";
 
-	/** Tarantool cannot represent integers above 2^53 - 1 exactly. */
+	/**
+	 * The largest valid incarnation. Tarantool cannot represent larger integers exactly.
+	 */
 	private static final long MAX_INCARNATION = (1L << 53) - 1;
 
 	private SnapshotFormat() {
@@ -64,11 +66,12 @@ final class SnapshotFormat {
 		MemberUri uri = MemberUri.tryParse(self[0]);
 		long incarnation = (self.length == 2) ? number(self[1], MAX_INCARNATION - 1) : 0;
 		if (uri == null || incarnation < 1) {
-			throw new IllegalArgumentException("line 2 is not a URI and an incarnation");
+			throw new IllegalArgumentException("line 2 must contain the URI of this node and its incarnation number");
 		}
 		Set<MemberUri> members = members(lines, end);
 		if (number(value(lines, end, END), NodeSnapshot.MAX_MEMBERS) != members.size()) {
-			throw new IllegalArgumentException("the number of members does not match the last line");
+			throw new IllegalArgumentException(
+					"the number in the last line differs from the number of members that the file lists");
 		}
 		return new NodeSnapshot(uri, incarnation, members);
 	}

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves a node's snapshot, if a file is configured: after changes at a limited rate, and
- * when the node stops. It writes on its own thread, because a disk can take seconds. The
- * protocol and the listeners therefore never wait for the disk, and slow listeners do not
- * delay a write. Guarded by the lock of the node's facade.
+ * Saves a node's known members to the snapshot file, if one is configured. It saves after
+ * changes, at a limited rate, and when the node stops. A write can take seconds, so it
+ * runs on a separate thread and delays neither the protocol nor the listeners. Callers
+ * must hold the lock of {@code MembershipFacade}.
  */
 public final class SnapshotPersister {
 
@@ -54,7 +54,7 @@ public final class SnapshotPersister {
 	}
 
 	/** Returns the snapshot of an earlier process, or {@code null} if there is none. */
-	@Nullable public NodeSnapshot read() {
+	public @Nullable NodeSnapshot read() {
 		return (this.file != null) ? this.file.read() : null;
 	}
 
@@ -124,7 +124,8 @@ public final class SnapshotPersister {
 		 */
 		private boolean saveNext() {
 			boolean isLast = awaitStop();
-			// Assume the longer interval, so that it also applies if this step throws
+			// Set the longer delay now, so that a failing step is not repeated too
+			// quickly
 			this.nextDelay = SnapshotPersister.this.writeInterval;
 			NodeSnapshot snapshot = isLast ? this.last : this.current.get();
 			// Clear the interrupt status, which would close the file channel during the

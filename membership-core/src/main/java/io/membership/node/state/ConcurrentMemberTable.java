@@ -65,8 +65,9 @@ final class ConcurrentMemberTable {
 	}
 
 	/**
-	 * Visits each entry in a state that it had during the call. A member that is
-	 * concurrently removed and added again may be visited twice.
+	 * Visits each entry. An entry that changes during the call is visited in either its
+	 * old or its new state. A member that is concurrently removed and added again may be
+	 * visited twice.
 	 */
 	void forEach(Consumer<MemberSnapshot> action) {
 		AtomicReferenceArray<@Nullable Object> current = this.slots;

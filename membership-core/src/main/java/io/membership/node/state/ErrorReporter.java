@@ -25,7 +25,10 @@ public final class ErrorReporter {
 
 	private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** The maximum number of distinct kinds. Further kinds share one rate limit. */
+	/**
+	 * The maximum number of error kinds that have a log rate limit of their own. All
+	 * further kinds share one limit.
+	 */
 	static final int MAX_KINDS = 64;
 
 	private final Runnable counter;
@@ -89,8 +92,8 @@ public final class ErrorReporter {
 			}
 			catch (Throwable ex) {
 				report(context, ex);
-				// Back off, because a lacking resource will not return immediately. A
-				// pending interrupt would skip the wait.
+				// Wait before retrying, because a shortage such as low memory takes time
+				// to end. Clear the interrupt flag first, or parkNanos returns at once.
 				Thread.interrupted();
 				LockSupport.parkNanos(RETRY_DELAY_NANOS);
 			}
@@ -107,7 +110,8 @@ public final class ErrorReporter {
 
 	private ErrorKind kind(Throwable error) {
 		StackTraceElement[] trace = error.getStackTrace();
-		// The location of a StackOverflowError or OutOfMemoryError is arbitrary
+		// A StackOverflowError or OutOfMemoryError can be thrown anywhere, so its
+		// location is not used to tell error kinds apart
 		boolean hasLocation = trace.length > 0 && !(error instanceof VirtualMachineError);
 		String name = error.getClass().getName() + (hasLocation ? trace[0].toString() : "");
 		synchronized (this.kinds) {

@@ -25,16 +25,18 @@ public final class MemberView {
 	private final ConcurrentMemberTable members;
 
 	/**
-	 * The indirect prober for each member that answers only indirect probes. Usually
-	 * empty.
+	 * For each member that does not answer direct probes, the member through which an
+	 * indirect probe reached it. Usually empty.
 	 */
 	private final Map<MemberUri, MemberUri> via = new ConcurrentHashMap<>(0);
 
 	private volatile Member self;
 
 	/**
-	 * Creates a list that contains only this node. The secret seed randomizes the hash
-	 * table.
+	 * Creates a list that contains only this node.
+	 * @param self this node
+	 * @param seed a secret random number for the hash function, so that others cannot
+	 * provoke collisions
 	 */
 	public MemberView(Member self, long seed) {
 		this.members = new ConcurrentMemberTable(seed);
@@ -45,7 +47,7 @@ public final class MemberView {
 		return this.self;
 	}
 
-	@Nullable public Member get(MemberUri uri) {
+	public @Nullable Member get(MemberUri uri) {
 		Member own = this.self;
 		if (uri.equals(own.uri())) {
 			return own;
@@ -79,14 +81,14 @@ public final class MemberView {
 	/**
 	 * Returns the boot ID of another member, which differs for each of its processes.
 	 */
-	@Nullable public Long bootId(MemberUri uri) {
+	public @Nullable Long bootId(MemberUri uri) {
 		MemberSnapshot other = this.members.get(uri);
 		return (other != null) ? other.state().bootId() : null;
 	}
 
 	/**
-	 * Returns a weakly consistent copy, in which each member has a state that it had
-	 * during the call.
+	 * Returns a copy of the member list. The copy is not atomic: a member that changes
+	 * during the call appears in either its old or its new state.
 	 */
 	public Map<MemberUri, Member> snapshot() {
 		Map<MemberUri, Member> copy = new HashMap<>();
@@ -117,10 +119,11 @@ public final class MemberView {
 	}
 
 	/**
-	 * Stores a member's state. Returns {@code false} if the rumor is unchanged, which
-	 * means that only the time of the last contact was updated.
+	 * Stores a member's state.
+	 * @return {@code false} if only the time of the last contact has changed
 	 */
-	@SuppressWarnings("ReferenceEquality") // A mere contact keeps the rumor instance
+	@SuppressWarnings("ReferenceEquality") // If only the contact time changed, the state
+											// is the same object
 	public boolean put(MemberSnapshot snapshot) {
 		MemberSnapshot previous = this.members.put(snapshot);
 		if (snapshot.state().uri().equals(this.self.uri())) {

@@ -13,10 +13,10 @@ import io.membership.net.NodeAddressManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates the address cache from received messages, so that members are reachable before
- * their names resolve. Tarantool sends only to the addresses that a name resolves to, so
- * source addresses and gossiped addresses are not recorded in Tarantool mode. Confined to
- * the protocol thread.
+ * Learns the IP addresses of members from received messages, so that a member is
+ * reachable before DNS knows its name. It learns nothing in Tarantool mode (all
+ * extensions off), because Tarantool sends only to the addresses that a name resolves to.
+ * Confined to the protocol thread.
  */
 public final class AddressLearner {
 

@@ -17,19 +17,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that packets exceed the path MTU, and logs a warning with the fix. Such a
- * network drops large packets silently while small packets arrive.
+ * network silently drops large packets, while small packets arrive.
  * <p>
  * The detector tracks requests that are large or have large responses. It warns when a
  * peer leaves several of them unanswered although other packets from that peer arrive. It
  * also warns when the operating system repeatedly fails to send large packets but sends
- * small ones. The text of that error is localized, so it is not examined. Confined to the
- * protocol thread.
+ * small ones. It does not check such an error for "Message too long", because the text
+ * depends on the locale. Confined to the protocol thread.
  */
 public final class LargePacketLossDetector {
 
 	static final int SAFE_BYTES = Environment.SAFE_BYTES;
 
-	/** The number of consecutive losses that are attributed to other causes. */
+	/**
+	 * A warning is logged only after more than this many consecutive losses. Fewer may be
+	 * ordinary packet loss.
+	 */
 	static final int TOLERATED_LOSSES = 4;
 
 	private static final int MAX_PEERS = 1024;
@@ -50,7 +53,10 @@ public final class LargePacketLossDetector {
 	/** Large PINGs that await an ACK. */
 	private final RequestTracker pings = new RequestTracker();
 
-	/** Anti-entropy digests, whose responses are large. */
+	/**
+	 * Anti-entropy requests that await a response. The requests are small, but their
+	 * responses are large.
+	 */
 	private final RequestTracker digests = new RequestTracker();
 
 	/**

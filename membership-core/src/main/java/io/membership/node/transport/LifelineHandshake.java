@@ -27,11 +27,14 @@ import org.slf4j.LoggerFactory;
  * members that breaks when either process crashes.
  * <p>
  * The member with the lower URI is the client. It sends a request packet with a random
- * nonce. The other member, the server, opens a port and replies with the nonce, the port
- * and a one-time token. As a result, gossip cannot make a node connect, and a non-member
- * cannot make it listen. The server also sends one request, which prompts a client to
- * retry if its own request arrived too early. The wire protocol calls the client the
- * guest, and the server the host.
+ * nonce. The other member is the server. It opens a port and replies with the nonce, the
+ * port and a one-time token. The client connects only if the nonce matches, so forged
+ * packets cannot make a node connect. The server listens only for members with which it
+ * wants a lifeline.
+ * <p>
+ * The client's request may arrive before the server wants the lifeline. The server
+ * therefore also sends one request, which makes the client try again. The wire protocol
+ * document calls the client the guest, and the server the host.
  */
 public final class LifelineHandshake {
 
@@ -42,8 +45,8 @@ public final class LifelineHandshake {
 	private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
 	/**
-	 * After this many consecutive failures, a restart of the peer is unlikely to be the
-	 * cause.
+	 * The number of consecutive failures after which a message is logged. Fewer failures
+	 * may only mean that the peer is restarting.
 	 */
 	private static final int FAILURES_BEFORE_LOG = 3;
 
@@ -235,10 +238,10 @@ public final class LifelineHandshake {
 		}
 
 		/**
-		 * Checks an open connection after the peer has requested a new one. The request
-		 * suggests that the peer has lost the connection, unless it was sent just before
-		 * the connection opened. A request can be forged, so only the connection itself
-		 * can confirm the loss.
+		 * Handles a request for a lifeline that is already open. The peer has probably
+		 * lost the connection, unless the request is an old one that was sent just before
+		 * the connection opened. The request could also be forged, so the connection is
+		 * tested rather than closed.
 		 */
 		private void check(Cancellable connection, long sinceNanos) {
 			if (LifelineHandshake.this.scheduler.nanoTime() - sinceNanos >= MIN_BACKOFF.toNanos()) {
@@ -307,8 +310,8 @@ public final class LifelineHandshake {
 			this.connection = null;
 			this.listeningPort = 0;
 			this.openedNanos = null;
-			// Setting the highest bit fixes the encoded length, which keeps simulations
-			// reproducible
+			// With the highest bit set, the secret always encodes to the same number of
+			// bytes. Packet sizes in simulations therefore do not depend on chance.
 			this.secret = LifelineHandshake.this.secrets.nextLong() | Long.MIN_VALUE;
 		}
 

@@ -7,8 +7,9 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 
 /**
- * Rewrites the sender of a member list lookup to its observed source address. A seed can
- * then respond to a client behind NAT, which does not know its public address.
+ * Corrects the sender address in a request for the member list from a client that has not
+ * joined. A client behind NAT does not know its public address. Using the packet's source
+ * address lets the response reach it.
  */
 final class LookupSenderRewriter {
 
@@ -18,8 +19,8 @@ final class LookupSenderRewriter {
 	/**
 	 * Replaces the sender of a lookup with the packet's source address, and returns any
 	 * other message unchanged. A lookup is an empty {@code SYNC_REQUEST} from a
-	 * non-member. The source is validated like any claimed sender, so a forged source
-	 * gains no amplification.
+	 * non-member. A forged source address cannot be used for an amplification attack,
+	 * because the new sender must still answer a PING before it gets a large response.
 	 */
 	static Message withObservedSender(Message message, InetSocketAddress source, Predicate<MemberUri> isMember) {
 		if (!(message instanceof Message.SyncRequest request) || !request.entries().isEmpty()

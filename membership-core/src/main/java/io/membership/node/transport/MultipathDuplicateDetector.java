@@ -15,24 +15,27 @@ import java.util.function.Supplier;
 import io.membership.support.BoundedMap;
 
 /**
- * Distinguishes a replay from a packet that its sender addressed to this node twice.
- * Older releases send the same encrypted bytes to each address of a name. The replay
- * window rejects the second copy in any case; this class only decides whether the copy is
- * reported.
+ * Recognizes harmless duplicates of a packet, so that they are not reported as replay
+ * attacks. Older releases of this library send the same encrypted bytes to every address
+ * of a host name, so this node can receive one packet twice. The second copy is always
+ * dropped. This class only decides whether the drop is reported.
  * <p>
- * A copy is not reported if it arrives within a second, from the same port, and from
- * another address that plausibly belongs to the same socket. That is the case if both
- * addresses belong to this host, or if they have different IP versions.
+ * A copy is harmless if it arrives within a second, from the same port, and from another
+ * address of what is probably the same socket. Two addresses count as the same socket if
+ * both belong to this host, or if one is IPv4 and the other IPv6.
  * <p>
- * If this node's name resolves to a loopback address other than the source, such as
- * 127.0.1.1, two paths share that source. One copy from that source is then not reported
- * either. Not thread-safe.
+ * One more case is harmless. If this node's name resolves to a loopback address such as
+ * 127.0.1.1, a local sender may send to both that address and 127.0.0.1. Both copies then
+ * have the source 127.0.0.1. Not thread-safe.
  */
 public final class MultipathDuplicateDetector {
 
 	static final Duration WINDOW = Duration.ofSeconds(1);
 
-	/** Copies are sent back to back, so few other packets arrive between them. */
+	/**
+	 * The number of recent packets to remember. A few are enough, because the copies are
+	 * sent back to back.
+	 */
 	private static final int MAX_PACKETS = 16;
 
 	/** A sender tries at most this many addresses of a name. */
@@ -58,7 +61,10 @@ public final class MultipathDuplicateDetector {
 		this.recent.put(tagOf(packet, length), new Arrival(this.nanoTime.getAsLong(), List.of(from)));
 	}
 
-	/** Returns whether a rejected packet is the first copy on another path. */
+	/**
+	 * Returns whether a packet that was rejected as a replay is only a harmless copy that
+	 * arrived through another address.
+	 */
 	boolean isDuplicate(byte[] packet, int length, InetSocketAddress from) {
 		long tag = tagOf(packet, length);
 		Arrival arrival = this.recent.get(tag);

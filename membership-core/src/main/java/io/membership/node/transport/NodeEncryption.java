@@ -87,7 +87,7 @@ public final class NodeEncryption {
 		}
 	}
 
-	/** Records the cipher of the packet that was just decoded for its sender. */
+	/** Records which cipher a sender used for the packet that was just decoded. */
 	void recordCipher(MemberUri sender) {
 		if (this.settings.accepted().size() > 1 && this.view.contains(sender)) {
 			this.peerCiphers.put(sender, this.codec.lastCipher());
@@ -129,8 +129,11 @@ public final class NodeEncryption {
 		return this.acceptedClusterTags;
 	}
 
-	/** Returns the cluster name with a tag, or {@code null} if it cannot be guessed. */
-	@Nullable public String guessClusterName(long tag) {
+	/**
+	 * Returns the cluster name whose hash is the given tag, or {@code null} if the name
+	 * cannot be guessed.
+	 */
+	public @Nullable String guessClusterName(long tag) {
 		return this.context.guessClusterName(tag);
 	}
 

@@ -39,8 +39,8 @@ public final class OwnAddressMonitor {
 	}
 
 	/**
-	 * Caches the address that this node gossips for itself, as long as its name does not
-	 * resolve to its socket. The node needs that entry to probe itself.
+	 * Puts this node's own IP address into the address cache if DNS does not resolve this
+	 * node's name to it. Without that entry, the node could not probe itself.
 	 */
 	public void cacheOwnAddress(MemberUri self) {
 		int ipv4 = this.address.ipv4BehindHostName(self);

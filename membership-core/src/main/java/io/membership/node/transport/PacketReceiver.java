@@ -96,9 +96,9 @@ public final class PacketReceiver {
 	}
 
 	/**
-	 * Handles a packet from a TCP connection. A proxy on this host, such as a sidecar,
-	 * forwards the packets of all peers, so the sender's declared address counts as the
-	 * source of a local connection.
+	 * Handles a packet from a TCP connection. If the connection comes from this host, it
+	 * may be a sidecar proxy that forwards the packets of all peers. In that case, the
+	 * address that the sender declares is used as the packet's source.
 	 * @param origin the address at which the sender declares that it listens
 	 * @return whether the packet was a valid message
 	 */

@@ -83,9 +83,9 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Returns the largest packet that reaches a recipient without fragmentation.
-	 * Tarantool does not allow for the longer IPv6 header, so neither does Tarantool
-	 * mode.
+	 * Returns the largest packet that reaches a recipient without fragmentation. For IPv6
+	 * this is 20 bytes less, because the header is longer. Tarantool ignores that
+	 * difference, so this node also ignores it in Tarantool mode (all extensions off).
 	 * @param ipv4Size the largest packet over IPv4
 	 */
 	public int maxUnfragmentedSize(MemberUri to, int ipv4Size) {
@@ -122,9 +122,9 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Returns the means to retry a direct PING by TCP, or {@code null} for any other
-	 * message. A forwarded PING is not retried, because its originator has already tried
-	 * TCP.
+	 * Returns an object with which a direct PING can be sent again by TCP, or {@code
+	 * null} for any other message. A PING that this node forwards for another member is
+	 * not retried, because that member has already tried TCP.
 	 */
 	private TcpFallback.@Nullable RetryablePing retryablePing(MemberUri to, Message message, byte[] packet) {
 		boolean isDirectPing = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
@@ -146,9 +146,9 @@ public final class PacketSender {
 	}
 
 	/**
-	 * One message for one or more addresses. Several addresses may lead to the same
-	 * process, which would reject identical bytes as a replay, so each address gets a
-	 * packet that is encrypted separately.
+	 * Sends one message to one or more addresses of its recipient. The message is
+	 * encrypted separately for each address. Several addresses may lead to the same
+	 * process, and that process would reject identical bytes as a replay.
 	 */
 	private abstract class MultiAddressSend implements AddressBook.Route {
 
@@ -250,17 +250,18 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Sends a message to all addresses of the recipient, and reports a refusal only if
-	 * every address refuses it. Otherwise the recipient could still be running at another
-	 * address.
+	 * Sends a message to all addresses of the recipient, and reports a refusal (ICMP
+	 * "port unreachable") only if every address refuses it. If one address does not, the
+	 * recipient could still be running there.
 	 */
 	private final class RefusalProbe extends MultiAddressSend {
 
 		private final Runnable onRefused;
 
 		/**
-		 * The number of addresses that have not refused, plus one until all addresses are
-		 * known.
+		 * The number of addresses that have not answered with "port unreachable" yet. It
+		 * starts at 1 and is decremented once more when name resolution ends, so that it
+		 * cannot reach 0 earlier.
 		 */
 		private int remaining = 1;
 

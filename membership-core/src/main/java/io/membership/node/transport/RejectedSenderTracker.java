@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class RejectedSenderTracker {
 
 	/**
-	 * More senders than this indicate a flood, for which a longer list would not help.
+	 * The maximum number of senders in the list. More senders than this indicate a flood,
+	 * and a longer list would not help to diagnose one.
 	 */
 	static final int MAX_SENDERS = 50;
 
@@ -76,8 +77,9 @@ public final class RejectedSenderTracker {
 	}
 
 	/**
-	 * Removes a sender, and all senders on its host that sent a single packet. A member
-	 * that gets no ACK retries from a new port each time, which creates such entries.
+	 * Removes a sender from the list. Also removes the entries from the same host that
+	 * consist of a single packet. They usually come from the same member, because a
+	 * member that gets no ACK repeats its PING from a new port each time.
 	 */
 	private void forget(MemberUri uri, Predicate<Stranger> condition) {
 		Stranger existing = this.senders.get(uri);

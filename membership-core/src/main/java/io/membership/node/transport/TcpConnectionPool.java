@@ -28,8 +28,8 @@ public final class TcpConnectionPool {
 	static final int MAX_CONNECTIONS = 128;
 
 	/**
-	 * The maximum number of connection attempts per second that do not complete the
-	 * handshake.
+	 * The maximum number of connection attempts per second. An attempt that succeeds is
+	 * not counted.
 	 */
 	static final int MAX_ATTEMPTS_PER_SECOND = 64;
 
@@ -216,8 +216,8 @@ public final class TcpConnectionPool {
 	 *
 	 * @param bytes the packet length
 	 * @param content supplies the packet, or {@code null} if it is no longer needed
-	 * @param onRefused called if the connection cannot be opened; {@code null} for a
-	 * retry whose loss does not count
+	 * @param onRefused called if the connection cannot be opened. It is {@code null} if
+	 * the packet only repeats a UDP packet, in which case a loss is not counted.
 	 */
 	public record OutboundPacket(int bytes, Supplier<byte @Nullable []> content, @Nullable Runnable onRefused) {
 
@@ -226,9 +226,10 @@ public final class TcpConnectionPool {
 	private record Attempts(long count, long firstNanos, long lastNanos) {
 
 		/**
-		 * Returns the backoff, which grows with the duration of the outage. A proxy that
-		 * is briefly down refuses many attempts quickly, and a long backoff after that
-		 * would outlast the suspicion timeout.
+		 * Returns the time to wait before the next attempt. It grows with the duration of
+		 * the outage, not with the number of attempts. A proxy that is down for a moment
+		 * refuses many attempts quickly. A backoff based on their number could last so
+		 * long that a healthy member is declared dead.
 		 */
 		long backoffNanos() {
 			return Math.max(MIN_BACKOFF.toNanos(),
@@ -313,8 +314,8 @@ public final class TcpConnectionPool {
 		private void onClosed() {
 			for (OutboundPacket packet : drainQueue()) {
 				if (packet.onRefused() != null) {
-					// Deferred, because the peer's last packets, such as its LEAVE, may
-					// still be unread
+					// Report the refusal later, after pending input has been read. The
+					// peer may have sent a LEAVE just before it closed.
 					Cancellable unused = TcpConnectionPool.this.timers.apply(Duration.ZERO, packet.onRefused());
 				}
 			}

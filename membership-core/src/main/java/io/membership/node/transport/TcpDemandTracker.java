@@ -14,14 +14,16 @@ import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a node currently needs its TCP port. The need for a peer ends when that
- * peer answers by UDP again, or after {@link #RETENTION}. Confined to the protocol
- * thread.
+ * Tracks whether a node currently needs its TCP port, which is the case while UDP fails
+ * for some peer. A peer stops counting when it answers by UDP again, or after
+ * {@link #RETENTION}. Confined to the protocol thread.
  */
 public final class TcpDemandTracker {
 
 	/**
-	 * Longer than the interval between two attempts to contact a seed or a dead member.
+	 * How long a peer counts after the last problem. This is longer than the interval
+	 * between two attempts to contact a seed or a dead member, so the port stays bound
+	 * between them.
 	 */
 	static final Duration RETENTION = Duration.ofMinutes(2);
 
@@ -53,7 +55,10 @@ public final class TcpDemandTracker {
 		this.timedOut.put(peer, this.nanoTime.getAsLong());
 	}
 
-	/** Ends the need for a peer, and returns whether there was one. */
+	/**
+	 * Records that a peer answered by UDP, and returns whether TCP was needed for that
+	 * peer until now.
+	 */
 	boolean udpAnswered(InetSocketAddress peer) {
 		boolean wasSentByTcp = this.sentByTcp.remove(peer) != null;
 		return this.timedOut.remove(peer) != null || wasSentByTcp;
@@ -65,8 +70,9 @@ public final class TcpDemandTracker {
 	}
 
 	/**
-	 * Returns whether the node expects an answer by TCP, or does not receive its own
-	 * probe by UDP and would suspect itself.
+	 * Returns whether the TCP port is certainly needed. That is so if this node has sent
+	 * a packet by TCP and awaits the answer. It is also so if the node cannot reach
+	 * itself by UDP, because it would then suspect itself.
 	 */
 	boolean isCertain() {
 		long now = this.nanoTime.getAsLong();
@@ -77,9 +83,11 @@ public final class TcpDemandTracker {
 	}
 
 	/**
-	 * Returns whether the need is certain, or a silent peer may be trying to connect. Two
-	 * nodes that both bind on demand would otherwise wait for each other. Absent seeds
-	 * and dead members are silent too, so they count only while this node is alone.
+	 * Returns whether the TCP port is certainly or probably needed. It is probably needed
+	 * if a live member does not answer by UDP, because that member may be trying to
+	 * connect. If both nodes bound their ports only when certain, neither could connect
+	 * first. A silent seed or dead member is usually just down, so it counts only while
+	 * this node is alone.
 	 */
 	boolean isLikely() {
 		return isCertain() || this.timedOut.keySet().stream().anyMatch(this::hasLiveMember)

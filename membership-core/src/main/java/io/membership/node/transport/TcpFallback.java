@@ -46,7 +46,10 @@ public final class TcpFallback {
 	 */
 	private static final int MAX_UDP_RETRY_PERIODS = 32;
 
-	/** UDP counts as blocked after this many consecutive PINGs or periods without it. */
+	/**
+	 * UDP counts as blocked after this many consecutive PINGs were answered only by TCP,
+	 * or after this many protocol periods without a UDP packet.
+	 */
 	private static final int BLOCKED_THRESHOLD = 3;
 
 	/** The initial retransmission timeout of TCP (RFC 6298 §2.1). */
@@ -84,7 +87,10 @@ public final class TcpFallback {
 
 	private long tcpUntilNanos;
 
-	/** The time until which UDP counts as failing, after only TCP answered a PING. */
+	/**
+	 * UDP counts as failing until this time. The time is extended whenever a PING is
+	 * answered only by TCP.
+	 */
 	private long udpFailingUntilNanos;
 
 	/** A decaying maximum of the recent round-trip times by UDP. */
@@ -115,8 +121,8 @@ public final class TcpFallback {
 
 	/**
 	 * Sends a packet by UDP or TCP.
-	 * @param ping the means to retry the packet if it is a PING, otherwise {@code
-	 * null}
+	 * @param ping if the packet is a PING, the object with which it can be sent again by
+	 * TCP; otherwise {@code null}
 	 */
 	void send(byte[] packet, InetSocketAddress to, @Nullable RetryablePing ping) throws IOException {
 		Route route = (ping != null && hasTcp()) ? route(to) : null;
@@ -130,8 +136,8 @@ public final class TcpFallback {
 			sendByUdp(packet, to);
 		}
 		catch (IOException ex) {
-			// A local firewall may have rejected the packet, so try TCP. A packet that
-			// may be too large is left to the loss detector.
+			// A local firewall may have rejected the packet, so try TCP. If the packet
+			// may simply be too large, fail instead, so that the MTU warning is logged.
 			boolean maybeTooLarge = packet.length > LargePacketLossDetector.SAFE_BYTES && !needsTcp(to);
 			if (route == null || maybeTooLarge || !route.retryByTcp()) {
 				throw ex;
@@ -140,11 +146,14 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Sends a packet so that an ICMP "port unreachable" is reported, and returns whether
-	 * the packet was sent. A refused TCP connection is never reported, because a proxy
-	 * that is down refuses in the same way as a host without the process. An ICMP refusal
-	 * is not reported while UDP is known to fail for running members, or if the member's
-	 * last packet arrived by TCP: a firewall may be rejecting all UDP.
+	 * Sends a packet and calls {@code onRefused} if the recipient's host answers with
+	 * ICMP "port unreachable", which suggests that the process has ended.
+	 * <p>
+	 * Two kinds of refusal are ignored. A refused TCP connection proves nothing, because
+	 * a proxy that is down refuses connections too. An ICMP refusal proves nothing while
+	 * UDP is known to fail, or if the member's last packet arrived by TCP, because a
+	 * firewall may be rejecting all UDP.
+	 * @return whether the packet was sent
 	 */
 	boolean probeRefusal(byte[] packet, InetSocketAddress to, @Nullable RetryablePing ping, Runnable onRefused) {
 		Route route = (ping != null && hasTcp()) ? route(to) : null;
@@ -167,18 +176,19 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Returns the extra time that an ACK may take while UDP is known to fail. The PING
-	 * and the ACK each need their own connection. Sending the two packets then takes
-	 * another half of the connect time.
+	 * Returns the extra time that an ACK may take because TCP must be used, or zero while
+	 * UDP works. The result is 2.5 times the time to connect: one connection for the
+	 * PING, one for the ACK, and half as long again for sending the two packets.
 	 */
 	public Duration connectionDelay(@Nullable InetSocketAddress to) {
 		return isUdpFailing(to) ? this.connections.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
 	}
 
 	/**
-	 * Returns whether a PING was answered only by TCP, either by this address or recently
-	 * by any address. An occasional TCP packet does not prove that UDP fails, because
-	 * PINGs to a slow member are also retried by TCP.
+	 * Returns whether UDP is known to fail for an address. That is so if a PING to this
+	 * address, or recently to any address, was answered only by TCP. Merely receiving a
+	 * TCP packet proves nothing, because other nodes also retry by TCP when this node is
+	 * slow.
 	 */
 	private boolean isUdpFailing(@Nullable InetSocketAddress to) {
 		Route route = this.routes.get(to);
@@ -347,10 +357,10 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Returns how long to wait for an ACK by UDP before the PING is retried by TCP. The
-	 * delay grows with the round-trip time, so that distant or busy members do not get a
-	 * connection for each probe. If the peer already needs TCP, the delay is capped so
-	 * that the ACK arrives before the indirect probes time out.
+	 * Returns how long to wait for an ACK by UDP before the PING is sent again by TCP.
+	 * The delay grows with the round-trip time, so that a distant or busy member does not
+	 * cause a connection for each probe. If the peer is already reached by TCP, the delay
+	 * is capped, so that its ACK still arrives before the probe fails.
 	 */
 	private Duration retryDelay(boolean usesTcp) {
 		long half = this.options.get().ackTimeout().toNanos() / 2;

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds and releases the TCP port with the same number as the node's UDP port. Another
- * server may need that port, so with {@link MembershipTransport#AUTO} the node binds it
- * as late as possible (see {@link Mode}). Confined to the protocol thread.
+ * Binds and releases the node's TCP port, which has the same number as its UDP port.
+ * Another server may need that TCP port. With {@link MembershipTransport#AUTO}, the node
+ * therefore binds it as late as possible (see {@link Mode}). Confined to the protocol
+ * thread.
  */
 public final class TcpPortBinder {
 
@@ -142,7 +143,8 @@ public final class TcpPortBinder {
 	/** Records that a peer answered a PING by UDP. */
 	void udpAnswered(InetSocketAddress peer) {
 		if (followsDemand() && this.demand.udpAnswered(peer) && this.isBound) {
-			// Releasing closes connections, so it must not happen while a packet is read
+			// Check later. Releasing the port closes connections, and one of them may be
+			// delivering the current packet.
 			checkDemandIn(Duration.ZERO);
 		}
 	}
@@ -211,8 +213,8 @@ public final class TcpPortBinder {
 	}
 
 	/**
-	 * Binds the port. A failure is not retried, so that the server that owns the port can
-	 * bind it again after a restart.
+	 * Binds the port. After a failure, the node never tries again: if the server that
+	 * owns the port restarts, the node must not take the port in between.
 	 */
 	private void bind() {
 		if (this.isBound) {
@@ -228,8 +230,9 @@ public final class TcpPortBinder {
 						+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
 			}
 			enterMode(Mode.UNAVAILABLE);
-			logger.info("This node uses UDP only, because TCP port {} cannot be bound: {}", own.getPort(),
-					ex.getMessage());
+			logger.info(
+					"This node uses UDP only, because TCP port {} cannot be bound: {}. It cannot fall back to TCP if a firewall blocks UDP.",
+					own.getPort(), ex.getMessage());
 			return;
 		}
 		this.isBound = true;
@@ -268,15 +271,16 @@ public final class TcpPortBinder {
 		UNAVAILABLE,
 
 		/**
-		 * The port is bound only while the need is {@linkplain TcpDemandTracker#isCertain
-		 * certain}, because the application's servers may still want to bind it.
+		 * The application is still starting its servers, and one of them may want this
+		 * port. The node binds it only while it {@linkplain TcpDemandTracker#isCertain
+		 * certainly needs it}.
 		 */
 		STARTING,
 
 		/**
-		 * The port is bound only while the need is {@linkplain TcpDemandTracker#isLikely
-		 * likely}. Auto-increment chose the number, which another server may need: 3301
-		 * plus 5 is MySQL's port.
+		 * The port number was chosen by auto-increment, so it may belong to another
+		 * server: 3301 plus 5 is MySQL's port. The node binds it only while it
+		 * {@linkplain TcpDemandTracker#isLikely probably needs it}.
 		 */
 		ON_DEMAND,
 

@@ -267,7 +267,7 @@ public final class Dissemination {
 		this.queue.forEach((pending) -> pending.rumor = pending.rumor.with(RumorSupplement.NONE));
 	}
 
-	@Nullable public QueuedRumor pendingAbout(MemberUri uri) {
+	public @Nullable QueuedRumor pendingAbout(MemberUri uri) {
 		return this.bySubject.get(uri);
 	}
 

@@ -101,7 +101,7 @@ public final class Capabilities {
 	/**
 	 * Returns the digest of the member list, or {@code null} if digests are disabled.
 	 */
-	@Nullable public Long digest() {
+	public @Nullable Long digest() {
 		return has(Capability.VIEW_DIGEST) ? this.table.digest() : null;
 	}
 
@@ -226,7 +226,7 @@ public final class Capabilities {
 	 * @return the digest of the source's member list, or {@code null} if the PING has
 	 * none
 	 */
-	@Nullable public Long recordSource(ProbeData ping) {
+	public @Nullable Long recordSource(ProbeData ping) {
 		CapabilityAnnouncement introduction = CapabilityAnnouncement.ofSource(ping);
 		return (introduction != null) ? recordIntroduction(ping.source(), introduction) : null;
 	}
@@ -237,7 +237,7 @@ public final class Capabilities {
 	 * member has no capabilities.
 	 * @return the digest of the target's member list, or {@code null} if the ACK has none
 	 */
-	@Nullable public Long recordTarget(ProbeData ack) {
+	public @Nullable Long recordTarget(ProbeData ack) {
 		MemberUri target = ack.extra().containsKey(ProbeData.SOURCE_ANNOUNCEMENT) ? ack.target() : null;
 		return recordIntroduction(target,
 				Objects.requireNonNullElse(CapabilityAnnouncement.ofTarget(ack), NO_CAPABILITIES));

@@ -96,7 +96,7 @@ public final class DepartedMembers {
 	 * Returns the time at which a member departed, or {@code null} if it has not
 	 * departed.
 	 */
-	@Nullable public Long departedAtNanos(MemberUri uri) {
+	public @Nullable Long departedAtNanos(MemberUri uri) {
 		DepartureRecord entry = entriesContaining(uri).get(uri);
 		return (entry != null) ? entry.nanos() : null;
 	}
@@ -114,7 +114,7 @@ public final class DepartedMembers {
 	 * Returns the latest period in which a member was departed or unknown, or {@code
 	 * null} if that record has been evicted.
 	 */
-	@Nullable public Absence lastAbsence(MemberUri uri) {
+	public @Nullable Absence lastAbsence(MemberUri uri) {
 		Absence ongoing = absence(uri);
 		return (ongoing != null) ? ongoing : this.absences.get(uri);
 	}
@@ -168,7 +168,7 @@ public final class DepartedMembers {
 	 * Returns the last known state of a removed member, or {@code null} if it has no
 	 * tombstone.
 	 */
-	@Nullable public Rumor tombstoneOf(MemberUri uri) {
+	public @Nullable Rumor tombstoneOf(MemberUri uri) {
 		DepartureRecord tombstone = this.tombstones.get(uri);
 		return (tombstone != null) ? tombstone.last() : null;
 	}

@@ -62,7 +62,7 @@ public final class MemberFlags {
 	 */
 	private @Nullable Long divergedSinceNanos;
 
-	@Nullable public Evidence evidence() {
+	public @Nullable Evidence evidence() {
 		return this.evidence;
 	}
 
@@ -114,7 +114,7 @@ public final class MemberFlags {
 		this.nonDecryptableNanos = nonDecryptableNanos;
 	}
 
-	@Nullable public MemberUri via() {
+	public @Nullable MemberUri via() {
 		return this.via;
 	}
 
@@ -122,7 +122,7 @@ public final class MemberFlags {
 		this.via = via;
 	}
 
-	@Nullable public Long divergedSinceNanos() {
+	public @Nullable Long divergedSinceNanos() {
 		return this.divergedSinceNanos;
 	}
 

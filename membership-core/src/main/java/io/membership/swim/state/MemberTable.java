@@ -141,7 +141,7 @@ public final class MemberTable {
 	}
 
 	/** Returns the state of a member, or {@code null} for a non-member. */
-	@Nullable public Rumor get(@Nullable MemberUri uri) {
+	public @Nullable Rumor get(@Nullable MemberUri uri) {
 		int slot = (uri != null) ? this.members.find(uri) : MemberStore.ABSENT;
 		return (slot != MemberStore.ABSENT) ? this.members.at(slot) : null;
 	}
@@ -189,7 +189,7 @@ public final class MemberTable {
 		return this.suspicions.isEmpty() ? List.of() : List.copyOf(this.suspicions.values());
 	}
 
-	@Nullable public Suspicion suspicionOf(MemberUri uri) {
+	public @Nullable Suspicion suspicionOf(MemberUri uri) {
 		return this.suspicions.get(uri);
 	}
 
@@ -208,7 +208,7 @@ public final class MemberTable {
 	 * Returns when this node marked a member dead, or {@code null} if the member is not
 	 * dead.
 	 */
-	@Nullable public Long deadSince(MemberUri uri) {
+	public @Nullable Long deadSince(MemberUri uri) {
 		return hasStatus(uri, MemberStatus.DEAD) ? this.departed.departedAtNanos(uri) : null;
 	}
 
@@ -274,7 +274,7 @@ public final class MemberTable {
 	 * Returns the state to send to a member about itself, so that the member can refute
 	 * it. A member with a tombstone is reported as dead.
 	 */
-	@Nullable public Rumor stateToReportTo(MemberUri uri) {
+	public @Nullable Rumor stateToReportTo(MemberUri uri) {
 		Rumor known = get(uri);
 		Rumor last = (known == null) ? this.departed.tombstoneOf(uri) : null;
 		return (last != null) ? last.as(MemberStatus.DEAD) : known;

@@ -52,12 +52,12 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 	}
 
 	/** Returns how far the member's clock is ahead, or {@code null} if unknown. */
-	@Nullable public Duration clockDelta() {
+	public @Nullable Duration clockDelta() {
 		return (this.clockDeltaNanos != UNKNOWN_CLOCK) ? Duration.ofNanos(this.clockDeltaNanos) : null;
 	}
 
 	/** Returns the smoothed round-trip time, or {@code null} if unknown. */
-	@Nullable public Duration roundTripTime() {
+	public @Nullable Duration roundTripTime() {
 		return (this.smoothedNanos != UNKNOWN_TIME) ? Duration.ofNanos(mean()) : null;
 	}
 

@@ -49,7 +49,7 @@ public final class LocalActuatorMetadata {
 	 * Returns the port of the separate management server, or {@code null} if there is
 	 * none.
 	 */
-	@Nullable public Integer separatePort() {
+	public @Nullable Integer separatePort() {
 		int port = this.environment.getProperty("local.management.port", Integer.class, 0);
 		return (port > 0 && port != this.environment.getProperty("local.server.port", Integer.class, 0)) ? port : null;
 	}

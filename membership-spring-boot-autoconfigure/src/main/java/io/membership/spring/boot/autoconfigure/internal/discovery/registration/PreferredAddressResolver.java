@@ -29,7 +29,7 @@ public final class PreferredAddressResolver {
 	 * Returns the address, or {@code null} if no preference applies or no address
 	 * matches.
 	 */
-	@Nullable public String resolve() {
+	public @Nullable String resolve() {
 		InetUtilsProperties preferences = Binder.get(this.environment)
 			.bindOrCreate(InetUtilsProperties.PREFIX, InetUtilsProperties.class);
 		if (hasAdvertiseProperty("host") || hasAdvertiseProperty("interface") || hasAdvertiseProperty("network")

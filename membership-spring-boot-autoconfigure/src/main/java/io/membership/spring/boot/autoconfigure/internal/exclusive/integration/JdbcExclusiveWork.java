@@ -180,7 +180,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 		return this.databaseClock;
 	}
 
-	@Nullable public LeaseCoordinator coordinator() {
+	public @Nullable LeaseCoordinator coordinator() {
 		return this.coordinator;
 	}
 

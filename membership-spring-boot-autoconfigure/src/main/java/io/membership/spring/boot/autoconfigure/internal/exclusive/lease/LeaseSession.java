@@ -242,7 +242,7 @@ public final class LeaseSession {
 		return age() < this.lease.toMillis();
 	}
 
-	@Nullable public Throwable failure() {
+	public @Nullable Throwable failure() {
 		return this.failure;
 	}
 
@@ -252,7 +252,7 @@ public final class LeaseSession {
 	}
 
 	/** Returns why the database cannot be used, or {@code null} if it can. */
-	@Nullable public String problem() {
+	public @Nullable String problem() {
 		Throwable ex = this.failure;
 		if (ex != null) {
 			return describe(ex);

@@ -60,7 +60,7 @@ public final class ScheduledAnnotationParser {
 	 * recurring interval. With a mix, it is impossible to tell which schedule caused a
 	 * call.
 	 */
-	@Nullable public JobSchedule schedule(List<Scheduled> annotations, DatabaseClock clock) {
+	public @Nullable JobSchedule schedule(List<Scheduled> annotations, DatabaseClock clock) {
 		if (annotations.stream().allMatch(this::isCron)) {
 			return new CronSchedule(CronTriggerTimes.of(annotations.stream().map(this::cron).toList()),
 					Clock.systemUTC());

@@ -20,7 +20,7 @@ public record ScheduledCaller(Task task, JobSchedule schedule) {
 	}
 
 	/** Returns when the latest invocation began. */
-	@Nullable public Instant invocationStart() {
+	public @Nullable Instant invocationStart() {
 		return this.task.getLastExecutionOutcome().executionTime();
 	}
 

@@ -64,7 +64,7 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	}
 
 	/** Returns the scheduler, or {@code null} if scheduling has not started. */
-	@Nullable public TaskScheduler scheduler() {
+	public @Nullable TaskScheduler scheduler() {
 		ScheduledTaskRegistrar current = this.registrar;
 		return (current != null) ? current.getScheduler() : null;
 	}
@@ -83,7 +83,7 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	}
 
 	/** Returns the scheduled method at the bottom of a call stack, or {@code null}. */
-	@Nullable public ScheduledCaller caller(ScheduledCallStack frames) {
+	public @Nullable ScheduledCaller caller(ScheduledCallStack frames) {
 		StackWalker.StackFrame entry = frames.entry();
 		List<Class<?>> types = new ArrayList<>();
 		for (Class<?> type = entry.getDeclaringClass(); type != null; type = type.getSuperclass()) {
@@ -102,7 +102,7 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	 * @return {@code null} unless the method has exactly one recurring schedule. With
 	 * several, it is impossible to tell which schedule caused a call.
 	 */
-	@Nullable public ScheduledCaller caller(String name) {
+	public @Nullable ScheduledCaller caller(String name) {
 		return (this.registrar != null) ? this.callers.computeIfAbsent(name, this::find) : null;
 	}
 

@@ -33,7 +33,7 @@ public record StoredJobState(long created, long requested, long done, @Nullable 
 	}
 
 	/** Returns the latest run if it needs a retry, and otherwise {@code null}. */
-	@Nullable public RunRecord runToRetry() {
+	public @Nullable RunRecord runToRetry() {
 		return (this.last != null && this.last.isRepeatable() && !isSuperseded(this.last)) ? this.last : null;
 	}
 

@@ -44,7 +44,7 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 	 * Returns the session that holds a lock, or {@code null} if the lock is free or that
 	 * session has ended.
 	 */
-	@Nullable public SessionRow holder(String lockName) {
+	public @Nullable SessionRow holder(String lockName) {
 		LockRow row = this.locks.get(lockName);
 		return (row != null) ? openSession(row.session()) : null;
 	}
@@ -58,7 +58,7 @@ public record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String
 		return holder != null && !holder.profile().offers().contains(RECORDS_RUNS);
 	}
 
-	@Nullable public SessionRow openSession(long id) {
+	public @Nullable SessionRow openSession(long id) {
 		SessionRow session = this.sessions.get(id);
 		return (session != null && session.ended() == null) ? session : null;
 	}
