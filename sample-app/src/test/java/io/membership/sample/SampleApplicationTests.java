@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.port=0", "membership.address=127.0.0.1", "membership.protocol-period=200ms",
 				"membership.ack-timeout=100ms", "membership.suspect-timeout=1s", "membership.anti-entropy-period=1s",
-				"membership.discovery.warm-up=1ms", "membership.exclusive.lease=4s",
+				"membership.discovery.warm-up=1s", "membership.exclusive.lease=4s",
 				"membership.exclusive.commit-timeout=1s", "shop.restock-cron=* * * * * *" })
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
