@@ -7,14 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The capabilities, member list digest and cluster tag that a node announces in a probe.
- * They are stored under extra keys of the probe data, which Tarantool nodes echo and
- * forward unchanged. A PING describes the probe's source and an ACK describes its target.
- * Neither describes the packet's sender, which may be an indirect prober.
+ * What a node announces about itself in a PING or an ACK: the optional protocol features
+ * that it supports (its capabilities), a hash of its member list, and a hash of its
+ * cluster name. These values are stored under extra keys of the probe data, which
+ * Tarantool nodes echo and forward unchanged.
+ * <p>
+ * The announcement in a PING describes the probing node, and the announcement in an ACK
+ * describes the probed node. In an indirect probe, that node is not the packet's sender.
  *
  * @param capabilities the node's capability bits
- * @param digest the digest of the node's member list, or {@code null} if it sends none
- * @param cluster the tag derived from the cluster name, or 0 for the default name
+ * @param digest the hash of the node's member list, or {@code null} if it sends none
+ * @param cluster the hash of the cluster name, or 0 for the default name
  */
 public record CapabilityAnnouncement(int capabilities, @Nullable Long digest, long cluster) {
 

@@ -9,13 +9,15 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 
 /**
- * Computes digests of the member list, so that two members can find out in a few bytes
- * whether and where their lists differ. A digest is the sum of one hash per member, so it
- * can be updated incrementally. Only alive and suspect members are included, because
- * nodes reap other members at different times.
+ * Computes digests (64-bit checksums) of the member list. By comparing digests, two
+ * members can find out whether and where their lists differ without sending the lists. A
+ * digest is the sum of one hash per member, so it can be updated incrementally. Only
+ * alive and suspect members are included: each node removes dead members at a different
+ * time, so those would cause false differences.
  * <p>
- * An instance is a snapshot of the member list, indexed by URI hash. All nodes split the
- * hash range into the same buckets, regardless of which members they know.
+ * An instance holds a copy of the member list. To locate a difference, it divides the
+ * members into buckets by the hash of their URIs and computes one digest per bucket. A
+ * given URI falls into the same bucket on every node.
  */
 public final class MemberListDigest {
 

@@ -37,18 +37,19 @@ public sealed interface Message {
 	MessageType type();
 
 	/**
-	 * Adds the time that this message spent in a send queue to the event ages that it
-	 * contains.
+	 * Adds the time that this message waited in a send queue to the age of each published
+	 * event in the message.
 	 * @param millis the time spent in the queue
-	 * @return the adjusted copy, or this message if it contains no ages
+	 * @return the adjusted copy, or this message if it contains no event ages
 	 */
 	default Message withQueueDelay(long millis) {
 		return this;
 	}
 
 	/**
-	 * Returns whether this is a probe or a reply to a probe, which must not wait for
-	 * address validation.
+	 * Returns whether this message is a probe or a reply to a probe. Other messages may
+	 * be held back until the recipient has proven that its address is not forged, but
+	 * these must be sent at once.
 	 * @return {@code true} if the message is sent immediately, with fewer rumors if
 	 * necessary
 	 */
@@ -505,8 +506,8 @@ public sealed interface Message {
 	/**
 	 * An optional protocol feature that a node announces, and the messages that require
 	 * it. Capabilities are sent as a bit mask, so a bit must never be reassigned. The
-	 * value 8 is reserved, because an earlier release uses it for lifelines on a fixed
-	 * port.
+	 * value 8 is reserved: an older release of this library uses it to announce crash
+	 * detection on a fixed TCP port.
 	 */
 	enum Capability {
 
@@ -520,7 +521,10 @@ public sealed interface Message {
 		VIEW_DIGEST(4, MembershipExtension.VIEW_DIGEST, ShortPing.class, ShortAck.class, SyncDigests.class,
 				SyncRange.class),
 
-		/** The node supports the lifeline handshake. */
+		/**
+		 * The node supports lifelines, which are idle TCP connections for crash
+		 * detection.
+		 */
 		LIFELINES(32, null),
 
 		/** The node forwards published events and requests missed events. */

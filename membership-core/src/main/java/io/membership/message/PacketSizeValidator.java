@@ -28,11 +28,14 @@ public final class PacketSizeValidator {
 	}
 
 	/**
-	 * Checks the largest packet that must carry the payload: an ACK to a member with a
-	 * long URI, in which every number has its longest encoding. If a recipient's URI is
-	 * even longer, the sender omits the rumor about the recipient, and then the payload.
-	 * Remote nodes choose their own URIs, so those URIs must not limit this node's
-	 * payload.
+	 * Checks that a payload fits in the largest message that must carry it. That message
+	 * is an ACK to a member with a long URI, in which every number has its longest
+	 * encoding.
+	 * <p>
+	 * The check assumes a fixed URI length, because the URIs that other nodes choose must
+	 * not limit this node's payload. If a recipient's URI is longer than assumed, the
+	 * sender first omits the rumor about the recipient from the ACK, and then the payload
+	 * if necessary.
 	 */
 	public static void checkPayload(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
 		MemberUri uri = (self.port() != 0) ? self : MemberUri.of(self.host(), MemberUri.MAX_PORT);
@@ -51,7 +54,8 @@ public final class PacketSizeValidator {
 	}
 
 	/**
-	 * Returns the largest capability announcements that two nodes can add to a probe.
+	 * Returns the largest extra entries that the probing and the probed node can add to a
+	 * probe to announce their capabilities.
 	 */
 	private static Map<?, ?> largestAnnouncements(MembershipOptions options) {
 		if (TarantoolMode.isEnabled(options)) {

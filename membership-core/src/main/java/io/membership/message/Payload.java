@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Payload {
 
-	/** The type tag with which the canonical hash of a map starts. */
+	/**
+	 * The constant that marks a map in {@link #canonicalHash()}, so that maps hash
+	 * differently from other types.
+	 */
 	long MAP_TAG = 9;
 
 	/** The canonical hash of an empty payload. */
@@ -33,7 +36,7 @@ public interface Payload {
 	long canonicalHash();
 
 	/**
-	 * Returns the size of the encoding that backs a payload map.
+	 * Returns the encoded size of the payload that a map was decoded from.
 	 * @param content a map that {@link #toMap()} returned
 	 * @return the size in bytes, or 0 for any other map
 	 */

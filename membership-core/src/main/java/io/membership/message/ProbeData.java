@@ -47,10 +47,10 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 	}
 
 	/**
-	 * Estimates how far the target's clock is ahead of the source's clock, assuming
-	 * symmetric latency. The estimate ignores {@link #sentAt}: probe timestamps are
-	 * strictly increasing, so they run ahead of the source's clock for a while after that
-	 * clock is set back.
+	 * Estimates how far the target's clock is ahead of the source's clock, assuming equal
+	 * latency in both directions. The estimate does not use {@link #sentAt}, which can be
+	 * wrong: the source never lets that timestamp decrease, even if its clock is set
+	 * back.
 	 * @param receivedAt the source's wall-clock time when the ack arrived, in
 	 * microseconds
 	 * @param elapsed the round-trip time, measured with the monotonic clock

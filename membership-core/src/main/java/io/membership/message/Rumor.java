@@ -9,21 +9,21 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one member at one incarnation. The same record serves as a piggybacked
- * gossip update, as a push-pull entry and as an entry of the member table. A table entry
- * combines the newest accepted state with the newest known payload.
+ * The state of one member at one incarnation. This record is used for piggybacked gossip
+ * updates, for push-pull entries, and for the entries of the local member table. A table
+ * entry combines the newest accepted state with the newest known payload.
  *
  * @param uri the member
  * @param status the member's status
  * @param incarnation the member's incarnation
  * @param payload the member's payload, or {@code null} if this rumor omits it
  * @param timeToLive how many more times the recipient should retransmit the rumor. It is
- * a {@code double} because it is a Lua number, and a newly started Tarantool node sends
- * −∞. It is unused in push-pull entries and 0 in table entries.
- * @param supplement the extension fields, which Tarantool ignores. Table entries share
- * equal instances, so they store the boot id separately.
- * @param separateBootId the unsigned {@linkplain #bootId() boot id} of a table entry, or
- * 0 to use the boot id of the supplement
+ * a {@code double} because a newly started Tarantool node sends −∞. It is unused in
+ * push-pull entries and 0 in table entries.
+ * @param supplement the fields that this library adds to Tarantool's format
+ * @param separateBootId the member's boot id (a random id of its process) as an unsigned
+ * number, or 0 if {@code supplement} holds the boot id. Table entries store the boot id
+ * here, so that many members can share one {@code supplement} instance.
  */
 public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
 		RumorSupplement supplement, int separateBootId) {
@@ -127,8 +127,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns whether this rumor has the given extension fields, including the boot id
-	 * and ignoring the address.
+	 * Returns whether this rumor has the given extension fields. The boot id is compared,
+	 * but the IP address is not.
 	 * @param other the fields to compare
 	 * @return {@code true} if the fields are equal
 	 */
@@ -142,7 +142,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param previous the previous entry, or {@code null}
 	 * @param interner the interner that deduplicates the extension fields
 	 */
-	@SuppressWarnings("ReferenceEquality") // Only the interned instance can be reused
+	@SuppressWarnings("ReferenceEquality") // The identity check tells whether this rumor
+											// already holds the shared instance
 	public Rumor mergeInto(@Nullable Rumor previous, SupplementInterner interner) {
 		Payload newest = (this.payload != null || previous == null) ? this.payload : previous.payload;
 		RumorSupplement retained = interner
@@ -204,7 +205,10 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, supplement);
 	}
 
-	/** Compares boot ids by value, regardless of which field stores them. */
+	/**
+	 * Compares two rumors. Equal boot ids match even if one is stored in {@code
+	 * supplement} and the other in {@code separateBootId}.
+	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return other instanceof Rumor that && this.uri.equals(that.uri) && this.status == that.status

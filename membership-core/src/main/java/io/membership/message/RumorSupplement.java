@@ -6,17 +6,20 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The extension fields of a {@link Rumor}. They are encoded as the sixth element of a
- * rumor, which Tarantool ignores and does not forward. All fields describe the rumor's
- * subject, which is the member that the rumor is about.
+ * The fields that this library adds to Tarantool's format of a {@link Rumor}. They are
+ * encoded as the sixth element of a rumor, which Tarantool ignores and does not forward.
+ * All fields describe the rumor's subject, which is the member that the rumor is about.
+ * For example, the boot id is a random number that changes whenever the subject restarts.
  * <p>
- * Immutable and thread-safe. This class is not a record so that it can store the boot id
- * as an {@code int}. That reduces its size from 48 to 40 bytes, and every packet
- * allocates an instance.
+ * Immutable and thread-safe. This class is not a record, so that it can accept the boot
+ * id as a {@code long} but store it as an {@code int}. That saves 8 of 48 bytes in an
+ * object that is allocated for every packet.
  */
 public final class RumorSupplement {
 
-	/** Marks capabilities or a boot id that the rumor omits. */
+	/**
+	 * The value of the capabilities or the boot id if the rumor does not include them.
+	 */
 	public static final int UNKNOWN = -1;
 
 	/** The maximum boot id. */
@@ -137,7 +140,7 @@ public final class RumorSupplement {
 	}
 
 	/**
-	 * Returns the fingerprints of the subject's keys.
+	 * Returns the fingerprints of the subject's encryption keys.
 	 * @return the fingerprints, primary key first; may be empty
 	 */
 	public List<Integer> keys() {
@@ -153,9 +156,9 @@ public final class RumorSupplement {
 	}
 
 	/**
-	 * Returns the fields that the member table retains: the capabilities and the keys.
-	 * Omitted fields keep their previous values. The table stores the boot id in
-	 * {@link Rumor#bootId()}.
+	 * Returns the fields to store in the member table, which are the capabilities and the
+	 * encryption key fingerprints. A field that this instance omits keeps its previous
+	 * value. The table stores the boot id elsewhere, in {@link Rumor#bootId()}.
 	 * @param previous the fields of the previous table entry
 	 */
 	RumorSupplement retainedFields(RumorSupplement previous) {

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Deduplicates the {@link RumorSupplement} instances in the member table. Nearly all
- * members have the same capabilities and keys, so their entries can share one instance
- * without a boot id. A separate instance would cost 32 bytes per member, plus at least 88
- * bytes for its keys. The cache holds only a few recent values, which is enough for a
- * rolling upgrade.
+ * Lets the entries of the member table share equal {@link RumorSupplement} instances, to
+ * save memory. A supplement holds a member's capabilities and encryption key
+ * fingerprints, which are the same for nearly all members. One instance per member would
+ * cost 32 bytes, plus at least 88 bytes for the fingerprints. The cache is small, because
+ * even a rolling upgrade produces only a few different values.
  */
 public final class SupplementInterner {
 
@@ -18,8 +18,8 @@ public final class SupplementInterner {
 	private final List<RumorSupplement> supplements = new ArrayList<>(1);
 
 	/**
-	 * Returns the shared instance that equals the argument without its boot id and
-	 * address.
+	 * Returns a shared instance with the same fields as the argument. The fields that
+	 * differ for each process (the boot id and the address) are left out.
 	 */
 	RumorSupplement intern(RumorSupplement supplement) {
 		if (supplement.equalsIgnoringProcess(RumorSupplement.NONE)) {

@@ -50,8 +50,9 @@ public interface WireFormat {
 	boolean isAuthenticated();
 
 	/**
-	 * Records that the last decoded packet responds to a request from this process. This
-	 * proves that the sender's later packets were also encrypted after that request.
+	 * Records that the last decoded packet is a response to a request from this process.
+	 * The response cannot be older than the request. The sender's later packets therefore
+	 * cannot be replays from before the request either.
 	 * @param requestNanos the time at which the request was sent
 	 */
 	default void markSenderFresh(long requestNanos) {

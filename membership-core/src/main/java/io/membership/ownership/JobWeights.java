@@ -9,10 +9,13 @@ import io.membership.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs in which a member participates, and its weight in each job. They are encoded
- * as one payload entry: a list with the format version, followed by pairs of job id and
- * weight. A job id is a hash of the job name, because payload space is limited.
- * Immutable.
+ * The jobs in which a member participates, and its weight in each job. A job is a named
+ * set of keys that its participants divide among themselves, and a higher weight gives a
+ * member more keys. Immutable.
+ * <p>
+ * A member announces its weights in one entry of its payload: a list with the format
+ * version, followed by pairs of job id and weight. The job id is a hash of the job name,
+ * because payload space is limited.
  */
 final class JobWeights {
 

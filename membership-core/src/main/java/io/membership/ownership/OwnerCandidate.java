@@ -5,15 +5,16 @@ import java.util.Optional;
 import io.membership.MemberUri;
 
 /**
- * A member that participates in at least one job and can therefore own keys.
+ * A member that can own keys, because it participates in at least one job (a named set of
+ * keys that members divide among themselves).
  *
  * @param uri the member's URI
  * @param optionalUri the URI as an {@code Optional}, cached so that owner queries do not
  * allocate
- * @param hash the member's rendezvous hash
+ * @param hash the hash of the URI, for rendezvous hashing
  * @param weights the member's weight in each job
- * @param liveness the member's liveness
- * @param sinceNanos the time at which the liveness last changed
+ * @param liveness whether the member is alive, suspect or gone
+ * @param sinceNanos the time at which {@code liveness} last changed
  */
 record OwnerCandidate(MemberUri uri, Optional<MemberUri> optionalUri, long hash, JobWeights weights, Liveness liveness,
 		long sinceNanos) {
@@ -28,9 +29,10 @@ record OwnerCandidate(MemberUri uri, Optional<MemberUri> optionalUri, long hash,
 	}
 
 	/**
-	 * Returns whether the member still competes for keys. A dead member does so until the
-	 * handover delay has passed, because it may be running and unaware that it was
-	 * declared dead.
+	 * Returns whether the member is still considered when the owner of a key is chosen. A
+	 * member that was declared dead may still be running and using its keys. It is
+	 * therefore considered until the handover delay (the wait before a key moves to a new
+	 * owner) has passed.
 	 */
 	boolean mayOwn(long nowNanos, long handoverNanos) {
 		return this.liveness != Liveness.GONE || nowNanos - this.sinceNanos < handoverNanos;

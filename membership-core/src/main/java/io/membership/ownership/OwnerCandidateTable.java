@@ -15,8 +15,9 @@ import io.membership.Ownership;
 import io.membership.ownership.OwnerCandidate.Liveness;
 
 /**
- * Tracks the members that participate in at least one job. The protocol thread updates
- * the table, and any thread may read it.
+ * Tracks the candidates for key ownership: the members that participate in at least one
+ * job (a named set of keys that members divide among themselves). The protocol thread
+ * updates the table, and any thread may read it.
  */
 final class OwnerCandidateTable {
 
@@ -52,7 +53,8 @@ final class OwnerCandidateTable {
 
 	/**
 	 * Applies a membership event. A member that left or stopped participating is removed
-	 * immediately. A dead member is kept until the handover delay has passed.
+	 * immediately. A dead member may in fact still be running, so it is kept for {@code
+	 * handoverNanos} before other members take over its keys.
 	 */
 	void apply(MembershipEvent event, long nowNanos, long handoverNanos) {
 		Member member = event.member();

@@ -18,20 +18,23 @@ import io.membership.swim.state.Environment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends extra pings when the member list may be stale for longer than the handover delay,
- * which could give a key two owners. SWIM is deliberately slow in two cases: a node with
- * poor local health delays its suspicions, and retries of a missing seed back off. A node
- * that participates in a job therefore pings the following members twice per protocol
- * period:
+ * Sends extra pings to prevent a key from having two owners. Members divide the keys of a
+ * job among themselves, based on their member lists. A new owner waits only one protocol
+ * period before it uses a key, so an outdated member list must be noticed quickly.
+ * <p>
+ * SWIM is deliberately slow in two cases: a node with poor local health (Lifeguard)
+ * delays its suspicions, and retries of an unreachable seed node back off. A node that
+ * participates in a job therefore pings the following members twice per protocol period:
  * <ul>
- * <li>The participants that it needs for its quorum. It starts such a check after a
- * failed probe, with poor local health, or if many members are suspect. Only members that
- * respond count, because only an ack proves that they receive this node's packets.</li>
- * <li>Its seeds, while all of them are down. A restarted seed knows no members, and must
- * learn about them before it claims all keys.</li>
+ * <li>The other participants, to check that enough of them (the quorum) are reachable. A
+ * check starts after a failed probe, with poor local health, or if many members are
+ * suspect. Only members that respond count, because only an ack proves that they receive
+ * this node's packets.</li>
+ * <li>Its seed nodes, while all of them are down. A restarted seed node knows no members.
+ * Unless a member contacts it soon, it assumes that it is alone and takes all keys.</li>
  * </ul>
  * An unanswered ping never causes a suspicion, and a healthy cluster sends no extra
- * pings. Confined to the protocol thread.
+ * pings. Only the protocol thread may use this class.
  */
 final class OwnershipQuorumChecker {
 
@@ -43,12 +46,15 @@ final class OwnershipQuorumChecker {
 	 */
 	private static final int ROUNDS_PER_CHECK = 4;
 
-	/** Up to one suspect per this many members does not indicate a network partition. */
+	/**
+	 * A network partition is assumed if more than one in this many members is suspect.
+	 */
 	private static final int MEMBERS_PER_SUSPECT = 16;
 
 	/**
-	 * The number of periods without an ack that triggers a check. It exceeds the gap that
-	 * occurs when a node without extensions probes itself twice in a row.
+	 * The number of protocol periods without an ack from another member after which a
+	 * quorum check starts. Shorter gaps are normal: with extensions disabled, a node also
+	 * probes itself, and may do so twice in a row.
 	 */
 	private static final double UNANSWERED_PERIODS = 3.25;
 
@@ -58,20 +64,22 @@ final class OwnershipQuorumChecker {
 	private static final int MAX_PING_TARGETS = 128;
 
 	/**
-	 * The number of pings per round after the quorum is lost. Each ack from the previous
-	 * round allows this many additional pings.
+	 * The initial number of pings per round after the quorum is lost. As in TCP slow
+	 * start, the number grows with the acks: each ack from the previous round allows this
+	 * many more pings.
 	 */
 	private static final int SLOW_START_PINGS = 4;
 
 	/**
-	 * The number of participants that ping the seeds. One is not enough, because it may
-	 * be slow or have different seeds.
+	 * The number of participants that ping the seed nodes. A single participant is not
+	 * enough, because it may be slow or be configured with different seed nodes.
 	 */
 	private static final int SEED_PINGERS = 3;
 
 	/**
-	 * The delay after a seed responds. A seed that responds but stays missing is a member
-	 * that advertises a different URI.
+	 * How long to stop pinging the seed nodes after one has responded. A seed node that
+	 * advertises a URI other than the configured one always appears to be missing, and
+	 * would otherwise be pinged in every round.
 	 */
 	private static final Duration DELAY_AFTER_SEED_ACK = Duration.ofSeconds(30);
 
@@ -143,8 +151,9 @@ final class OwnershipQuorumChecker {
 	}
 
 	/**
-	 * Returns whether local health has lengthened the protocol period, or no other member
-	 * has acknowledged a probe for several periods.
+	 * Returns whether failure detection is slow at the moment. That is the case if poor
+	 * local health has lengthened the protocol period, or if no other member has
+	 * acknowledged a probe for several periods.
 	 */
 	private boolean isProbingSlowly() {
 		ProtocolState state = this.protocol.state();
@@ -180,9 +189,9 @@ final class OwnershipQuorumChecker {
 
 	/**
 	 * Sends one round of pings. The first round pings only as many members as the quorum
-	 * needs, and later rounds ping all members that have not responded. A node that has
-	 * lost its quorum owns no keys and is not in a hurry, so it uses a slow start in case
-	 * the network is congested.
+	 * needs. Later rounds ping all members that have not responded. A node that has
+	 * already lost its quorum starts with only a few pings, because the network may be
+	 * congested. That delay is safe, because such a node owns no keys.
 	 */
 	private void pingMembers() {
 		if (this.rounds++ == 0) {
@@ -244,9 +253,9 @@ final class OwnershipQuorumChecker {
 	}
 
 	/**
-	 * Pings one missing seed per round, in round-robin order. That is fast enough,
-	 * because a restarted node with several seeds waits for the other seeds before it
-	 * claims keys.
+	 * Pings one unreachable seed node per round, in round-robin order. One per round is
+	 * enough: if there are several seed nodes, a restarted seed node waits for the others
+	 * before it takes any keys.
 	 */
 	private void pingSeed() {
 		List<MemberUri> seeds = this.protocol.lostSeeds();

@@ -24,14 +24,19 @@ import io.membership.swim.state.Environment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the {@link Ownership} of each job on one node, together with the state that all
- * jobs share: the candidates, this node's weights, and whether its member list is
- * current. Thread-safe.
+ * Holds one node's {@link Ownership} for each job. A job is a named set of keys that the
+ * participating members divide among themselves. The registry also holds the state that
+ * all jobs share: the members that can own keys, this node's weights, and whether its
+ * member list is up to date. Thread-safe.
+ * <p>
+ * Before a node uses a newly assigned key, it waits for the handover delay, so that the
+ * previous owner has time to release the key.
  */
 public final class OwnershipRegistry implements MembershipObserver {
 
 	/**
-	 * How long a node waits for other members at startup before it claims keys alone.
+	 * How long a node waits for other members at startup before it assumes that it is
+	 * alone and takes all keys.
 	 */
 	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
@@ -152,8 +157,10 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether push-pull has added a new member. A large member list takes longer
-	 * to arrive than the handover delay, and a partial list would yield wrong owners.
+	 * Returns whether the event shows that this node is still receiving the member list
+	 * through push-pull. A large list can take longer to arrive than the handover delay,
+	 * so each new member restarts that delay. An incomplete list would yield wrong
+	 * owners.
 	 */
 	private static boolean isCatchingUp(MembershipEvent event) {
 		return event instanceof MemberStatusChangedEvent change && change.previous() == null
@@ -161,9 +168,9 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Handles the first contact with another member. This node restarts its handover
-	 * delay if it is the joining side, which means that it was searching or owns no keys
-	 * yet.
+	 * Handles the first contact with another member. A node that is joining restarts its
+	 * handover delay, but a node that is being joined keeps its keys. This node is
+	 * joining if it was searching for members or owns no keys yet.
 	 */
 	private void onFirstContact(long now) {
 		if (this.searching || now - this.currentSinceNanos < handoverNanos()) {
@@ -249,8 +256,8 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether the payload announces the given weight. The application may have
-	 * overwritten the entry.
+	 * Returns whether this node's payload still contains the given weight for a job. The
+	 * weight can be missing if the application has overwritten the payload entry.
 	 */
 	boolean isAnnounced(int jobId, int weight) {
 		return JobWeights.fromPayload(this.node.myself().payload().get(Ownership.PAYLOAD_KEY)).weight(jobId) == weight;

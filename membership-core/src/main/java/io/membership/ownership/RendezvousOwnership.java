@@ -16,9 +16,12 @@ import io.membership.message.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Ownership} of one job. It selects owners with rendezvous hashing, and
- * applies the quorum and the handover delay (one protocol period in which a moving key
- * has no owner). Thread-safe.
+ * The {@link Ownership} of one job (a named set of keys that members divide among
+ * themselves). It selects the owner of each key with rendezvous hashing. Thread-safe.
+ * <p>
+ * A key has no owner in two cases: while fewer members participate than the configured
+ * minimum (the quorum), and for one protocol period while the key moves to another member
+ * (the handover delay).
  */
 final class RendezvousOwnership implements Ownership {
 
@@ -45,8 +48,8 @@ final class RendezvousOwnership implements Ownership {
 	private final List<OwnershipListener> listeners = new CopyOnWriteArrayList<>();
 
 	/**
-	 * The {@link #assignmentHash} that listeners were last notified of, or {@code null}
-	 * to force a notification.
+	 * The value of {@link #assignmentHash} when listeners were last notified, or {@code
+	 * null} to force a notification.
 	 */
 	private final AtomicReference<@Nullable Long> notifiedHash = new AtomicReference<>();
 
@@ -205,8 +208,9 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * Records that enough participants responded. If the quorum was lost before, the
-	 * handover delay restarts, because other members may own this node's keys.
+	 * Records that enough participants responded. If this node had lost its quorum, other
+	 * members may have taken over its keys. The handover delay then restarts, to give
+	 * them time to release the keys.
 	 */
 	void onQuorumConfirmed(long pingNanos) {
 		if (this.quorumLost && othersNeeded() > 0 && pingNanos - this.sinceNanos > 0) {
@@ -252,9 +256,9 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * Returns a hash of the current key assignment. While this hash is unchanged, every
-	 * key keeps its owner. Without a quorum the hash is inverted, so it still changes
-	 * with the set of participants.
+	 * Returns a hash that changes whenever any key may have a new owner. Without a
+	 * quorum, no key has an owner. The hash is then inverted instead of constant, so that
+	 * listeners are still notified when the participants change.
 	 */
 	private long assignmentHash() {
 		long now = this.registry.nanoTime();
@@ -299,9 +303,9 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * The other members' contribution to {@link #assignmentHash}, which is cached because
-	 * the hash is checked after every packet. It is valid until a candidate changes or a
-	 * handover delay ends.
+	 * The cached part of {@link #assignmentHash} that depends on the other members. The
+	 * cache is needed because the hash is computed after every packet. It is valid until
+	 * a member changes or a handover delay ends.
 	 */
 	@SuppressWarnings("ArrayRecordComponent") // The array is compared only by identity
 	private record PartialHash(OwnerCandidate[] candidates, long handover, long untilNanos, long sum, int quorumCount,

@@ -12,10 +12,13 @@ import io.membership.swim.gossip.PacketBuilder;
 import io.membership.swim.state.Environment;
 
 /**
- * Groups published events into packets. A packet is <em>small</em> if it fits the minimum
- * MTU of every network ({@link Environment#SAFE_BYTES}), and an event is small if it fits
- * in a small packet. Event recovery uses small packets wherever possible, so it works
- * even if the path MTU is lower than {@code maxPacketSize}.
+ * Packs the events that applications publish into packets.
+ * <p>
+ * Some networks silently drop large packets, so this class distinguishes two sizes. A
+ * <em>small</em> packet has up to {@link Environment#SAFE_BYTES} bytes, which every
+ * network delivers. A <em>large</em> event is an event that does not fit in a small
+ * packet. Missed events are resent in small packets wherever possible, so that they
+ * arrive even if {@code maxPacketSize} is too high for the network.
  */
 final class EventBatcher {
 
@@ -28,7 +31,11 @@ final class EventBatcher {
 		this.cluster = cluster;
 	}
 
-	/** Returns how many ids of the given maximum size fit in a small packet. */
+	/**
+	 * Returns how many event ids fit in a small packet.
+	 * @param envelope builds the message that contains the ids
+	 * @param bytesPerId the maximum encoded size of one id
+	 */
 	int idsPerSmallPacket(List<MemberUri> recipients, Function<List<Long>, Message> envelope, int bytesPerId) {
 		int free = smallCapacity() - format().sizeOf(envelope.apply(List.of())) - ARRAY_HEADER;
 		return Math.max(1,
@@ -45,9 +52,9 @@ final class EventBatcher {
 	}
 
 	/**
-	 * Starts a packet of events.
-	 * @param staysSmall whether the packet must stay small unless it contains a single
-	 * large event
+	 * Starts an empty packet of events.
+	 * @param staysSmall whether to stop adding events when the packet would no longer be
+	 * small. A single large event is still accepted.
 	 */
 	Batch newBatch(List<MemberUri> recipients, boolean staysSmall) {
 		return new Batch(recipients, staysSmall);

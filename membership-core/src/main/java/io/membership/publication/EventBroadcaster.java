@@ -31,10 +31,13 @@ import io.membership.swim.state.PauseAwareClock;
 
 /**
  * Broadcasts application events to all members by gossip, and delivers received events to
- * this node's listeners. The origin sends an event to many members, or to all members in
- * a small cluster. Each member that receives a new event immediately forwards it to a few
- * more. Members that miss an event recover it through the offers of
- * {@link RecentEventAdvertiser}.
+ * this node's listeners.
+ * <p>
+ * The origin (the member that publishes an event) sends the event to many members, or to
+ * all members in a small cluster. Each member that receives a new event immediately
+ * forwards it to a few more. Members also send each other offers, which list the ids of
+ * recent events (see {@link RecentEventAdvertiser}). A member that finds an unknown id in
+ * an offer requests that event.
  * <p>
  * Events never share a packet with membership rumors, and pending rumors are sent first,
  * so events cannot delay failure detection.
@@ -46,8 +49,9 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	private static final int FORWARD_FANOUT = 4;
 
 	/**
-	 * The fanout while this node is leaving. It is large because members cannot request a
-	 * retransmission afterwards.
+	 * The number of members that this node sends its last events to when it leaves. The
+	 * number is large because members cannot request a lost event from a node that has
+	 * left.
 	 */
 	private static final int LEAVE_FANOUT = 256;
 
@@ -60,8 +64,8 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	private static final Duration DELAY_FOR_RUMORS = Duration.ofMillis(1);
 
 	/**
-	 * The name of cache eviction events. They have low priority, because their publisher
-	 * retries after a rejection.
+	 * The name of the events that evict cache entries. These events have low priority in
+	 * the rate limit, because their publisher tries again if an event is rejected.
 	 */
 	private static final String CACHE_EVICTION_EVENT = "membership.cache";
 
@@ -113,8 +117,9 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Returns the broadcaster of a protocol that was created with this class as its
-	 * overlay.
+	 * Returns the broadcaster that is attached to a protocol instance. The protocol must
+	 * have been created with an {@code EventBroadcaster} as its overlay (the layer on top
+	 * of SWIM).
 	 */
 	public static EventBroadcaster of(SwimProtocol protocol) {
 		return (EventBroadcaster) protocol.overlay();
@@ -212,9 +217,10 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Sends unsent and very recent local events to many members before this node leaves.
-	 * A recipient may be holding back such an event until this node answers a replay
-	 * challenge, which will no longer happen.
+	 * Sends this node's unsent events to many members before this node leaves, and sends
+	 * its most recent events again. The repetition is needed because of replay
+	 * protection: a recipient may have postponed a recent event until this node answers a
+	 * PING, and a node that has left no longer answers.
 	 */
 	@Override
 	public void leave() {
@@ -227,12 +233,13 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Sends one packet to random members. A local event that has become too old or too
-	 * large before it was sent is counted as refused.
-	 * @param ids the events to send. This method removes the events that it sends or
-	 * discards.
-	 * @param isLast whether no retransmission can follow, in which case the packet must
-	 * stay small
+	 * Sends one packet of events to random members. An event that expired or no longer
+	 * fits in a packet is discarded. If this node published that event, the metrics count
+	 * it as refused.
+	 * @param ids the events to send. This method removes the ids of the events that it
+	 * sends or discards.
+	 * @param isLast whether this node is leaving. It cannot resend the events later, so
+	 * it keeps the packet small enough for every network.
 	 */
 	private void sendBatch(int fanout, Collection<Long> ids, boolean isLast) {
 		if (ids.isEmpty()) {
@@ -315,8 +322,10 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Returns the current age of a received event, including the time that its packet
-	 * waited to be read. The reported age is capped just above the maximum age.
+	 * Returns the current age of a received event in nanoseconds: the age that the sender
+	 * reported, plus the time that the packet may have waited to be read. A very high
+	 * reported age is reduced to just above the maximum age, so the event still counts as
+	 * expired.
 	 */
 	private long age(long reportedMillis) {
 		return TimeUnit.MILLISECONDS.toNanos(Math.min(reportedMillis, EventRetransmissionBuffer.MAX_AGE.toMillis() + 1))
@@ -324,8 +333,9 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Returns whether an event is new and should be delivered. If that is uncertain, this
-	 * method queues a request to a member that can confirm it.
+	 * Returns whether an event is new and should be delivered. If this node cannot tell
+	 * yet, the method returns {@code false} and schedules a request for the event to the
+	 * sender or the origin. The response settles the question.
 	 */
 	private boolean isNew(Publication publication, long age, MemberUri sender) {
 		long id = publication.id();
@@ -353,10 +363,12 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Returns whether an event was published after this node started. Only the origin
-	 * knows the exact age, and no age includes the network delay. This method therefore
-	 * adds that delay, unless the origin sent the event unrequested, which proves that it
-	 * already knew this node.
+	 * Returns whether an event was certainly published after this node started. The
+	 * method compares the event's age with this node's uptime. A reported age omits the
+	 * time in the network, so an estimate of that time is added.
+	 * <p>
+	 * The comparison is skipped if the origin sent the event directly and without a
+	 * request. The origin then already knew this node, so this node was already running.
 	 * @param isOriginResponse whether the origin sent the event in response to a request
 	 */
 	private boolean isPublishedAfterStartup(Publication publication, long age, MemberUri sender,
@@ -377,9 +389,10 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Requests the offered events that this node is missing. An age that predates this
-	 * node's startup is recorded even if the sender is unknown, because a new node knows
-	 * few members.
+	 * Handles an offer (a list of recent event ids and ages), and requests the events
+	 * that this node is missing. Nothing is requested from an unknown sender. The ages
+	 * from such a sender are still recorded: they can show that an event is older than
+	 * this node, and a node that has just started knows few members.
 	 */
 	private void receiveOffer(MemberUri sender, List<Long> idsAndAges) {
 		for (int i = 0; i + 1 < idsAndAges.size(); i += 2) {
@@ -394,8 +407,9 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	}
 
 	/**
-	 * Retransmits the requested events. The sender can be forged, but only a recipient of
-	 * an event or an offer knows a valid id.
+	 * Retransmits the requested events. An attacker could forge the sender's URI, but
+	 * cannot trigger a retransmission without a valid event id. Only a node that received
+	 * the event, or an offer of it, knows that id.
 	 */
 	private void receiveRequest(MemberUri sender, List<Long> missed) {
 		if (this.retransmitter.retransmit(sender, missed)) {

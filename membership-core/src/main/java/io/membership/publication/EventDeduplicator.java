@@ -9,20 +9,22 @@ import java.util.function.LongSupplier;
 import io.membership.message.Publication;
 
 /**
- * Decides whether a received event is new, so that each event is delivered at most once,
- * even across a restart or with a forged age. An event is not new if it has expired or
- * was published before this node started. Event ids are remembered for twice the maximum
- * event age. After that, only the highest sequence number of each series is remembered.
+ * Decides whether a received application event is new. Each event is delivered no more
+ * than once, even if this node restarts or a sender forges the event's age. An event is
+ * not new if it has expired or was published before this node started.
  * <p>
- * Remote nodes control the keys of these maps. The keys are {@code Long} values, which a
- * {@code HashMap} stores in a tree when they collide, so crafted keys cannot degrade
- * lookups.
+ * A publisher numbers its events consecutively, and one such run of numbers is called a
+ * series. This class remembers the id of each event for twice the maximum event age.
+ * After that, it remembers only the highest sequence number of each series.
+ * <p>
+ * Remote nodes choose the ids, so they could choose ids whose hash codes collide. Lookups
+ * stay fast anyway, because {@code HashMap} stores colliding {@code Long} keys in a tree.
  */
 final class EventDeduplicator {
 
 	/**
-	 * More than twice the number of events that the rate limit allows while their ids are
-	 * remembered.
+	 * The size limit of each map. It is more than twice the number of event ids that can
+	 * accumulate within the rate limit.
 	 */
 	static final int MAX_ENTRIES = 8192;
 
@@ -39,8 +41,8 @@ final class EventDeduplicator {
 	private final Map<Long, Long> highestExpired = new LinkedHashMap<>(0, 0.75f, true);
 
 	/**
-	 * The events that were published around the time this node started, each with the
-	 * uptime from which it may be accepted.
+	 * The events that may have been published just before this node started. Maps an
+	 * event id to the uptime from which the event may be accepted.
 	 */
 	private final Map<Long, Long> borderline = new HashMap<>(0);
 
@@ -53,8 +55,9 @@ final class EventDeduplicator {
 	}
 
 	/**
-	 * Records an age that a member reported for an event, and returns whether the event
-	 * is new according to its id and that age.
+	 * Records the age that a member reported for an event.
+	 * @return {@code true} if the event has not been seen, has not expired, and is not
+	 * older than this node's uptime
 	 */
 	boolean recordOffer(long id, long ageNanos) {
 		if (isSeen(id) || ageNanos > MAX_AGE_NANOS) {
@@ -77,17 +80,17 @@ final class EventDeduplicator {
 
 	/**
 	 * Returns whether a forwarded event was certainly published after this node started.
-	 * A short undetected pause of a forwarding member can make the reported age too low.
-	 * In borderline cases, this method therefore waits to see whether the origin or
-	 * another member reports a higher age.
-	 * @param originKnown whether the origin is a known member, which is required for the
-	 * wait to start
+	 * The reported age can be too low if a forwarding member was briefly paused without
+	 * noticing. So if the age is close to this node's uptime, the event is accepted only
+	 * after a short wait, in which another member can report a higher age.
+	 * @param originKnown whether the publisher is a known member. The wait does not start
+	 * until it is.
 	 */
 	boolean isPublishedAfterStartup(long id, long ageNanos, long undetectedPauseNanos, boolean originKnown) {
 		long now = this.uptime.getAsLong();
 		long pause = Math.min(undetectedPauseNanos, MAX_AGE_NANOS);
-		// Conflicting ages prove that a member was paused, and this node may have been
-		// paused too
+		// If another member reported a higher age, some member was paused. This node may
+		// have been paused too, so use a wider safety margin
 		int pauses = (this.borderline.getOrDefault(id, 0L) == NEVER) ? 3 : 1;
 		if (ageNanos + pauses * pause <= now) {
 			return true;
@@ -106,8 +109,9 @@ final class EventDeduplicator {
 	}
 
 	/**
-	 * Removes expired ids, and the oldest ids if there are too many. An overflow can drop
-	 * a delayed event, but does not cause a duplicate.
+	 * Removes expired ids, and also the oldest ids if there are too many. Removing an id
+	 * early never causes a duplicate delivery. It can only cause a delayed event of the
+	 * same series to be dropped.
 	 */
 	void expire() {
 		long now = this.uptime.getAsLong();

@@ -11,13 +11,13 @@ import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the cluster-wide rate limit for published events, which exists because every
- * member receives every event. Each node counts both the events that it publishes and the
- * events that it receives.
+ * Enforces the rate limit for published events. The limit applies to the cluster as a
+ * whole, because every member receives every event. Each node therefore counts both the
+ * events that it publishes and the events that it receives.
  * <p>
- * A receiver drops events from any origin that exceeds the whole limit by itself. While
- * the cluster as a whole exceeds the limit, a node rejects its own events once it has
- * used its fair share.
+ * A node drops received events only if their publisher alone exceeds the cluster's limit.
+ * A node rejects its own events if the cluster exceeds the limit and the node has also
+ * used up its fair share.
  */
 final class EventRateLimiter {
 
@@ -33,8 +33,9 @@ final class EventRateLimiter {
 	private static final int JITTER_ALLOWANCE = 10;
 
 	/**
-	 * Members that publish simultaneously can exceed the limit before they receive each
-	 * other's events. They must then wait longer, up to this maximum.
+	 * The longest time that publishers must wait after the cluster has exceeded the
+	 * limit. The limit can be exceeded when several members publish at once, before they
+	 * have received each other's events.
 	 */
 	private static final long MAX_DEBT_NANOS = EventRetransmissionBuffer.MAX_AGE.toNanos();
 
@@ -54,7 +55,7 @@ final class EventRateLimiter {
 
 	private long localState;
 
-	/** The rate limit state of the most recently active origins. */
+	/** The token bucket state of each recently active publisher. */
 	private final Map<Long, Long> stateByOrigin = new LinkedHashMap<>(0, 0.75f, true);
 
 	EventRateLimiter(LongSupplier uptime) {
@@ -63,10 +64,11 @@ final class EventRateLimiter {
 
 	/**
 	 * Acquires a permit to publish a local event, and returns whether it succeeded. Half
-	 * of the rate is reserved in equal shares for the members, and no member can use
-	 * another member's share.
-	 * @param lowPriority whether the caller retries after a rejection. Such low-priority
-	 * events may use only half of the burst, and do not get this node's reserved share.
+	 * of the cluster's rate is divided equally among the members. A node may always
+	 * publish within its own share, even if the cluster exceeds the limit.
+	 * @param lowPriority whether the event has low priority, because its publisher tries
+	 * again after a rejection. Such events may use only half of the burst, and cannot use
+	 * this node's share.
 	 */
 	boolean tryAcquireLocal(int members, boolean lowPriority) {
 		long now = this.uptime.getAsLong();
@@ -82,9 +84,9 @@ final class EventRateLimiter {
 	}
 
 	/**
-	 * Acquires a permit for a received event, and returns whether its origin is within
-	 * the limit. Delayed events, such as retransmissions, are counted separately, because
-	 * they used the rate at the time of their publication.
+	 * Acquires a permit for a received event, and returns whether its publisher is within
+	 * the limit. Old events, such as retransmissions, have a separate bucket. They were
+	 * published earlier, so they must not count toward the publisher's current rate.
 	 * @param origin the publishing member, or {@code null} for a non-member. All
 	 * non-members share one limit.
 	 */

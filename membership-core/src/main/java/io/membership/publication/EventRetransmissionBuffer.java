@@ -31,7 +31,8 @@ final class EventRetransmissionBuffer {
 	static final int MAX_EVENTS = 1024;
 
 	/**
-	 * The size limit. It is raised if two bursts of maximum-size packets need more space.
+	 * The size limit of the buffer. With a very high {@code maxPacketSize}, a larger
+	 * limit applies, so that two full bursts of events always fit.
 	 */
 	private static final long MAX_BYTES = 1536 * 1024;
 
@@ -104,8 +105,8 @@ final class EventRetransmissionBuffer {
 	}
 
 	/**
-	 * Returns alternating ids and ages of stored events, newest first. Local events that
-	 * have not been sent yet are omitted.
+	 * Returns the ids and ages of stored events as a flat list (id, age, id, age ...),
+	 * newest first. Local events that have not been sent yet are omitted.
 	 */
 	List<Long> recent(int skipped, int limit) {
 		List<Entry> all = new ArrayList<>(this.entries.values());
@@ -119,8 +120,8 @@ final class EventRetransmissionBuffer {
 	}
 
 	/**
-	 * Returns the age of an event. Rounding up also compensates for the latency to the
-	 * next member.
+	 * Returns the age of an event, rounded up to whole milliseconds. Rounding up partly
+	 * accounts for the time that the event needs to reach the next member.
 	 */
 	private long ageMillis(Entry entry) {
 		return -Math.floorDiv(entry.publishedNanos - this.clock.getAsLong(), TimeUnit.MILLISECONDS.toNanos(1));

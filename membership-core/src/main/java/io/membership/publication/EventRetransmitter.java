@@ -11,10 +11,14 @@ import io.membership.support.BoundedMap;
 import io.membership.swim.PublicationBridge;
 
 /**
- * Retransmits events that other members request. Small events are sent first and in small
- * packets, so an event that exceeds the path MTU does not delay other events. Responses
- * back off for each member and event, because older releases repeat their requests
- * without a backoff.
+ * Retransmits published events that other members request.
+ * <p>
+ * A network may drop large packets. Small events are therefore sent first and in small
+ * packets, so that a large event cannot hold them up.
+ * <p>
+ * If a member keeps requesting the same event, this class responds less and less often.
+ * Older releases of this library repeat their requests without a backoff, so the
+ * responder must slow down.
  */
 final class EventRetransmitter {
 

@@ -12,9 +12,10 @@ import io.membership.swim.state.Environment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns a series id and a sequence number to each event that this node publishes.
- * Receivers drop a repeated number as a duplicate, so this class starts a new series
- * whenever the next number may already have been used.
+ * Numbers the events that this node publishes. An event is identified by a series id and
+ * a sequence number that counts up within that series. Receivers drop an event as a
+ * duplicate if they have seen both numbers before. This class therefore starts a new
+ * series whenever the next sequence number may already have been used.
  */
 final class EventSequenceGenerator {
 
@@ -27,7 +28,10 @@ final class EventSequenceGenerator {
 	/** The local member's state when the previous event was published. */
 	private @Nullable Rumor lastSelf;
 
-	/** The offset between the wall clock and the monotonic clock at that time. */
+	/**
+	 * The difference between the wall clock and the monotonic clock when the previous
+	 * event was published.
+	 */
 	private long clockOffsetMicros;
 
 	EventSequenceGenerator(Environment environment, long bootId) {
@@ -37,8 +41,9 @@ final class EventSequenceGenerator {
 
 	/**
 	 * Creates the next event. A process that was restored from a virtual machine snapshot
-	 * would reuse numbers. This method therefore starts a new series if the wall clock
-	 * has jumped or this node has refuted a rumor.
+	 * would reuse sequence numbers. There are two signs of such a restore: the wall clock
+	 * has jumped, or this node had to refute a rumor about itself. Either sign starts a
+	 * new series.
 	 */
 	Publication next(Rumor self, Payload content) {
 		long offset = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.environment.nanoTime());
@@ -56,8 +61,9 @@ final class EventSequenceGenerator {
 	}
 
 	/**
-	 * Handles a received event that names this node as its origin. A number that is ahead
-	 * of the local counter shows that this process was restored from a snapshot.
+	 * Handles a received event that this node itself published. If the event's number is
+	 * higher than the local counter, the counter was set back by the restore of a virtual
+	 * machine snapshot, so a new series starts.
 	 */
 	void onOwnEventReceived(Publication own) {
 		if (own.bootId() == this.seriesId && own.number() > this.number) {
@@ -66,8 +72,9 @@ final class EventSequenceGenerator {
 	}
 
 	/**
-	 * Starts a new series. The id is derived from the wall clock, because a snapshot
-	 * would also restore the random number generator.
+	 * Starts a new series, with an id that is derived from the wall clock. A random id
+	 * could repeat, because restoring a virtual machine snapshot also restores the random
+	 * number generator.
 	 */
 	private void startNewSeries() {
 		this.seriesId = 1

@@ -3,10 +3,10 @@ package io.membership.publication;
 import java.time.Duration;
 
 /**
- * Tracks the attempts to transfer one event between two members, and computes their
- * backoff. The first attempts follow each other quickly, which overcomes random packet
- * loss. After that the delay doubles, because an event that exceeds the path MTU never
- * arrives.
+ * Counts the attempts to transfer one published event between two members, and computes
+ * the delay between attempts. The first attempts follow each other quickly, which
+ * overcomes random packet loss. If they all fail, the event is probably too large for the
+ * network and will never arrive, so the delay then doubles with each attempt.
  */
 final class EventTransferBackoff {
 
@@ -38,17 +38,18 @@ final class EventTransferBackoff {
 	}
 
 	/**
-	 * Returns whether the next request may be sent. During the quick attempts, the
-	 * caller's timer sets the pace.
+	 * Returns whether the event may be requested again. Before the backoff begins, the
+	 * result is always {@code true}, and only the caller's retry timer limits the rate.
 	 */
 	boolean isRequestDue(long nowNanos) {
 		return !isBackingOff() || nowNanos - this.lastNanos >= this.delayNanos;
 	}
 
 	/**
-	 * Returns whether a request may be answered. The delay is a quarter shorter than for
-	 * requests, so that jitter does not discard requests from a member that applies the
-	 * same backoff.
+	 * Returns whether this node may respond to another request for the event. The
+	 * responder waits only three quarters of the delay. The requester uses the same
+	 * backoff, so with the full delay, a request that arrives slightly early would be
+	 * ignored.
 	 */
 	boolean isAnswerDue(long nowNanos) {
 		return isRequestDue(nowNanos + this.delayNanos / 4);

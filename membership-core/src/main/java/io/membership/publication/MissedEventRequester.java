@@ -16,13 +16,17 @@ import io.membership.swim.PublicationBridge;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Requests missed events from the members that offered them. The first request lists many
- * events. Each retry lists a single event, because an older release responds with one
- * packet, which may exceed the path MTU.
+ * Requests the published events that this node missed. Members regularly offer their
+ * recent events by sending a list of ids, and this class requests each missing event from
+ * a member that offered it.
  * <p>
- * Retries back off for each member and event (see {@link EventTransferBackoff}). They
- * also share a retry budget that successful retries refill, so many undeliverable events
- * cause little more traffic than a few.
+ * The first request lists many events, but each retry lists only one. The reason is that
+ * an older release of this library puts all requested events in one packet, which may be
+ * too large for the network.
+ * <p>
+ * Retries back off for each member and event (see {@link EventTransferBackoff}). All
+ * retries also share one rate limit, the retry budget, which successful retries refill.
+ * The traffic therefore stays low even if many events cannot be delivered.
  */
 final class MissedEventRequester {
 
@@ -121,17 +125,18 @@ final class MissedEventRequester {
 	}
 
 	/**
-	 * Retries the events with the fewest attempts first. The event with the most attempts
-	 * is exempt from the budget, so that {@link MtuBlackHoleDetector} reaches a result at
-	 * both ends.
+	 * Retries the requests that are due, starting with the events that have had the
+	 * fewest attempts. The event with the most attempts is retried even if the budget is
+	 * used up, because the {@link MtuBlackHoleDetector} of both nodes needs a series of
+	 * attempts for one event.
 	 */
 	private void runRound() {
 		long now = now();
 		List<MissingEvent> pending = pendingEvents(now);
 		MissingEvent mostRetried = pending.stream().max(MissingEvent.BY_ATTEMPTS).orElse(null);
 		if (mostRetried != null) {
-			// Refresh the entry, because offers from other members would soon evict it in
-			// a large cluster
+			// Mark this member's entry as recently written. In a large cluster, entries
+			// for other members would otherwise soon evict it from the bounded map
 			this.missingByMember.put(mostRetried.member,
 					this.missingByMember.getOrDefault(mostRetried.member, new LinkedHashMap<>()));
 		}
@@ -186,9 +191,11 @@ final class MissedEventRequester {
 	}
 
 	/**
-	 * Returns whether a request must wait for a replay challenge, and if so repeats the
-	 * challenge. Without a response to it, this node might reject the event. Challenges
-	 * from {@link MtuBlackHoleDetector} never delay a request.
+	 * Returns whether a request must wait until the member has answered a challenge, and
+	 * if so repeats the challenge. A challenge is a PING whose ACK proves that the
+	 * member's packets are not replays. Without that proof, this node might reject the
+	 * requested event. {@link MtuBlackHoleDetector} also sends challenges, but a request
+	 * never waits for those.
 	 */
 	private boolean awaitsChallenge(MemberUri member) {
 		boolean isAwaited = this.cluster.replayProtection().isChallengePending(member)

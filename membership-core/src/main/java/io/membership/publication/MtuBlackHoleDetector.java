@@ -8,20 +8,23 @@ import io.membership.swim.PublicationBridge;
 import io.membership.swim.state.Environment;
 
 /**
- * Detects a path MTU black hole, which is a path that drops only large packets, and
- * distinguishes it from random packet loss and from a member that is down. For each
- * member, this class watches one event whose retransmission is backing off, and sends a
- * challenge (a small PING) with each further attempt. If the member answers several
- * challenges in a row while the event stays missing, this class calls
- * {@link Environment#largePacketsLost}.
+ * Detects a path MTU black hole, which is a network path that drops only large packets.
+ * Random packet loss and a member that is down must not be mistaken for a black hole.
  * <p>
- * Both ends run the check, because the other end may run an older release.
+ * For each member, this class watches one published event that has failed to arrive many
+ * times. With each further attempt to transfer the event, it also sends a small PING,
+ * called a challenge. If the member answers several challenges in a row while the event
+ * stays missing, this class calls {@link Environment#largePacketsLost}.
+ * <p>
+ * Both the sender and the requester of the event run this check, because the other node
+ * may run an older release of this library that lacks the check.
  */
 final class MtuBlackHoleDetector {
 
 	/**
-	 * The number of consecutive attempts that must fail while their challenges succeed.
-	 * At any rate of random loss, each such outcome has a probability of 1/4 or less.
+	 * How many times in a row the event must be lost while the small PING is answered.
+	 * Random loss alone causes that combination with a probability of 1/4 or less per
+	 * attempt.
 	 */
 	private static final int FAILURE_THRESHOLD = 6;
 
@@ -48,8 +51,9 @@ final class MtuBlackHoleDetector {
 	}
 
 	/**
-	 * Records that a member offers an event again. Without this offer, unanswered
-	 * requests prove nothing: the member may have restarted or discarded the event.
+	 * Records that a member has again listed a missing event as available. Only then is a
+	 * black hole reported, because requests also stay unanswered if the member has
+	 * restarted or discarded the event.
 	 */
 	void onOffered(MemberUri member, EventTransferBackoff attempts) {
 		Watch watch = this.watches.get(member);
@@ -88,8 +92,10 @@ final class MtuBlackHoleDetector {
 	}
 
 	/**
-	 * Removes abandoned watches and returns whether another watch can start. An active
-	 * watch is never evicted, because otherwise no watch would finish in a large cluster.
+	 * Stops watching transfers that are no longer retried, and returns whether there is
+	 * room to watch another member. Active transfers are never evicted. In a large
+	 * cluster, they would otherwise keep displacing each other before any check has a
+	 * result.
 	 */
 	private boolean hasRoom() {
 		long now = this.cluster.environment().nanoTime();
@@ -98,8 +104,10 @@ final class MtuBlackHoleDetector {
 	}
 
 	/**
-	 * Returns whether a transfer should replace the watched transfer. A transfer that
-	 * this node sends is preferred, because its result does not depend on another offer.
+	 * Returns whether to watch a new transfer instead of the current one. A transfer in
+	 * which this node is the sender is preferred. A sender can report a black hole at
+	 * once, whereas a requester must wait until the member lists the event as available
+	 * again.
 	 */
 	private boolean replaces(Watch watch, EventTransferBackoff attempts, boolean isSender) {
 		return watch.attempts.isAbandoned(this.cluster.environment().nanoTime())

@@ -12,10 +12,12 @@ import io.membership.swim.PublicationBridge;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Offers recent events to random members, so that they can request the events that they
- * missed (see {@link MissedEventRequester}). A new event or a first request triggers a
- * few eager rounds. After that, one member receives an offer in each protocol period. A
- * node that stores no events sends nothing.
+ * Sends offers to random members. An offer lists the ids of recently published events, so
+ * that the recipient can request any that it missed (see {@link MissedEventRequester}).
+ * <p>
+ * Normally, one member receives an offer in each protocol period. When a new event
+ * arrives, or a member turns out to have missed one, a few eager rounds follow, which are
+ * more frequent and reach more members. A node that stores no events sends nothing.
  * <p>
  * An offer lists the newest events. If not all events fit, half of the offers list older
  * events instead. Offers are split into small packets that fit any path MTU.
@@ -86,7 +88,9 @@ final class RecentEventAdvertiser {
 	private void offer(int count) {
 		List<MemberUri> unknown = new ArrayList<>();
 		List<MemberUri> recipients = this.cluster.selectRecipients(count, unknown);
-		// Tarantool nodes do not forward capabilities, so request them for the next round
+		// This node may not know whether a member supports events, because Tarantool
+		// nodes do not forward that information. Ping such members, so that their ACKs
+		// provide it before the next round
 		unknown.stream().limit(count).forEach(this.cluster.replayProtection()::challenge);
 		int limit = Math.min(MAX_EVENTS_PER_OFFER,
 				this.cluster.newPacketBuilder(recipients, this::offerMessage).roomFor(ENTRY_BYTES));

@@ -64,8 +64,9 @@ public final class Backoff {
 	}
 
 	/**
-	 * Returns whether the current delay has elapsed, and if so starts the next delay. The
-	 * backoff resets if more than twice the maximum delay has elapsed.
+	 * Returns whether the current delay has elapsed, and if so starts the next delay. If
+	 * the current delay started more than twice the maximum delay ago, the next delay is
+	 * the minimum again.
 	 */
 	public boolean isDue() {
 		long elapsed = this.nanoTime.getAsLong() - this.startedNanos;

@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map with a maximum size that evicts the least recently written entry. Use it for keys
- * that come from the network. Iteration starts with the oldest entry.
+ * A map with a maximum size that evicts the least recently written entry. Use it when
+ * remote nodes choose the keys, so that they cannot fill the heap. Iteration starts with
+ * the oldest entry.
  *
  * @param <K> the key type
  * @param <V> the value type

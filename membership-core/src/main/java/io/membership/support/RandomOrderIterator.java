@@ -24,10 +24,11 @@ public final class RandomOrderIterator<T> implements Iterator<T> {
 	private final IntFunction<T> elementAt;
 
 	/**
-	 * The swaps that an in-place shuffle would have made, as an open-addressing hash
-	 * table. The table uses primitives because filling one packet takes dozens of draws.
-	 * Each entry holds the shuffled position plus one in its high 32 bits, and the
-	 * original index in its low 32 bits.
+	 * Records the swaps of the shuffle, because the array itself must not change. This is
+	 * an open-addressing hash table that maps a position to the index of the element that
+	 * is now at that position. The high 32 bits of an entry hold the position plus one,
+	 * and the low 32 bits hold the index. A {@code HashMap} would allocate too much,
+	 * because dozens of elements are drawn for each packet.
 	 */
 	private long[] swaps = new long[32];
 

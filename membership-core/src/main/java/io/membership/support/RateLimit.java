@@ -3,14 +3,16 @@ package io.membership.support;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A rate limit based on the generic cell rate algorithm (GCRA, ITU-T I.371), which is
- * equivalent to a token bucket. This record holds only the parameters. The caller stores
- * the state, which is a single {@code long}: the time at which the bucket is full again.
- * Thousands of limits therefore fit in one array. The initial state is the current time.
+ * A token bucket rate limit, implemented with the generic cell rate algorithm (GCRA,
+ * ITU-T I.371).
+ * <p>
+ * This record holds only the parameters. The caller stores the state of each bucket,
+ * which is a single {@code long}: the time at which the bucket will be full again.
+ * Thousands of buckets therefore fit in one array. To start with a full bucket, use the
+ * current time as the state.
  *
- * @param intervalNanos the interval between permits at the sustained rate
- * @param burstNanos the burst capacity, as a number of permits multiplied by that
- * interval
+ * @param intervalNanos the time in which the bucket gains one permit
+ * @param burstNanos the time that an empty bucket needs to fill up
  */
 public record RateLimit(long intervalNanos, long burstNanos) {
 

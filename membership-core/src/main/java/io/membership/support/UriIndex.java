@@ -19,8 +19,8 @@ public final class UriIndex {
 	private static final int INITIAL_CAPACITY = 16;
 
 	/**
-	 * The random hash seed. No behavior depends on the slot order, so simulations stay
-	 * deterministic.
+	 * The random seed of the hash function. Simulations stay deterministic despite this
+	 * randomness, because no behavior depends on the order of the slots.
 	 */
 	private static final long SEED = new SecureRandom().nextLong();
 
