@@ -80,7 +80,8 @@ class DnsFaults {
 		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			ChildProcess names = startNameServer(nodes, 3, 1);
 			MemberUri many = MemberUri.of("many.mesh", 3301);
-			// The working address stays last after the C library sorts the list
+			// This address is chosen so that it stays last when the C library sorts the
+			// DNS results. It is the only address that works
 			nodes.host(1).ip("addr", "add", "10.77.0.129/24", "dev", "eth0");
 			names.send("many.mesh 10.77.0.61 10.77.0.62 10.77.0.63 10.77.0.129");
 			nodes.start(nodes.host(1), many, nodes.command(many).withOptions(SHORT_DNS_TTL));

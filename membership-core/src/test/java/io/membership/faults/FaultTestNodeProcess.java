@@ -27,22 +27,22 @@ import io.membership.process.StatusObservation;
  */
 final class FaultTestNodeProcess {
 
-	/** Sets a payload whose length is the command's argument. */
+	/** The command that sets a payload. Its argument is the length of the payload. */
 	static final String PAYLOAD = "payload";
 
-	/** Probes the member that the argument names. */
+	/** The command that probes a member. Its argument is the member's URI. */
 	static final String PROBE = "probe";
 
-	/** Prints the wall clock time in seconds. */
+	/** The command that prints the wall-clock time in seconds. */
 	static final String CLOCK = "clock";
 
-	/** Collects garbage and prints the heap usage. */
+	/** The command that runs a garbage collection and prints the heap usage. */
 	static final String COLLECT = "collect";
 
-	/** Fills the heap. */
+	/** The command that fills the heap. */
 	static final String FILL = "fill";
 
-	/** Releases the memory that filled the heap. */
+	/** The command that releases the memory that filled the heap. */
 	static final String FREE = "free";
 
 	private static final int SMALLEST_BALLAST = 1024;
@@ -95,8 +95,9 @@ final class FaultTestNodeProcess {
 	}
 
 	/**
-	 * Loads all engine classes. An application loads them from a jar that is already
-	 * open, but here each class file needs a new file descriptor.
+	 * Loads all engine classes in advance, so that the node keeps working without free
+	 * file descriptors. A real application needs no descriptor to load a class, because
+	 * its jar is already open. In this test, each class is a separate file.
 	 */
 	private static void loadClasses() throws Exception {
 		Path root = Path.of(Membership.class.getProtectionDomain().getCodeSource().getLocation().toURI());

@@ -78,8 +78,8 @@ final class NamespaceCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the command for a node whose seed is the first node, unless the settings
-	 * override the seed.
+	 * Returns the command that starts a node. Its seed node is the cluster's first node,
+	 * unless the settings name another one.
 	 */
 	JavaCommand command(MemberUri uri, String... settings) {
 		String seed = this.cluster.members().stream().findFirst().map(MemberUri::toString).orElse("");

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Disables tests, with the reason, if this process cannot create network namespaces.
+ * A JUnit condition that disables tests if this process cannot create network namespaces,
+ * and reports why.
  */
 final class NamespacesCondition implements ExecutionCondition {
 

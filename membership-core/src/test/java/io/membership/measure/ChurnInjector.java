@@ -15,7 +15,10 @@ import java.util.Random;
  */
 final class ChurnInjector {
 
-	/** One in this many faults lasts long enough for the member to be reaped. */
+	/**
+	 * The rarity of long faults: on average, one fault out of this number lasts long
+	 * enough for the member to be reaped.
+	 */
 	private static final int LONG_SHARE = 10;
 
 	private static final Duration SHORT = Duration.ofSeconds(20);

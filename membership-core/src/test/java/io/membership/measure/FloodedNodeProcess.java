@@ -22,13 +22,13 @@ import io.membership.wire.SenderReplayCache;
  */
 final class FloodedNodeProcess {
 
-	/** Prints the node's statistics. */
+	/** The command that prints the node's statistics. */
 	static final String REPORT = "report";
 
-	/** Collects garbage, then prints the statistics. */
+	/** The command that runs a garbage collection and then prints the statistics. */
 	static final String COLLECT = "collect";
 
-	/** Removes all fake members. */
+	/** The command that removes all fake members. */
 	static final String REMOVE = "remove";
 
 	private static final EncryptionKey KEY = EncryptionKey.of("flood");

@@ -23,7 +23,8 @@ final class InvalidPacketGenerator {
 	private static final int MAX_BYTES = 1472;
 
 	/**
-	 * The AES block size. Packets of whole blocks are decrypted before they are rejected.
+	 * The AES block size. A packet whose length is a multiple of it costs the receiver
+	 * more, because it can be rejected only after decryption.
 	 */
 	private static final int BLOCK = 16;
 

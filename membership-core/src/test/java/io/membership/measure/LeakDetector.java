@@ -43,7 +43,10 @@ final class LeakDetector {
 		return trend.isUp() && trend.slope() * HOURS > this.maxDailyGrowth * process.median(name);
 	}
 
-	/** Returns the names with the given prefix whose values leak in any process. */
+	/**
+	 * Returns the names of the metrics that have the given prefix and leak in any
+	 * process.
+	 */
 	List<String> leaksWithPrefix(String prefix) {
 		return this.processes.stream()
 			.flatMap((process) -> process.names()

@@ -16,8 +16,8 @@ enum ResourceMetric {
 	OBJECTS("objects of the engine", 1, true),
 
 	/**
-	 * Live engine objects in bounded caches. The caches are empty after a restart and
-	 * grow to their limit as the node meets new members.
+	 * Live engine objects in bounded caches. Their growth is not a leak: the caches start
+	 * empty and fill up to their limit as the node meets new members.
 	 */
 	KEPT("objects in tables with a limit", 1, false),
 

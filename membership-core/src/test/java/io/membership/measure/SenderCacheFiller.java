@@ -21,7 +21,7 @@ import io.membership.wire.PacketCodec;
  */
 final class SenderCacheFiller {
 
-	/** More senders than a node's caches hold. */
+	/** The number of simulated senders, which is more than a node's caches can hold. */
 	private static final int COUNT = 17_000;
 
 	private SenderCacheFiller() {

@@ -27,36 +27,37 @@ import io.membership.MembershipState;
 import io.membership.Subscription;
 
 /**
- * Child process of the soak test, which responds to each command with one line. It runs a
- * churned node that leaves, rejoins and moves, and optionally a stable node.
+ * A child process of the soak test. It runs one node that repeatedly leaves, rejoins and
+ * moves (the churned node), and optionally a stable node. It responds to each command
+ * with one line.
  */
 final class SoakNodeProcess {
 
 	/** The prefix that distinguishes responses from log lines. */
 	static final String ANSWER = "= ";
 
-	/** Changes the payload. Takes a number as its argument. */
+	/** The command that changes the payload. Its argument is a number. */
 	static final String PAYLOAD = "payload";
 
-	/** Makes the churned node leave gracefully. */
+	/** The command that makes the churned node leave gracefully. */
 	static final String LEAVE = "leave";
 
-	/** Stops the churned node without leaving. */
+	/** The command that stops the churned node without a graceful leave. */
 	static final String CRASH = "crash";
 
-	/** Restarts the churned node. */
+	/** The command that restarts the churned node. */
 	static final String RETURN = "return";
 
-	/** Replaces the churned node with one that has a new URI. */
+	/** The command that replaces the churned node with a node that has a new URI. */
 	static final String REPLACE = "replace";
 
-	/** Moves the churned node to another port. */
+	/** The command that moves the churned node to another port. */
 	static final String MOVE = "move";
 
-	/** Prints the member lists of all running nodes. */
+	/** The command that prints the member lists of all running nodes. */
 	static final String VIEWS = "views";
 
-	/** Prints the resource metrics of the process. */
+	/** The command that prints the resource metrics of the process. */
 	static final String SAMPLE = "sample";
 
 	static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("soak"));

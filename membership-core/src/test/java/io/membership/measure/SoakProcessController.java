@@ -47,9 +47,10 @@ final class SoakProcessController implements AutoCloseable {
 	/**
 	 * Creates a controller without starting the process.
 	 * @param host the host to run on
-	 * @param stableCount the number of stable nodes besides the churned node
-	 * @param snapshots the snapshot path prefix
-	 * @param seeds the seeds of all nodes
+	 * @param stableCount the number of nodes that keep running, in addition to the one
+	 * node into which faults are injected
+	 * @param snapshots the path prefix of the member list snapshot files
+	 * @param seeds the seed nodes of all nodes
 	 */
 	SoakProcessController(NamespaceHost host, int stableCount, String snapshots, List<MemberUri> seeds) {
 		this.host = host;
@@ -119,7 +120,7 @@ final class SoakProcessController implements AutoCloseable {
 		return this.stableCount > 0;
 	}
 
-	/** Sends a command to the churned node. */
+	/** Sends a command to the process, for the node into which faults are injected. */
 	void send(String command) throws IOException, InterruptedException {
 		this.port = MemberUri.parse(request(command)).port();
 	}

@@ -80,7 +80,10 @@ class AllowedNetworksTests {
 		awaitSelfProbeAck();
 	}
 
-	/** The operating system chooses the source address of a packet. */
+	/**
+	 * The operating system chooses the source address of a packet, so a node's probe of
+	 * itself may come from a different local address.
+	 */
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	void nodeReceivesItsOwnProbesFromAnotherLocalAddress() throws Exception {

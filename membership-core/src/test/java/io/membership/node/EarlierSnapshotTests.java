@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Reads the snapshot files of earlier releases, one for each format version.
+ * Tests reading the member list snapshot files that older releases of this library wrote,
+ * with one file for each format version.
  */
 class EarlierSnapshotTests {
 

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests nodes that start with the snapshot of an earlier process, on loopback sockets.
+ * Tests nodes that start from the member list snapshot file of a previous process, on
+ * loopback sockets.
  */
 @Timeout(60)
 class RejoinTests {
@@ -169,7 +170,7 @@ class RejoinTests {
 		assertThat(node.myself().incarnation()).isEqualTo(2);
 	}
 
-	/** Starts a cluster whose first node is the seed. */
+	/** Starts a cluster whose first node is the seed node. */
 	private List<Membership> cluster(int size) {
 		List<Membership> cluster = new ArrayList<>();
 		for (int i = 0; i < size; i++) {

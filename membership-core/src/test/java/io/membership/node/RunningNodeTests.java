@@ -186,8 +186,8 @@ class RunningNodeTests {
 	}
 
 	/**
-	 * Sends a PING from the node's own socket before the refusal probe, as the protocol
-	 * does.
+	 * Sends a PING from the node's own socket, and then one from the socket that detects
+	 * ICMP port unreachable. The protocol uses the same order.
 	 */
 	private boolean sendAndProbe(RunningNode running, MemberUri to) {
 		running.environment().send(to, ping(to));

@@ -170,7 +170,9 @@ class SeedClientTests {
 	}
 
 	/**
-	 * Simulates a seed that responds only if the claimed sender maps to the source port.
+	 * Asserts that the client finds a simulated seed node of an older release. Such a
+	 * node replies to the sender URI in the request, so it responds only if that URI
+	 * leads to the request's source port.
 	 */
 	private void assertFindsOlderSeed(MembershipBuilder client, BiPredicate<MemberUri, Integer> mapsToSource)
 			throws IOException {

@@ -12,13 +12,16 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 final class Eventually {
 
 	/**
-	 * Tarantool's tests allow 5 s, and the slowest case needs 3.6 s on an idle machine.
-	 * This timeout is longer because all nodes share one process, and other builds may
-	 * share the machine.
+	 * The default timeout. Tarantool's tests allow 5 s, and the slowest case needs 3.6 s
+	 * on an idle machine. This timeout is longer because all nodes share one process, and
+	 * other builds may share the machine.
 	 */
 	static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-	/** Shorter than Tarantool's 0.1 s, because polling in the same process is cheap. */
+	/**
+	 * The pause between attempts. It is shorter than the 0.1 s of Tarantool's tests,
+	 * because polling in the same process is cheap.
+	 */
 	private static final long PAUSE_MILLIS = 20;
 
 	private Eventually() {

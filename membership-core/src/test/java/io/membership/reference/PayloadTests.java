@@ -47,10 +47,11 @@ class PayloadTests {
 	}
 
 	/**
-	 * In the original, server 1 gossips a dead member {@code 13301} with a numeric
-	 * payload, and server 2 lists it with an empty payload. Deviation: a URI must be
-	 * {@code host:port} here. This test therefore sends server 1 two rumors. The server
-	 * drops the invalid one and gossips the valid one.
+	 * Tests a rumor whose payload is a number instead of a map. In Tarantool's test,
+	 * server 1 gossips a dead member with the URI {@code 13301} and such a payload, and
+	 * server 2 lists the member with an empty payload. This library accepts only URIs of
+	 * the form {@code host:port}. This test therefore sends server 1 two rumors, and the
+	 * server must drop the one with the invalid URI and gossip the other.
 	 */
 	private static void rumorWithANumberForPayload() throws IOException {
 		try (SilentPort sender = new SilentPort(0)) {

@@ -57,8 +57,9 @@ class QuitTests {
 	}
 
 	/**
-	 * A restarted Tarantool node has an empty member list and incarnation 1, like a new
-	 * process here. {@link TarantoolEncryptionTests} covers {@code rejoin()}.
+	 * This test starts a new process, because a restarted Tarantool node also has an
+	 * empty member list and incarnation 1. Restarting with {@code rejoin()} is tested in
+	 * {@link TarantoolEncryptionTests}.
 	 */
 	@Test
 	@Order(3)

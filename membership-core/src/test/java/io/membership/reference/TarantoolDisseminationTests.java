@@ -37,8 +37,9 @@ class TarantoolDisseminationTests {
 	private static final int SIZE_OF_AN_EVENT = 24;
 
 	/**
-	 * An idle machine needs two seconds. On a busy machine, some nodes respond late and
-	 * are suspected until the JIT compiler has warmed up, which delays convergence.
+	 * The time allowed for convergence. An idle machine needs two seconds. A busy machine
+	 * needs longer, because some nodes respond late and are suspected until the JIT
+	 * compiler has warmed up.
 	 */
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

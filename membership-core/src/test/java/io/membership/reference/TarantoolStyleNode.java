@@ -39,7 +39,7 @@ final class TarantoolStyleNode {
 
 	private static final Duration RELAXED_TIMEOUT = Duration.ofMillis(500);
 
-	/** MessagePack's {@code fixarray} of four elements. */
+	/** The MessagePack header byte of an array with four elements ({@code fixarray}). */
 	private static final byte ARRAY_OF_FOUR = (byte) 0x94;
 
 	private final String host;
@@ -76,10 +76,11 @@ final class TarantoolStyleNode {
 	}
 
 	/**
-	 * Whether this node's encrypted packets look like plaintext. All its packets start
-	 * with its URI, and so with the same ciphertext. For about 1 in 256 ports, the first
-	 * byte equals the header of a four-element array. A receiver, like Tarantool, then
-	 * treats the packet as malformed instead of non-decryptable.
+	 * Returns whether a receiver would mistake this node's encrypted packets for
+	 * plaintext. Every packet starts with the node's URI, so every encrypted packet
+	 * starts with the same byte. For about 1 in 256 ports, that byte equals the
+	 * MessagePack header of a plaintext packet. The receiver then treats the packet as
+	 * malformed instead of non-decryptable, as Tarantool does.
 	 */
 	boolean looksLikePlaintext(String key) {
 		PacketCodec codec = new PacketCodec(PacketCipher.aes256Cbc(EncryptionKey.of(key)));

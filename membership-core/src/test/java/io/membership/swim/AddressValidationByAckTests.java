@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An ACK validates an address only if no other member could have known the probe.
+ * Tests when an ACK proves that a member really receives packets at its address. The ACK
+ * counts as proof only if no other member could have seen the probe and forged the
+ * answer.
  */
 class AddressValidationByAckTests {
 

@@ -145,8 +145,8 @@ class AntiEntropyTests {
 		}
 
 		/**
-		 * Starts the node with the peer only, and runs until the interval is at its
-		 * maximum and a request is pending.
+		 * Starts the node with the peer as its only member. Then advances time until the
+		 * sync interval has backed off to its maximum and a sync request is pending.
 		 */
 		private void beginAtMaxInterval() {
 			beginWithPeerOnly();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link DeathBroadcast}, with seed 5.
+ * Tests for {@link DeathBroadcast}, with random seed 5.
  */
 class DeathBroadcastTests {
 

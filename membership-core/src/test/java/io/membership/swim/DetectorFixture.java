@@ -19,9 +19,10 @@ import static io.membership.swim.SwimTestData.rumor;
 import static io.membership.swim.VirtualSwimCluster.uri;
 
 /**
- * Provides the member table, lifelines (idle TCP connections for crash detection) and
- * ICMP refusals of the node {@code uri(1)}, for tests that call one class of the failure
- * detector directly. No packet is delivered. The random seed is 1.
+ * A fixture for tests that call one class of the failure detector directly. It provides
+ * the state of the node {@code uri(1)}: its member table, its lifelines (idle TCP
+ * connections for crash detection) and the ICMP port unreachable messages that it
+ * receives. No packet is delivered. The random seed is 1.
  */
 public final class DetectorFixture {
 

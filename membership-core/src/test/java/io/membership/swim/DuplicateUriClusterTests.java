@@ -54,7 +54,7 @@ class DuplicateUriClusterTests {
 		assertThat(duplicates.other.protocol().state().duplicateUri()).isTrue();
 	}
 
-	/** Tarantool behaves the same way. */
+	/** Two Tarantool nodes with the same URI also raise their incarnations rapidly. */
 	@Test
 	void duplicatesRaiseTheirIncarnationRapidlyWithoutTheExtension() {
 		Duplicates duplicates = new Duplicates(1, MembershipOptions.REFERENCE, false);
@@ -105,7 +105,8 @@ class DuplicateUriClusterTests {
 	}
 
 	/**
-	 * Each side of a network partition knows a different incarnation of the predecessor.
+	 * Each side of a network partition knows a different incarnation of the previous
+	 * process with this URI.
 	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })

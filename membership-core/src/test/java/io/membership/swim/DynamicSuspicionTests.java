@@ -256,7 +256,7 @@ class DynamicSuspicionTests {
 	class MixedCluster {
 
 		/**
-		 * The members without the extension declare the suspect dead after their fixed
+		 * Members without dynamic suspicion declare the suspect dead after their fixed
 		 * timeout.
 		 */
 		@Test

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests published events on a path whose MTU is below {@code maxPacketSize}. A
- * {@link FakePeer} simulates an older release.
+ * Tests published application events on a path whose MTU is below {@code maxPacketSize}.
+ * A {@link FakePeer} plays a node that runs an older release of this library.
  */
 class EventsAboveMtuTests {
 
@@ -64,7 +64,11 @@ class EventsAboveMtuTests {
 			.containsOnly(affected.uri());
 	}
 
-	/** Each of the six paths carries requests, answers, offers and challenges. */
+	/**
+	 * The packet limit covers all repair traffic on six paths between members:
+	 * announcements of available events, requests for them, the responses, and address
+	 * checks.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "3, 1400", "100, 5000" })
 	void repairOfUndeliverableEventsBacksOff(int events, int maxPackets) {
@@ -174,7 +178,10 @@ class EventsAboveMtuTests {
 		assertThat(older.sizes()).allMatch((size) -> size <= Environment.SAFE_BYTES);
 	}
 
-	/** A member that stops offering an event may have restarted or discarded it. */
+	/**
+	 * If a member no longer announces that it has an event, the member may have restarted
+	 * or discarded the event. The missing event then does not indicate an MTU problem.
+	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void receiverReportsAnEventThatNeverArrivesOnlyIfItIsStillOffered(boolean isStillOffered) {
@@ -240,7 +247,11 @@ class EventsAboveMtuTests {
 		assertThat(nodes.get(1).environment().published().size()).as("%s", this.cluster).isGreaterThan(980);
 	}
 
-	/** An older release answers a shared request with one packet, which may be lost. */
+	/**
+	 * An older release of this library answers a request for several events with a single
+	 * packet, which may exceed the MTU and be lost. A new event must therefore be
+	 * requested on its own.
+	 */
 	@Test
 	void newEventIsRequestedAloneEvenIfTheRetryBudgetIsSpent() {
 		VirtualNode node = settled(1).get(0);

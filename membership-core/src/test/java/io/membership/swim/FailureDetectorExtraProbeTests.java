@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests when {@link FailureDetector} starts or drops probes outside the periodic
- * schedule, with seed 40.
+ * schedule, with random seed 40.
  */
 class FailureDetectorExtraProbeTests {
 

@@ -74,7 +74,10 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 		node.parts().table().recordPeerData(member, Message.Capability.GOSSIP.bit());
 	}
 
-	/** Makes this peer answer every short PING with a matching digest. */
+	/**
+	 * Makes this peer answer every short PING (the compact form that carries a hash of
+	 * the member list) as if both member lists were equal.
+	 */
 	FakePeer answeringShortPings() {
 		this.answeringShortPings = true;
 		return this;
@@ -151,9 +154,10 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 	}
 
 	/**
-	 * Reports unresponsive members as departed, and waits until the recipient has applied
-	 * the report. Each member is first reported as suspected by the recipient, so that a
-	 * final ping is enough to verify the report.
+	 * Tells the recipient that unresponsive members are dead or have left, and waits
+	 * until it has applied the report. Each member is first reported as suspected by the
+	 * recipient itself. The recipient then needs only one unanswered ping to accept the
+	 * report.
 	 */
 	public void reportDeparted(MemberUri to, Rumor... departed) {
 		gossip(to,

@@ -18,7 +18,9 @@ import static io.membership.swim.SwimTestData.EVIDENCE;
 import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link FinalPingSender} in a complete node, with seed 40. */
+/**
+ * Tests for {@link FinalPingSender} in a complete node, with random seed 40.
+ */
 class FinalPingSenderTests {
 
 	private static final Duration MOMENT = ScriptedCluster.MOMENT;

@@ -323,7 +323,10 @@ class MaxMembersTests {
 			assertThat(status(99)).isNull();
 		}
 
-		/** The node keeps contacting an evicted seed while the seed is missing. */
+		/**
+		 * Evicting a seed node is safe, because the node keeps contacting a seed node
+		 * that is missing from its member list.
+		 */
 		@Test
 		void isEvictedEvenIfItIsASeed() {
 			node().protocol().join(List.of(uri(FIRST_GOSSIPED)), 0);
@@ -449,7 +452,10 @@ class MaxMembersTests {
 			assertThat(advertisesDigest()).isTrue();
 		}
 
-		/** The node can detect the end of the rejections only by waiting. */
+		/**
+		 * No event tells the node that its table has stopped rejecting members. The node
+		 * can only wait for a while without a rejection.
+		 */
 		@Test
 		void isRestoredWhenAFullTableStopsRejectingMembers() {
 			node().protocol().setOptions(PROBING_OPTIONS);
@@ -488,8 +494,8 @@ class MaxMembersTests {
 		}
 
 		/**
-		 * Returns whether the node compares digests, and asserts that its own rumor
-		 * advertises the same.
+		 * Returns whether the node takes part in comparing member list hashes (digests).
+		 * Also asserts that the node advertises this capability exactly if it takes part.
 		 */
 		private boolean advertisesDigest() {
 			gossiper().clearReceived();

@@ -28,7 +28,7 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the member list digest, which is part of the wire format.
+ * Tests the digest (hash) of the member list, which is part of the wire format.
  */
 class MemberListDigestTests {
 

@@ -24,9 +24,10 @@ import static io.membership.swim.SwimTestData.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests incarnations that arrive without their payload or boot ID. This happens if the
- * sender suspects the member, has no room in the packet, or lacks the data. The missing
- * part counts as an update when it arrives later.
+ * Tests incarnations that arrive without their payload or their boot ID (the ID that
+ * distinguishes a member's processes). This happens if the sender suspects the member,
+ * has no room in the packet, or lacks the data. The missing part counts as an update when
+ * it arrives later.
  */
 class MissingPayloadAndBootIdTests {
 
@@ -116,8 +117,8 @@ class MissingPayloadAndBootIdTests {
 		}
 
 		/**
-		 * Nodes that have the new payload would ignore the old one, but all other nodes
-		 * would keep it.
+		 * The old payload must not be gossiped with the new incarnation. Nodes that do
+		 * not have the new payload yet would take the old one as current and keep it.
 		 */
 		@Test
 		void isNotGossipedWithTheNewIncarnation() {
@@ -184,7 +185,8 @@ class MissingPayloadAndBootIdTests {
 		}
 
 		/**
-		 * Otherwise two processes with the same URI and incarnation would cause updates
+		 * A node learns the boot ID of an incarnation only once. Otherwise, two processes
+		 * with the same URI and incarnation would overwrite each other's boot ID
 		 * indefinitely.
 		 */
 		@Test
@@ -200,8 +202,8 @@ class MissingPayloadAndBootIdTests {
 	class LargePayloads {
 
 		/**
-		 * A rumor about the recipient could fill the packet with the recipient's own
-		 * payload.
+		 * Convergence would be slow if senders filled their packets with the recipient's
+		 * own payload, which the recipient already has.
 		 */
 		@ParameterizedTest
 		@ValueSource(booleans = { true, false })

@@ -303,8 +303,8 @@ class NegativeAcksTests {
 		}
 
 		/**
-		 * Until the target refutes, the target and the indirect probers may all have
-		 * failed.
+		 * Missing NACKs count against this node only after the target has refuted. Before
+		 * that, they could mean that the target and the indirect probers have all failed.
 		 */
 		@ParameterizedTest
 		@CsvSource({ "3, 0, 4", "3, 1, 3", "3, 2, 2", "3, 3, 1", "0, 0, 2" })
@@ -323,7 +323,10 @@ class NegativeAcksTests {
 			assertThat(node().environment().counts().multiplier()).isEqualTo(multiplier);
 		}
 
-		/** The fault may be on this node. */
+		/**
+		 * If no indirect prober sends a NACK, the fault may be on this node instead of on
+		 * the target.
+		 */
 		@Test
 		void doesNotGossipASuspicionThatNoNackConfirms() {
 			List<FakePeer> indirectProbers = beginWithCapable(3);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that a node adds no load to a cluster that is already slow, with seed 9.
+ * Tests that a node sends no additional packets to a cluster that is already slow, with
+ * random seed 9.
  */
 class OverloadTests {
 

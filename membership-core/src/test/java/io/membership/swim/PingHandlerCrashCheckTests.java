@@ -13,7 +13,8 @@ import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how {@code PingHandler} probes a target that has probably crashed, with seed 40.
+ * Tests how {@code PingHandler} probes a target that has probably crashed, with random
+ * seed 40.
  */
 class PingHandlerCrashCheckTests {
 
@@ -104,7 +105,9 @@ class PingHandlerCrashCheckTests {
 		this.cluster.advance(MOMENT);
 	}
 
-	/** Returns for each NACK whether it reports a refusal. */
+	/**
+	 * Returns for each NACK whether it reports ICMP port unreachable from the target.
+	 */
 	private List<Boolean> nacks() {
 		return this.prober.received(Message.Nack.class).stream().map(Message.Nack::refused).toList();
 	}

@@ -229,7 +229,9 @@ class PublishedEventsTests {
 		assertReceived(nodes, 2 * BURST, null);
 	}
 
-	/** Many instances publish cache evictions continuously. */
+	/**
+	 * Simulates many application instances that continuously publish cache evictions.
+	 */
 	@Test
 	void evictionsLeaveRoomForOtherEvents() {
 		List<VirtualNode> nodes = formedCluster(40);
@@ -570,8 +572,8 @@ class PublishedEventsTests {
 	}
 
 	/**
-	 * The machine may have been restored from a snapshot, which would repeat sequence
-	 * numbers.
+	 * A clock jump may mean that the virtual machine was restored from a VM snapshot. The
+	 * node would then reuse event sequence numbers, so it must start a new sequence.
 	 */
 	@Test
 	void clockJumpStartsANewSequence() {

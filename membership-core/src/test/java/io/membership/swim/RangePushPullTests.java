@@ -314,8 +314,8 @@ class RangePushPullTests {
 		}
 
 		/**
-		 * Otherwise a node would never send a request in a cluster that changes
-		 * continuously.
+		 * In a cluster that changes continuously, the member list hashes rarely match.
+		 * Without this rule, a node in such a cluster would never send a request.
 		 */
 		@Test
 		void isSentIfNoDigestMatchesForTwoPeriods() {
@@ -436,7 +436,7 @@ class RangePushPullTests {
 		run(1);
 	}
 
-	/** Makes the node send its digests to the peer. */
+	/** Makes the node send the hashes of its member list ranges to the peer. */
 	private void beginAnExchange(Rumor... known) {
 		begin();
 		this.peer.gossip(this.node.uri(), known);
@@ -460,7 +460,10 @@ class RangePushPullTests {
 				List.of());
 	}
 
-	/** Returns a digest of the node's published member list. */
+	/**
+	 * Returns the hash (digest) of the member list that the node shows to the
+	 * application.
+	 */
 	private MemberListDigest view() {
 		MemberTable table = NoOpListeners
 			.fixture(VirtualEnvironment.isolated(), () -> MembershipOptions.DEFAULTS, this.node.uri())

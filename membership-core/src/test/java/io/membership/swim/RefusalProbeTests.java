@@ -120,8 +120,8 @@ class RefusalProbeTests {
 	}
 
 	/**
-	 * A stale NAT mapping for the node's usual source port may still lead to a process
-	 * that was replaced.
+	 * A NAT may still forward packets from the node's usual source port to an old process
+	 * that has been replaced. A ping from another port creates a new NAT mapping.
 	 */
 	@Test
 	void deadMembersAreAlsoPingedFromAnotherPort() {
@@ -136,7 +136,9 @@ class RefusalProbeTests {
 		assertThat(pings).isNotEmpty().allSatisfy((probe, times) -> assertThat(times).isEqualTo(2));
 	}
 
-	/** The first ACK may have gone to a process that was replaced. */
+	/**
+	 * A NAT may have forwarded the first ACK to an old process that has been replaced.
+	 */
 	@Test
 	void repeatedPingIsAlsoAnsweredFromAnotherPort() {
 		this.node.begin(this.target.answering());

@@ -26,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Tests that a suspicion is shortened only by a refusal (ICMP port unreachable) together
- * with a second member's failed probe.
+ * Tests that ICMP port unreachable shortens a suspicion only if a second member has also
+ * failed to reach the target.
  */
 class RefusalWitnessTests {
 
@@ -306,7 +306,10 @@ class RefusalWitnessTests {
 			awaitIndirectProbes();
 		}
 
-		/** The node's second PING gets neither an ACK nor a refusal. */
+		/**
+		 * Probes a target that answers the node's second PING with neither an ACK nor
+		 * ICMP port unreachable.
+		 */
 		private void probeSilentTarget() {
 			begin(this.indirectProbers);
 			awaitIndirectProbes();
@@ -346,7 +349,8 @@ class RefusalWitnessTests {
 		}
 
 		/**
-		 * Returns the time until all nodes detect a crash. Every call uses the same seed.
+		 * Returns the time until all nodes detect a crash. Every call uses the same
+		 * random seed.
 		 */
 		private static Duration untilAllSeeACrash(MembershipOptions even, MembershipOptions odd) {
 			VirtualSwimCluster cluster = new VirtualSwimCluster(72);

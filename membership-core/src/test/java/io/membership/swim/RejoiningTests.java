@@ -27,7 +27,7 @@ class RejoiningTests {
 
 	private static final Duration MOMENT = Duration.ofMillis(2);
 
-	/** The duration of a round with two contacts. */
+	/** The time that the node needs to contact two formerly known members once each. */
 	private static final Duration ROUND = Duration.ofMillis(102);
 
 	private final VirtualSwimCluster cluster = new VirtualSwimCluster(3);
@@ -148,7 +148,7 @@ class RejoiningTests {
 		assertThat(probes()).isEqualTo(600);
 	}
 
-	/** The cluster has no seeds, and half of all packets are lost at first. */
+	/** The cluster has no seed nodes, and half of all packets are lost at first. */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
 	void clusterFormsAgainAfterAFullRestart(long seed) {

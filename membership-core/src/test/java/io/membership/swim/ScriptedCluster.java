@@ -12,15 +12,15 @@ import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 
 /**
- * A complete node among scripted peers, with seed 40. The node supports lifelines (idle
- * TCP connections for crash detection). It runs no protocol periods, so it sends only the
- * probes that a test causes.
+ * A fixture of one complete node among scripted peers, with random seed 40. The node
+ * supports lifelines (idle TCP connections for crash detection). It runs no protocol
+ * periods, so it sends only the probes that a test causes.
  */
 public final class ScriptedCluster {
 
 	public static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
 
-	/** Enough for a few round trips, and less than any timeout. */
+	/** A short time that is enough for a few round trips, but less than any timeout. */
 	public static final Duration MOMENT = Duration.ofMillis(2);
 
 	private static final int ABILITIES = Capability.NEGATIVE_ACKS.bit() | Capability.GOSSIP.bit();

@@ -25,8 +25,8 @@ import static io.membership.swim.SwimTestData.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the short form of PING and ACK, which members that compare digests use with each
- * other.
+ * Tests the short form of PING and ACK. Members use it with each other if both support
+ * comparing hashes (digests) of their member lists.
  */
 class ShortProbeTests {
 

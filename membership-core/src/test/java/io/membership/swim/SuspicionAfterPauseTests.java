@@ -38,8 +38,8 @@ class SuspicionAfterPauseTests {
 	}
 
 	/**
-	 * A node that receives nothing normally reports no suspicions, but here the pause
-	 * explains the silence.
+	 * A node that receives no packets normally blames itself and reports no suspicions.
+	 * Here the node knows that it was paused, which explains the silence.
 	 */
 	@Test
 	void suspectIsNotifiedOfTheSuspicionWithLocalHealthEnabled() {

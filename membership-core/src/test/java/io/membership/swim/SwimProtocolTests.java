@@ -543,8 +543,8 @@ class SwimProtocolTests {
 		}
 
 		/**
-		 * No other member may know the old URI, and forty other members could be probed
-		 * before it.
+		 * The node must probe its old URI first. It may be the only member that knows the
+		 * old URI, and in random order up to forty other members would be probed earlier.
 		 */
 		@Test
 		void probesTheOldUriFirst() {

@@ -87,7 +87,7 @@ public final class SwimTestData {
 		return NoOpListeners.fixture(environment, () -> MembershipOptions.DEFAULTS, uri(1));
 	}
 
-	/** Returns an {@link MemberAdmission} without seeds. */
+	/** Returns a {@link MemberAdmission} without seed nodes. */
 	public static MemberAdmission admission(ProtocolFixture fixture,
 			BiConsumer<MemberUri, Consumer<ProbeResult>> ping) {
 		return fixture.newAdmission((uri) -> false, ping, () -> {

@@ -41,10 +41,16 @@ class TarantoolVerdictFilterTests {
 
 	private static final Duration CHECK_DURATION = MembershipOptions.DEFAULTS.ackTimeout().plus(MOMENT.multipliedBy(2));
 
-	/** With these options the node downgrades verdicts and verifies suspicions. */
+	/**
+	 * With these options, the node reports dead members to Tarantool nodes as only
+	 * suspect, and also verifies suspicions.
+	 */
 	private static final MembershipOptions IDENTIFYING = with(MembershipExtension.IDENTITY);
 
-	/** With these options the node only downgrades verdicts. */
+	/**
+	 * With these options, the node reports dead members to Tarantool nodes as only
+	 * suspect, but does not verify suspicions.
+	 */
 	private static final MembershipOptions ANONYMOUS = with(MembershipExtension.FORGETTING);
 
 	private static final RumorSupplement JAVA = RumorSupplement.ofSelf(Capability.GOSSIP.bit(), 7);
@@ -59,7 +65,7 @@ class TarantoolVerdictFilterTests {
 
 	private final FakePeer subject = this.cluster.peer(3);
 
-	// Downgrading
+	// Reporting dead members as suspect
 
 	@ParameterizedTest
 	@EnumSource(MembershipExtension.class)
@@ -135,7 +141,7 @@ class TarantoolVerdictFilterTests {
 		assertThat(filter.apply(uri(2), message)).isSameAs(message);
 	}
 
-	// Old verdicts
+	// Deaths that were declared long ago
 
 	@Test
 	void aVerdictIsWithheldOnceTheRecipientMayHaveForgottenTheSubject() {
@@ -251,7 +257,7 @@ class TarantoolVerdictFilterTests {
 		assertThat(reported(DEAD)).containsOnly(SUSPECT);
 	}
 
-	// Verifying
+	// Verifying suspicions
 
 	@ParameterizedTest
 	@EnumSource(names = { "SUSPECT", "DEAD", "NON_DECRYPTABLE" })

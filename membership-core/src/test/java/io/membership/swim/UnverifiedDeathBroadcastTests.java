@@ -14,7 +14,9 @@ import static io.membership.swim.SwimTestData.EVIDENCE;
 import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@code DeathBroadcast.offerUnverified}, with seed 40. */
+/**
+ * Tests for {@code DeathBroadcast.offerUnverified}, with random seed 40.
+ */
 class UnverifiedDeathBroadcastTests {
 
 	private static final Duration ROUND = Duration.ofMillis(50);

@@ -189,7 +189,10 @@ public final class VirtualEnvironment implements Environment {
 		};
 	}
 
-	/** Returns the member of each address recheck, in order. */
+	/**
+	 * Returns the members whose address the protocol asked to resolve again, in the order
+	 * of the requests.
+	 */
 	public List<MemberUri> recheckedAddresses() {
 		return this.recheckedAddresses;
 	}
@@ -199,7 +202,10 @@ public final class VirtualEnvironment implements Environment {
 		this.recheckedAddresses.add(member);
 	}
 
-	/** Returns the member of each address confirmation, in order. */
+	/**
+	 * Returns the members whose address the protocol reported as working, in the order of
+	 * the reports.
+	 */
 	public List<MemberUri> confirmedAddresses() {
 		return this.confirmedAddresses;
 	}
@@ -209,13 +215,13 @@ public final class VirtualEnvironment implements Environment {
 		this.confirmedAddresses.add(member);
 	}
 
-	/** Sets the result of subsequent seed lookups. */
+	/** Sets the seed nodes that subsequent lookups find. */
 	public void setSeeds(Collection<MemberUri> found) {
 		this.seeds.clear();
 		this.seeds.addAll(found);
 	}
 
-	/** Returns the number of seed lookups. */
+	/** Returns how often the seed nodes were looked up. */
 	public int searches() {
 		return this.searches;
 	}
@@ -231,7 +237,7 @@ public final class VirtualEnvironment implements Environment {
 		return this.searchFailing;
 	}
 
-	/** Sets whether seed lookups are reported as failing. */
+	/** Sets whether lookups of the seed nodes are reported as failing. */
 	public void setSearchFailing(boolean failing) {
 		this.searchFailing = failing;
 	}
@@ -251,7 +257,10 @@ public final class VirtualEnvironment implements Environment {
 		this.clockAhead = clockAhead;
 	}
 
-	/** Makes members appear to be reached by TCP connections that take time to open. */
+	/**
+	 * Sets the reported time to open a connection to a member, as if members were reached
+	 * over TCP.
+	 */
 	public void setConnectionDelay(Duration delay) {
 		this.connectionDelay = delay;
 	}
@@ -351,7 +360,10 @@ public final class VirtualEnvironment implements Environment {
 
 		SendResult send(MemberUri to, Message message, byte[] packet);
 
-		/** Sends a refusal probe as an ordinary packet that is never refused. */
+		/**
+		 * Sends a packet for which the sender wants to know about ICMP port unreachable.
+		 * By default, it is sent as an ordinary packet, and the callback never runs.
+		 */
 		default void probeRefusal(MemberUri to, Message message, byte[] packet, Runnable onRefused) {
 			send(to, message, packet);
 		}

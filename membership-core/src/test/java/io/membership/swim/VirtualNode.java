@@ -166,8 +166,9 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 	}
 
 	/**
-	 * Gives this node a status in its own member list, as failed self-probes do with
-	 * extensions off. The node stops receiving its own packets, so it does not refute.
+	 * Gives this node a status in its own member list. Without protocol extensions, this
+	 * happens when the node's probes of itself fail. The node also stops receiving its
+	 * own packets, so that it does not refute the status.
 	 */
 	public void declareSelf(MemberStatus status) {
 		this.cluster.cut(uri(), uri());

@@ -23,15 +23,15 @@ import io.membership.test.UriNetworkAdapter;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Runs protocol instances and scripted peers on a simulated network, in one thread. A run
- * is determined by its seed. {@link #toString()} includes the seed, so pass the cluster
- * to the description of an assertion.
+ * Runs protocol instances and scripted peers on a simulated network, in one thread. The
+ * random seed determines the whole run. {@link #toString()} includes that seed, so pass
+ * the cluster to the description of an assertion.
  */
 public final class VirtualSwimCluster {
 
 	/**
-	 * Options with one extension that changes no packet. They enable only the behavior
-	 * that all extensions share.
+	 * Options that enable only one protocol extension, which does not change any packet.
+	 * Use them to test the behavior that is switched on by having any extension at all.
 	 */
 	public static final MembershipOptions MINIMAL_EXTENSIONS = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.ADAPTIVE_TIMEOUT))
@@ -144,9 +144,9 @@ public final class VirtualSwimCluster {
 	}
 
 	/**
-	 * Removes an endpoint but keeps its host running, so the host refuses packets until
-	 * another endpoint takes the URI. In contrast, {@link #remove} simulates a lost host,
-	 * which does not respond.
+	 * Removes an endpoint but keeps its host running. The host answers packets with ICMP
+	 * port unreachable until another endpoint takes the URI. In contrast, {@link #remove}
+	 * simulates a lost host, which does not respond.
 	 */
 	public void refuse(Endpoint endpoint) {
 		remove(endpoint);
@@ -203,7 +203,10 @@ public final class VirtualSwimCluster {
 				: send(from.uri(), to, packet);
 	}
 
-	/** Sends a packet and notifies the sender if the recipient's host refuses it. */
+	/**
+	 * Sends a packet, and runs the callback if the recipient's host answers with ICMP
+	 * port unreachable.
+	 */
 	void probeRefusal(MemberUri from, MemberUri to, byte[] packet, Runnable onRefused) {
 		send(from, to, packet, (arriving) -> {
 			arrive(from, to, arriving);

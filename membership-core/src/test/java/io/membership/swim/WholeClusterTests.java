@@ -111,7 +111,8 @@ class WholeClusterTests {
 	}
 
 	/**
-	 * Sends a refusal probe and returns a list that collects the time of each refusal.
+	 * Sends a packet to the peer, and returns a list that collects the arrival time of
+	 * each ICMP port unreachable answer.
 	 */
 	private static List<Duration> probeRefusal(VirtualSwimCluster cluster, FakePeer peer) {
 		VirtualNode node = cluster.node(1);
@@ -290,7 +291,7 @@ class WholeClusterTests {
 				(key) -> LongStream.rangeClosed(1, SEEDS).mapToObj((seed) -> crash(seed, size)).toList());
 	}
 
-	/** Crashes a member at a seed-dependent time and measures the detection times. */
+	/** Crashes a member at a random time and measures the detection times. */
 	private static Crash crash(long seed, int size) {
 		VirtualSwimCluster cluster = new VirtualSwimCluster(seed * 1000 + size);
 		List<VirtualNode> nodes = formed(cluster, size);

@@ -40,8 +40,9 @@ import static io.membership.swim.SwimTestData.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that a node with extensions off behaves like Tarantool in its packets and its
- * member list. A new rule that fails here must check {@code MemberTable.isTarantoolMode}.
+ * Tests that a node without protocol extensions sends the same packets and keeps the same
+ * member list as Tarantool. If a new protocol rule breaks these tests, disable the rule
+ * when {@code MemberTable.isTarantoolMode} is true.
  */
 class WithoutExtensionsTests {
 

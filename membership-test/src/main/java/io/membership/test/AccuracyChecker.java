@@ -13,28 +13,34 @@ import io.membership.MembershipEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the accuracy guarantee: two running members that use protocol extensions and can
- * reach each other never declare each other dead, regardless of faults at other members.
- * Every {@code DEAD} event is checked.
+ * Checks that a simulated cluster has no false deaths. The guarantee applies to any two
+ * running members that use this library's extensions of SWIM. If they can reach each
+ * other, neither declares the other dead, whatever happens to other members.
  * <p>
- * The event is a violation if the observer has seen this process of the subject alive,
- * and the two had {@linkplain ReachabilityHistory a path in both directions} from one
- * protocol period before the accusation until the event. The accusation is the observer's
- * {@code
- * SUSPECT} event, or the {@code DEAD} event itself if there was no suspicion. The extra
- * period covers a probe that was in flight when a fault between the two ended.
+ * Every {@code DEAD} event is checked. The observer is the member that reports the event,
+ * and the subject is the member that is declared dead. The event is a violation if the
+ * observer has seen the subject's current process alive, and the two were
+ * {@linkplain ReachabilityHistory connected in both directions} during the whole check
+ * window.
+ * <p>
+ * The check window ends with the {@code DEAD} event. It starts one protocol period before
+ * the {@code SUSPECT} event, or before the {@code DEAD} event if there was no suspicion.
+ * The extra period is needed because a probe that was sent just before the network
+ * recovered can still fail.
  */
 final class AccuracyChecker implements GuaranteeChecker {
 
 	private final ScenarioCluster cluster;
 
 	/**
-	 * The time since which each member has run with its current URI and with extensions.
+	 * For each member, the time since which it has had both its current URI and at least
+	 * one protocol extension.
 	 */
 	private final Map<ScenarioNode, Duration> coveredSince = new HashMap<>();
 
 	/**
-	 * The first violation. A listener cannot throw it, because the node would catch it.
+	 * The description of the first violation. It is stored and thrown later, because a
+	 * node catches exceptions from its listeners.
 	 */
 	private @Nullable String violation;
 
@@ -80,7 +86,8 @@ final class AccuracyChecker implements GuaranteeChecker {
 
 	private void check(ScenarioNode observer, Observation last, MemberStatusChangedEvent death) {
 		List<ScenarioNode> subjects = this.cluster.running(death.member().uri());
-		// Two processes with one URI receive each other's packets
+		// Skip the check if another process uses the observer's or the subject's URI,
+		// because packets may then reach the wrong process
 		if (subjects.size() != 1 || subjects.contains(observer)
 				|| !this.cluster.running(observer.uri()).equals(List.of(observer))) {
 			return;
@@ -108,9 +115,10 @@ final class AccuracyChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * An observer's last observation of a member that it has seen alive.
+	 * What an observer last knew about a member that it has seen alive.
 	 *
-	 * @param bootId the ID of the observed process, if the member announces one
+	 * @param bootId the ID that distinguishes the member's process from its earlier and
+	 * later processes, or {@code null} if the member announces none
 	 * @param suspectedAt the start of the current suspicion, or {@code null} if the
 	 * member is not suspected
 	 */

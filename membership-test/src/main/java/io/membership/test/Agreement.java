@@ -35,8 +35,8 @@ public final class Agreement implements BooleanSupplier {
 	private final Collection<Membership> nodes;
 
 	/**
-	 * Selects the nodes whose member list is incomplete by design. Anti-entropy skips
-	 * these nodes.
+	 * Selects the nodes that are not expected to know every member, because of a size
+	 * limit or an allowlist.
 	 */
 	private final Predicate<Membership> hasPartialList;
 
@@ -72,9 +72,9 @@ public final class Agreement implements BooleanSupplier {
 	}
 
 	/**
-	 * Tolerates stale payloads at and about nodes without extensions. As in Tarantool, a
-	 * node that first receives an incarnation without its payload keeps the old payload
-	 * and gossips it.
+	 * Stops comparing payloads if the observing node or the observed node runs without
+	 * protocol extensions. Such a node behaves like Tarantool: if it receives a member's
+	 * new incarnation without the payload, it keeps the old payload and gossips it.
 	 */
 	Agreement allowStalePayloadsWithoutExtensions() {
 		this.nodes.stream()

@@ -19,8 +19,9 @@ public interface Condition {
 
 	/**
 	 * Returns whether this condition depends only on the member lists and on which
-	 * members are running. The simulator then evaluates it only after one of these has
-	 * changed, instead of after every event.
+	 * members are running. If so, the simulator skips the evaluation until a member list
+	 * changes or a member starts or stops. Otherwise, it evaluates the condition after
+	 * every simulated packet and timer.
 	 * @return {@code false} by default
 	 */
 	default boolean dependsOnViewsOnly() {

@@ -9,35 +9,43 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 
 /**
- * Verifies that a {@link ScenarioCluster} recovers from faults: all member lists converge
- * in time and stay correct, and the traffic returns to the idle level.
+ * Verifies that a {@link ScenarioCluster} recovers after its faults have ended. All
+ * member lists must become correct in time and stay correct. The traffic must then drop
+ * to the level of an idle cluster, which sends only routine probes.
  */
 final class ConvergenceVerifier implements MembershipObserver {
 
 	private static final Duration TICK = Duration.ofMillis(100);
 
 	/**
-	 * The check interval after convergence. It is long because checking a large converged
-	 * cluster is expensive.
+	 * How often the member lists are checked once they are correct. The interval is long,
+	 * because confirming that all lists are correct means reading every entry of every
+	 * list.
 	 */
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-	/** The number of periods for which the member lists must stay correct. */
+	/** The number of protocol periods for which the member lists must stay correct. */
 	private static final int STABLE_PERIODS = 30;
 
-	/** The number of periods over which idle traffic is measured. */
+	/**
+	 * The number of protocol periods over which the traffic of the recovered cluster is
+	 * measured.
+	 */
 	private static final int COUNTED_PERIODS = 10;
 
 	/**
-	 * The idle limit per member and period: a ping, an ack, and an occasional ping to a
-	 * dead member.
+	 * The maximum average number of packets that a member of an idle cluster may send per
+	 * protocol period. It allows for a ping, an ack, and an occasional ping to a dead
+	 * member.
 	 */
 	private static final double MAX_IDLE_PACKETS = 3;
 
 	/**
-	 * The idle limit per member and period, excluding the payload in pings to dead
-	 * members. It applies only if all members compare digests; otherwise every packet is
-	 * filled to the maximum size.
+	 * The maximum average number of bytes that a member of an idle cluster may send per
+	 * protocol period. The check adds the size of one payload, because pings to dead
+	 * members carry a payload. The limit applies only if all members use anti-entropy.
+	 * Without anti-entropy, members fill every packet with gossip even when nothing
+	 * changes.
 	 */
 	private static final double MAX_IDLE_BYTES = 600;
 
@@ -58,8 +66,9 @@ final class ConvergenceVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Waits until the cluster has converged, stays converged and is idle.
-	 * @return the time until the cluster converged
+	 * Waits until all member lists are correct, have stayed correct for a while, and the
+	 * traffic has dropped to the idle level.
+	 * @return the time until the member lists became correct
 	 */
 	Duration awaitRecovery() {
 		MembershipOptions slowest = this.cluster.slowestOptions();
@@ -82,8 +91,8 @@ final class ConvergenceVerifier implements MembershipObserver {
 		this.cluster.log("converged after " + took);
 		Duration counted = slowest.protocolPeriod().multipliedBy(COUNTED_PERIODS);
 		this.cluster.checkers().forEach(GuaranteeChecker::awaitIdle);
-		// Measure twice, because the last updates may still be spreading during the first
-		// measurement
+		// Allow a second measurement, because the last updates may still be spreading
+		// during the first
 		if (IntStream.range(0, 2).noneMatch((time) -> isIdle(counted))) {
 			throw this.cluster.failure("Traffic did not return to the idle level");
 		}
@@ -91,16 +100,18 @@ final class ConvergenceVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns the additional time to converge if some members do not use anti-entropy.
-	 * Large payloads then spread one packet at a time, and a member without extensions
-	 * may have to probe every member to find the dead members.
+	 * Returns how much longer convergence may take if some members do not use
+	 * anti-entropy. Each kilobyte of payload adds one protocol period, because large
+	 * payloads then spread one packet at a time. Each known member adds another period,
+	 * because a node may have to probe every member itself to find out which members are
+	 * dead.
 	 */
 	private Duration extraTimeWithoutAntiEntropy(MembershipOptions slowest, int known) {
 		int kilobytes = payloadLengths().sum() / 1000;
 		return usesAntiEntropy() ? Duration.ZERO : slowest.protocolPeriod().multipliedBy(kilobytes + known);
 	}
 
-	/** Returns the length of each payload. */
+	/** Returns the payload length of each running member. */
 	private IntStream payloadLengths() {
 		return this.cluster.running()
 			.stream()
@@ -167,8 +178,8 @@ final class ConvergenceVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Measures the traffic for the given time and returns whether it is at the idle
-	 * level.
+	 * Runs the cluster for the given time and returns whether its traffic stayed within
+	 * the limits for an idle cluster.
 	 */
 	private boolean isIdle(Duration counted) {
 		this.packets = 0;
@@ -187,8 +198,9 @@ final class ConvergenceVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether all members compare digests of their member lists. A single member
-	 * has no peer to compare with and keeps contacting its seeds.
+	 * Returns whether all members use anti-entropy, that is, compare hashes of their
+	 * member lists and repair differences. A cluster of one member does not count: that
+	 * member has no peer to compare with, and keeps sending packets to its seed nodes.
 	 */
 	private boolean usesAntiEntropy() {
 		return this.cluster.running().size() > 1 && this.cluster.running()
@@ -199,8 +211,9 @@ final class ConvergenceVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether a member list is nearly full. A node that has rejected a member
-	 * resumes anti-entropy only when an eighth of its capacity is free.
+	 * Returns whether the cluster fills more than seven eighths of the node's maximum
+	 * member list size. Anti-entropy may then be off: a node pauses it when the list
+	 * overflows, and resumes it only when an eighth of the list is free again.
 	 */
 	private boolean isNearlyFull(Membership node) {
 		int max = node.options().maxMembers();

@@ -16,22 +16,29 @@ import io.membership.PublishedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of published events (docs/events.md). Every alive, reachable
- * member receives an event unchanged within about a second. No member receives an event
- * twice, its own event, or an event that was published before the member started.
+ * Checks the delivery guarantees for the application events that members publish to each
+ * other (docs/events.md). Every alive, reachable member must receive an event unchanged
+ * within about a second. A member must never receive a duplicate, an event that it
+ * published itself, or an event that was published before it started.
  */
 final class EventDeliveryChecker implements GuaranteeChecker {
 
 	/**
-	 * The time allowed for delivery. If the protocol period is longer, it applies
-	 * instead.
+	 * The time allowed for delivering an event. A cluster with a longer protocol period
+	 * is allowed one period instead.
 	 */
 	private static final Duration DELIVERY_TIMEOUT = Duration.ofMillis(1500);
 
-	/** How long members keep a received event and offer it to other members. */
+	/**
+	 * How long a member keeps a received event, so that members that missed the event can
+	 * still fetch it.
+	 */
 	private static final Duration RETENTION = Duration.ofSeconds(31);
 
-	/** The number of events that the rate limit allows at once after an idle time. */
+	/**
+	 * The number of events that a member may publish at once without exceeding its rate
+	 * limit.
+	 */
 	private static final int MAX_BURST = 100;
 
 	private static final Duration REFILL_TIME = Duration.ofSeconds(3);
@@ -39,17 +46,23 @@ final class EventDeliveryChecker implements GuaranteeChecker {
 	private static final int MAX_EVENT_SIZE = 1100;
 
 	/**
-	 * Limits the burst size multiplied by the cluster size, to keep the simulation fast.
+	 * The maximum number of deliveries (events times members) in one burst, which keeps
+	 * the simulation fast.
 	 */
 	private static final int MAX_DELIVERIES = 1000;
 
 	/**
-	 * The tolerance for an event's age. A receiver cannot measure the transit time of a
-	 * packet.
+	 * How long before a member's start an event may have been published and still be
+	 * delivered to that member. Some tolerance is needed because a receiver cannot
+	 * measure how long a packet was in transit, and so underestimates the event's age.
 	 */
 	private static final Duration TRANSIT_TOLERANCE = Duration.ofMillis(10);
 
-	/** The tolerance for an event's age after several hops on a slow network. */
+	/**
+	 * How long before a member's start an event may have been published and still be
+	 * delivered, if the network is slow. The transit times of several hops add up, and a
+	 * receiver cannot measure them.
+	 */
 	private static final Duration SLOW_TRANSIT_TOLERANCE = Duration.ofSeconds(10);
 
 	private final ScenarioCluster cluster;
@@ -57,8 +70,8 @@ final class EventDeliveryChecker implements GuaranteeChecker {
 	private final List<SentEvent> sent = new ArrayList<>();
 
 	/**
-	 * For each event name, the age that members cannot observe because their clocks were
-	 * stopped.
+	 * For each event name, how long hosts were stopped, together with their clocks, since
+	 * the event was published. Members underestimate the event's age by up to this time.
 	 */
 	private final Map<String, Duration> hiddenAge = new HashMap<>();
 
@@ -67,7 +80,8 @@ final class EventDeliveryChecker implements GuaranteeChecker {
 	private Duration slowUntil = Duration.ZERO;
 
 	/**
-	 * The first violation. A listener cannot throw it, because the node would catch it.
+	 * The description of the first violation. It is stored and thrown later, because a
+	 * node catches exceptions from its listeners.
 	 */
 	private @Nullable String violation;
 
@@ -118,9 +132,10 @@ final class EventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Stops a host for longer than the retention time while another node restarts.
-	 * Members can detect such a stop only from the wall clock, so scenarios that also
-	 * change clocks skip this check.
+	 * Checks that a stopped host does not deliver expired events when it resumes. One
+	 * node restarts, and another host is stopped for longer than events are kept. That
+	 * host needs a correct wall clock to notice how long it was stopped, so scenarios
+	 * that manipulate clocks skip this check.
 	 */
 	private void stopHostBeyondRetention(SplittableRandom random) {
 		List<ScenarioNode> two = ScenarioCluster.sample(this.cluster.running(), 2, random);
@@ -212,9 +227,9 @@ final class EventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Publishes events and checks that all recipients receive them in time. If member
-	 * lists are incomplete, the recipients are the members that allow the publisher, know
-	 * it and are known to it.
+	 * Publishes events and checks that the other members receive them in time. Member
+	 * lists may be incomplete, so a member is checked only if its allowlist accepts the
+	 * publisher, and it and the publisher see each other alive.
 	 */
 	private void assertDelivered(String description, int count, Duration within, SplittableRandom random) {
 		ScenarioNode origin = this.cluster.randomNode(random);
@@ -243,8 +258,9 @@ final class EventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Returns whether most member lists contain the node. Gossip can miss a member that
-	 * many full lists have rejected.
+	 * Returns whether gossip can be expected to reach the node. If the cluster exceeds
+	 * the maximum member list size, gossip can miss a node that is absent from many
+	 * lists. At least three quarters of the members must then know the node.
 	 */
 	private boolean isWidelyKnown(ScenarioNode node) {
 		List<ScenarioNode> all = this.cluster.running();

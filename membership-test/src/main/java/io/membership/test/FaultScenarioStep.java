@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
 record FaultScenarioStep(long atMillis, Kind kind, int member, int amount) {
 
 	/**
-	 * The types of steps. Random generation depends on their order, and the text form on
-	 * their names.
+	 * The types of steps. Do not reorder or rename the constants: the order determines
+	 * which scenario a random seed generates, and the names appear in the text that
+	 * replays a scenario.
 	 */
 	enum Kind {
 
@@ -28,8 +29,9 @@ record FaultScenarioStep(long atMillis, Kind kind, int member, int amount) {
 	}
 
 	/**
-	 * Applies this step if it is possible in the current state. Impossible steps are
-	 * skipped, so that a scenario stays valid when shrinking removes other steps.
+	 * Applies this step, or does nothing if the step is impossible, such as crashing a
+	 * stopped member. A scenario therefore stays valid when other steps are removed to
+	 * minimize a failure.
 	 */
 	void applyTo(SimulatedMesh cluster) {
 		boolean running = cluster.isRunning(this.member);
@@ -71,7 +73,8 @@ record FaultScenarioStep(long atMillis, Kind kind, int member, int amount) {
 	static FaultScenarioStep parse(String text) {
 		String[] parts = text.split("[:@]", -1);
 		if (parts.length != 4) {
-			throw new IllegalArgumentException("'" + text + "' is not of the form kind:member:amount@millis");
+			throw new IllegalArgumentException("Cannot parse the scenario step '" + text
+					+ "'. Expected <kind>:<member number>:<amount>@<time in ms>, for example freeze:3:500@1000");
 		}
 		return new FaultScenarioStep(Long.parseLong(parts[3]), Kind.valueOf(parts[0].toUpperCase(Locale.ROOT)),
 				Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));

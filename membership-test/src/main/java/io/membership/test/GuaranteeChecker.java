@@ -15,7 +15,10 @@ interface GuaranteeChecker {
 	default void attach(ScenarioNode node) {
 	}
 
-	/** Called before a second process starts with the URI and options of a member. */
+	/**
+	 * Called before a duplicate process starts, which advertises the same URI and has the
+	 * same options as a running member.
+	 */
 	default void attachDuplicate(ScenarioNode original, Membership duplicate) {
 	}
 
@@ -23,11 +26,17 @@ interface GuaranteeChecker {
 	default void onStarted(ScenarioNode node) {
 	}
 
-	/** Called when a member without extensions enables an extension. */
+	/**
+	 * Called when a member that ran the plain Tarantool protocol enables a protocol
+	 * extension.
+	 */
 	default void onExtensionsEnabled(ScenarioNode node) {
 	}
 
-	/** Uses the feature. Called immediately before and after each injected fault. */
+	/**
+	 * Calls the API of the checked feature, for example to publish an event. Called
+	 * immediately before and after each injected fault.
+	 */
 	default void exercise(SplittableRandom random) {
 	}
 
@@ -41,7 +50,10 @@ interface GuaranteeChecker {
 	/** Checks the guarantees that must hold at all times, even during faults. */
 	void checkInvariants();
 
-	/** Advances time until earlier use of the feature no longer causes traffic. */
+	/**
+	 * Advances virtual time until the checked feature has stopped sending packets, so
+	 * that the idle traffic can be measured.
+	 */
 	default void awaitIdle() {
 	}
 

@@ -8,9 +8,10 @@ import java.util.SplittableRandom;
 import io.membership.test.MiddleboxRules.Verdict;
 
 /**
- * One injected fault or operator action in a {@link NodeFaultScenario}. Its own random
- * seed determines the affected nodes, the severity and the duration, so the fault changes
- * little when shrinking removes other faults.
+ * One injected fault or operator action in a {@link NodeFaultScenario}. Each fault has
+ * its own random seed, which determines the affected nodes, the severity and the
+ * duration. The fault therefore stays almost the same when other faults are removed to
+ * minimize a failing scenario.
  *
  * @param kind the type of the fault
  * @param seed the random seed for the details of the fault
@@ -19,8 +20,9 @@ import io.membership.test.MiddleboxRules.Verdict;
 record InjectedFault(Kind kind, int seed, int pauseMillis) {
 
 	/**
-	 * The types of faults. Random generation depends on their order, and the text form on
-	 * their names.
+	 * The types of faults. Do not reorder or rename the constants: the order determines
+	 * which scenario a random seed generates, and the names appear in the text that
+	 * replays a scenario.
 	 */
 	enum Kind {
 
@@ -33,24 +35,28 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		// Lifelines (idle TCP connections for crash detection) break, and new ones may be
 		// blocked
 		BROKEN_LINES,
-		// UDP is blocked and TCP works: between pairs, between halves, or everywhere
+		// UDP is blocked while TCP still works: between a few nodes, between two halves
+		// of the cluster, or between all nodes
 		BLOCKED_PAIRS, BLOCKED_HALVES, BLOCKED_ALL,
-		// A firewall rejects packets, and may also reset lifelines
+		// A firewall rejects packets, and may also reset the idle TCP connections for
+		// crash detection
 		REJECT, REJECT_AND_RESET,
-		// A TCP proxy restarts while UDP passes, is dropped or is rejected
+		// A TCP proxy restarts. Meanwhile, UDP works normally, is dropped silently, or is
+		// rejected
 		PROXY, PROXY_UDP_DROPPED, PROXY_UDP_REJECTED,
 		// DNS lookups fail
 		NAMES,
 		// Hosts pause, or their clocks jump
 		FREEZE, SUSPEND, STOP, STUTTER, STUTTER_AND_CUT, CLOCK,
-		// The application changes payloads, keys, options or the member list
+		// The application changes payloads, encryption keys, options or the member list
 		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD
 
 	}
 
 	/**
-	 * Runs the cluster for the delay and then injects the fault. Every fault is valid in
-	 * any state, so that a scenario stays valid when shrinking removes other faults.
+	 * Runs the cluster for {@code pauseMillis} and then injects the fault. Every fault
+	 * can be injected in any cluster state, so a scenario stays valid when other faults
+	 * are removed to minimize a failure.
 	 */
 	void injectInto(ScenarioCluster cluster) {
 		cluster.run(Duration.ofMillis(this.pauseMillis));
@@ -121,7 +127,10 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		}
 	}
 
-	/** Returns {@code kind:seed+pause}. */
+	/**
+	 * Returns the text form {@code kind:seed+pauseMillis}, for example {@code
+	 * crash:42+500}.
+	 */
 	@Override
 	public String toString() {
 		return this.kind.name().toLowerCase(Locale.ROOT) + ":" + this.seed + "+" + this.pauseMillis;
@@ -130,7 +139,8 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 	static InjectedFault parse(String text) {
 		String[] parts = text.split("[:+]", -1);
 		if (parts.length != 3) {
-			throw new IllegalArgumentException("'" + text + "' is not of the form kind:seed+pause");
+			throw new IllegalArgumentException("Cannot parse the fault '" + text
+					+ "'. Expected <kind>:<random seed>+<delay in ms>, for example crash:42+500");
 		}
 		return new InjectedFault(Kind.valueOf(parts[0].toUpperCase(Locale.ROOT)), Integer.parseInt(parts[1]),
 				Integer.parseInt(parts[2]));

@@ -12,10 +12,10 @@ public enum Invariant {
 
 	/**
 	 * No healthy member declares another healthy member dead. A member is healthy if it
-	 * is running, is neither frozen nor slow, has no clock drift, and is not affected by
-	 * a member-specific link, a cut or a partition. After a fault ends, the member counts
-	 * as healthy once the {@linkplain SimulatedMeshBuilder#grace grace period} has
-	 * passed.
+	 * is running and no injected fault affects it. Faults are pauses, slowness, clock
+	 * drift, a network partition, and a cut or a {@link Link} that was set for this
+	 * member. After a fault ends, the member counts as healthy again once the
+	 * {@linkplain SimulatedMeshBuilder#grace grace period} has passed.
 	 */
 	NO_FALSE_DEATHS,
 
@@ -26,8 +26,8 @@ public enum Invariant {
 	SIZE_LIMIT,
 
 	/**
-	 * No member has more pending rumors (member updates that are queued for gossip) than
-	 * it has members and tombstones.
+	 * A member's gossip queue stays bounded. It never holds more updates than the member
+	 * has entries in its member list plus tombstones.
 	 */
 	RUMORS_BOUNDED
 

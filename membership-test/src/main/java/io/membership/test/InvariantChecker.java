@@ -30,8 +30,8 @@ final class InvariantChecker {
 		ProtocolState state = member.protocol().state();
 		int known = member.memberList().size() + state.tombstones();
 		if (state.pendingRumors() > known && this.checked.contains(Invariant.RUMORS_BOUNDED)) {
-			throw violated(Invariant.RUMORS_BOUNDED, member + " has " + state.pendingRumors()
-					+ " pending rumors but only " + known + " members and tombstones");
+			throw violated(Invariant.RUMORS_BOUNDED, "the gossip queue of member " + member + " holds "
+					+ state.pendingRumors() + " updates, but the member has only " + known + " members and tombstones");
 		}
 	}
 

@@ -21,12 +21,15 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 
 	private static final int PARTNERS = 4;
 
-	/** The time allowed for opening lifelines, which takes one or two seconds. */
+	/**
+	 * The time allowed for opening lifelines. Opening them normally takes one or two
+	 * seconds.
+	 */
 	private static final Duration CONNECT_TIME = Duration.ofSeconds(3);
 
 	/**
-	 * The time for TCP keep-alive to detect a dead peer, plus the maximum reconnect
-	 * backoff.
+	 * The time allowed for replacing a broken lifeline. It covers the time until TCP
+	 * keep-alive detects the dead peer, plus the maximum reconnect backoff.
 	 */
 	private static final Duration RECONNECT_TIMEOUT = VirtualLifelines.KEEP_ALIVE.plusSeconds(70);
 
@@ -75,16 +78,18 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 	}
 
 	/**
-	 * Kills and restarts a node. Its lifeline partners must detect the crash immediately,
-	 * and gossip must then inform all other members within one period.
+	 * Kills and restarts a node. The members that have a lifeline to the node must detect
+	 * the crash immediately. Gossip must then inform all other members within one
+	 * protocol period.
 	 */
 	private ScenarioNode kill(ScenarioNode node) {
 		awaitLifelines();
 		boolean refuses = this.cluster.network().hasRefusalsLeft(node.host().address()) && !wasUdpBlocked();
 		this.cluster.log("lifelines: " + node + " is killed");
 		this.cluster.crash(node);
-		// The verification ping can take an ack timeout, and only a refusal skips the
-		// suspicion
+		// A member verifies a broken lifeline with a ping, which can take an ack timeout.
+		// If the host answers with ICMP port unreachable, the node is declared dead
+		// quickly. Otherwise, the full suspect timeout must pass.
 		this.cluster.run(refuses ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
 				: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
 		if (this.cluster.running().stream().noneMatch((other) -> knowsOfDeath(other, node))) {
@@ -102,16 +107,18 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 	}
 
 	/**
-	 * Returns whether the observer has detected the crash. A removed member counts too,
-	 * because it may be reaped before the wait ends.
+	 * Returns whether the observer has detected the crash. This is also true if the
+	 * observer no longer lists the crashed member, because it may already have reaped the
+	 * dead entry.
 	 */
 	private static boolean knowsOfDeath(ScenarioNode observer, ScenarioNode dead) {
 		return observer.sees(dead, MemberStatus.DEAD) || observer.membership().member(dead.uri()).isEmpty();
 	}
 
 	/**
-	 * Returns whether the scenario blocks UDP. Members then ignore refusals until UDP has
-	 * worked again for a while.
+	 * Returns whether the scenario blocks UDP at any point. After such a block, members
+	 * ignore ICMP port unreachable until UDP has worked for a while, so they detect a
+	 * crash more slowly.
 	 */
 	private boolean wasUdpBlocked() {
 		return Stream

@@ -47,7 +47,8 @@ public record Link(Latency latency, double loss, double duplication, double reor
 
 	private static void checkProbability(String name, double value) {
 		if (!(value >= 0 && value <= 1)) {
-			throw new IllegalArgumentException(name + " is " + value + ": use a probability from 0 to 1");
+			throw new IllegalArgumentException(
+					"The packet " + name + " probability of a link must be from 0 to 1, but was " + value);
 		}
 	}
 

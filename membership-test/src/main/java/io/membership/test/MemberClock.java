@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * The clock of one simulated member, for injecting clock skew and drift. The wall clock
  * can have an offset, and both the wall clock and the monotonic clock can run fast or
- * slow. The monotonic clock starts shortly before it overflows, which exposes time
- * comparisons that are not overflow-safe. <pre class="code">
+ * slow. The monotonic clock starts a few seconds below {@link Long#MAX_VALUE}, so every
+ * simulation also tests that time comparisons survive an overflow. <pre class="code">
  * cluster.clock(3).setOffset(Duration.ofMinutes(-5));
  * cluster.clock(3).setDrift(0.01);
  * </pre>

@@ -9,16 +9,25 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Maps member URIs to small numbers, and interns rumors so that all simulated members
- * share one instance of each. Phantom URIs, which result from packet corruption, get
- * numbers above those of the real members.
+ * Assigns a small number to each member URI in a simulation. A corrupted packet can
+ * contain a URI that belongs to no member; such URIs get numbers above those of the real
+ * members.
+ * <p>
+ * This class also interns gossiped member states ({@link Rumor}), so that all simulated
+ * members share one instance of each.
  */
 final class MemberDirectory {
 
-	/** One letter, a number of up to seven digits, a colon and a four-digit port. */
+	/**
+	 * The minimum length of a generated URI. It leaves room for one letter, a member
+	 * number of up to seven digits, a colon and a four-digit port.
+	 */
 	static final int MIN_URI_LENGTH = 13;
 
-	/** A DNS label of 63 characters (RFC 1035 §2.3.4), a colon and a four-digit port. */
+	/**
+	 * The maximum length of a generated URI: the longest DNS label (63 characters, RFC
+	 * 1035 §2.3.4), a colon and a four-digit port.
+	 */
 	static final int MAX_URI_LENGTH = 68;
 
 	private static final int PORT = 3301;

@@ -13,8 +13,8 @@ import io.membership.message.Rumor;
 
 /**
  * Starts the members of a {@link SimulatedMesh}: individually, all at about the same
- * time, or as an already formed cluster. Members that start together get random phases,
- * so their probes are not synchronized.
+ * time, or as an already formed cluster. Members that start together each wait a random
+ * part of a protocol period, so that they do not all probe at the same moment.
  */
 final class MemberStarter {
 
@@ -41,12 +41,12 @@ final class MemberStarter {
 		return this.payloads.getOrDefault(member, Map.of());
 	}
 
-	/** Starts a member that knows only its seeds. */
+	/** Starts a member that knows only the given seed nodes. */
 	void start(int member, int... seeds) {
 		startWithSeeds(create(member), seeds);
 	}
 
-	/** Starts all members within one protocol period, with member 1 as the seed. */
+	/** Starts all members within one protocol period, with member 1 as the seed node. */
 	void startAll() {
 		for (int member = 1; member <= this.setup.size; member++) {
 			SimulatedMember starting = create(member);

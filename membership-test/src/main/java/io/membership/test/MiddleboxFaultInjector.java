@@ -17,13 +17,17 @@ import io.membership.test.MiddleboxRules.Verdict;
  */
 record MiddleboxFaultInjector(ScenarioCluster cluster) {
 
-	/** Long enough for members to fall back to TCP and to open new lifelines. */
+	/**
+	 * The longest wait between blocking UDP and restarting the proxy. It is long enough
+	 * for members to fall back to TCP and to reopen their connections for crash
+	 * detection.
+	 */
 	private static final int MAX_FALLBACK_MILLIS = 20_000;
 
 	/**
-	 * Adds firewall rules that reject packets between the machines of the given members
-	 * and all or some other machines: inbound, outbound or both. In one of five cases,
-	 * the rules stay until the network is healed.
+	 * Adds firewall rules that reject packets for a random time. The rules separate the
+	 * machines of the given members from some or all other machines, in one or both
+	 * directions. With a probability of 20%, the rules stay until the network is healed.
 	 * @param resetsLifelines whether the firewall also resets open lifelines (idle TCP
 	 * connections for crash detection)
 	 */
@@ -54,9 +58,9 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 	}
 
 	/**
-	 * Restarts a proxy while members depend on TCP. Until the network is healed, a
-	 * firewall filters the UDP packets of the machines behind the proxy, or those between
-	 * all machines.
+	 * Blocks UDP, so that members fall back to TCP, and then restarts the TCP proxy. UDP
+	 * is blocked either for the machines behind the proxy or between all machines, and
+	 * stays blocked until the network is healed.
 	 */
 	void restartProxyWithoutUdp(List<ScenarioNode> targets, Verdict udp, SplittableRandom random) {
 		List<ScenarioNode> living = this.cluster.running();
@@ -73,7 +77,10 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 		restartProxy(targets, random);
 	}
 
-	/** Filters both directions in half of the cases, and otherwise one of them. */
+	/**
+	 * Adds firewall rules between two groups of hosts. The rules cover both directions
+	 * with a probability of 50%, and otherwise one random direction.
+	 */
 	private List<Runnable> filter(Verdict verdict, List<VirtualHost> inside, List<VirtualHost> outside,
 			SplittableRandom random) {
 		int directions = random.nextInt(4);
@@ -93,8 +100,9 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 	}
 
 	/**
-	 * Returns a random duration that is close to the refused timeout, close to the
-	 * suspect timeout, or much longer.
+	 * Returns a random fault duration. The upper bounds are chosen so that faults end
+	 * near the failure detector's timeouts (after ICMP port unreachable, and after a
+	 * suspicion), or long after them.
 	 */
 	private static Duration randomDuration(SplittableRandom random) {
 		return ScenarioCluster.randomDuration(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);

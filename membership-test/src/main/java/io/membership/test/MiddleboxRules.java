@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
  */
 final class MiddleboxRules {
 
-	/** The active rules, by the value of {@link #version} when they were added. */
+	/**
+	 * The active rules. The key of a rule is the value that {@link #version} had when the
+	 * rule was added.
+	 */
 	private final Map<Integer, Rule> rules = new HashMap<>();
 
 	private int version;

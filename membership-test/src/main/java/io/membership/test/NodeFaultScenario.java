@@ -40,8 +40,8 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 	private static final int MAX_FAULTS = 8;
 
 	/**
-	 * The cost of a scenario grows with the square of its size, so most scenarios stay
-	 * within this size.
+	 * The maximum cluster size of most scenarios. Larger clusters are rare, because the
+	 * simulation time grows with the square of the size.
 	 */
 	private static final int MAX_MEMBERS_IF_SMALL = 30;
 
@@ -51,17 +51,20 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 
 	private static final int MAX_DELAY_MILLIS = 10_000;
 
-	/** The maximum backoff between attempts to contact seeds that do not respond. */
+	/**
+	 * The maximum backoff between attempts to contact seed nodes that do not respond.
+	 */
 	private static final Duration MAX_SEED_BACKOFF = Duration.ofSeconds(30);
 
 	/**
-	 * The factor by which the suspect timeout is extended if only one member suspects.
+	 * The factor by which the suspect timeout is extended if no other member confirms the
+	 * suspicion.
 	 */
 	private static final int MAX_SUSPICION_MULTIPLIER = 6;
 
 	/**
-	 * These faults are chosen more often than others, because they are the hardest test
-	 * of accuracy.
+	 * The firewall and proxy faults. They are chosen more often than other faults,
+	 * because they are the most likely to get a running member declared dead.
 	 */
 	private static final List<InjectedFault.Kind> MIDDLEBOX_FAULTS = List.of(InjectedFault.Kind.REJECT,
 			InjectedFault.Kind.REJECT_AND_RESET, InjectedFault.Kind.PROXY, InjectedFault.Kind.PROXY_UDP_DROPPED,
@@ -104,8 +107,8 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 	}
 
 	/**
-	 * Adds one of the mutually exclusive settings, or none. Each is chosen with a
-	 * probability of 1 in {@code outOf}.
+	 * Adds at most one of the given alternative settings. Each alternative is chosen with
+	 * a probability of 1 in {@code outOf}.
 	 */
 	private static void addRandomSetting(SplittableRandom random, Set<ScenarioSetting> settings, int outOf,
 			ScenarioSetting... alternatives) {
@@ -118,8 +121,9 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 	static NodeFaultScenario parse(String text) {
 		String[] parts = text.split("/", -1);
 		if (parts.length != 5 || !text.startsWith(PREFIX)) {
-			throw new IllegalArgumentException(
-					"'" + text + "' is not of the form " + PREFIX + "seed/size/setting,setting/fault,fault");
+			throw new IllegalArgumentException("Cannot parse the fault scenario '" + text + "'. Expected " + PREFIX
+					+ "<random seed>/<cluster size>/<settings>/<faults> with comma-separated lists, for example "
+					+ PREFIX + "42/5/wan,gcm/crash:7+500");
 		}
 		return new NodeFaultScenario(Long.parseLong(parts[1]), Integer.parseInt(parts[2]),
 				list(parts[3], (setting) -> ScenarioSetting.valueOf(setting.toUpperCase(Locale.ROOT))),
@@ -172,7 +176,10 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 		return extensions;
 	}
 
-	/** Removes faults, then settings, and then reduces the cluster size. */
+	/**
+	 * Minimizes this failing scenario. It first removes faults, then removes settings,
+	 * and finally reduces the cluster size.
+	 */
 	@Override
 	public FaultScenario shrink(Predicate<FaultScenario> fails) {
 		List<InjectedFault> fewerFaults = FailingInputShrinker.shrink(this.faults,
@@ -212,9 +219,9 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 
 	/**
 	 * Returns the time that the cluster is given to converge. It is the sum of the
-	 * maximum seed backoff, the longest suspicion timeout, and a number of gossip rounds
-	 * that is logarithmic in the cluster size.
-	 * @param options the slowest options in use
+	 * maximum backoff for contacting seed nodes, the longest suspicion timeout, and the
+	 * time for O(log N) gossip rounds.
+	 * @param options the options of the member with the longest protocol period
 	 * @param members the number of known members, including dead members
 	 */
 	static Duration convergenceTimeout(MembershipOptions options, int members) {

@@ -55,9 +55,9 @@ record OutageInjector(ScenarioCluster cluster) {
 	}
 
 	/**
-	 * Drops UDP between two groups, usually in both directions. In half of the cases with
-	 * a standard setup, the cluster first converges, and the TCP fallback must then
-	 * prevent any suspicion.
+	 * Drops UDP between two groups of nodes, usually in both directions. If the cluster
+	 * has the standard configuration, half of the calls also test the TCP fallback: they
+	 * first let the cluster converge, and then fail if blocking UDP causes any suspicion.
 	 */
 	void blockUdp(List<ScenarioNode> targets, List<ScenarioNode> others, SplittableRandom random) {
 		boolean expectsNoSuspicion = random.nextBoolean() && this.cluster.isStandardSetup();
@@ -102,7 +102,8 @@ record OutageInjector(ScenarioCluster cluster) {
 	}
 
 	/**
-	 * Stops virtual machines. Both clocks stop too, so the nodes cannot detect the pause.
+	 * Stops the virtual machines of the nodes for a random time. The wall clock and the
+	 * monotonic clock stop too, so the nodes cannot detect the pause.
 	 */
 	void stop(List<ScenarioNode> targets, SplittableRandom random) {
 		Duration duration = randomDuration(random);
@@ -123,8 +124,8 @@ record OutageInjector(ScenarioCluster cluster) {
 	}
 
 	/**
-	 * Pauses the nodes briefly many times in a row, which degrades their local health
-	 * score.
+	 * Pauses the nodes briefly many times in a row. The nodes then miss acks, which
+	 * worsens their Lifeguard local health score.
 	 */
 	void pauseRepeatedly(List<ScenarioNode> targets, SplittableRandom random) {
 		long period = this.cluster.slowestOptions().protocolPeriod().toMillis();

@@ -16,39 +16,52 @@ import io.membership.Membership;
 import io.membership.Ownership;
 
 /**
- * Checks the guarantees of key ownership (docs/ownership.md). In a converged cluster,
- * each key has exactly one owner, all members agree on that owner, and listeners have
- * been notified. When a member joins or leaves, only its keys move, and no key has two
- * owners. If a minimum cluster size is set, the minority side of a partition gives up its
- * keys. A stopped node reports no owners.
+ * Checks the guarantees of key ownership, the feature that assigns each application key
+ * to one member (docs/ownership.md). In a converged cluster, each key has exactly one
+ * owner, all members agree on that owner, and listeners have been notified. When a member
+ * joins or leaves, only that member's keys move, and no key has two owners. If a minimum
+ * cluster size is set, the minority side of a partition gives up its keys. A stopped node
+ * reports no owners.
  */
 final class OwnershipChecker implements GuaranteeChecker {
 
-	/** The name of a job that has no minimum number of members. */
+	/**
+	 * The name of the ownership group whose keys are assigned regardless of the cluster
+	 * size.
+	 */
 	private static final String WITHOUT_QUORUM = "any";
 
-	/** The name of a job that requires a majority of the members. */
+	/**
+	 * The name of the ownership group whose keys are assigned only while a majority of
+	 * the members is reachable.
+	 */
 	private static final String WITH_QUORUM = "most";
 
 	private static final List<String> KEYS = IntStream.range(0, 8).mapToObj((key) -> "key-" + key).toList();
 
-	/** The number of periods within which an isolated member must give up its keys. */
+	/**
+	 * The number of protocol periods within which an isolated member must give up its
+	 * keys.
+	 */
 	private static final int PERIODS_ALONE = 6;
 
 	/**
-	 * The limit for a minority of several members, which may probe only each other for a
-	 * while.
+	 * The number of protocol periods within which a minority of several members must give
+	 * up its keys. They need longer than a single member, because they may happen to
+	 * probe only each other for a while and so not notice the partition.
 	 */
 	private static final int PERIODS_IN_MINORITY = 20;
 
 	/**
-	 * The number of periods in which the local health multiplier falls from 9 to 1, one
-	 * step per probe.
+	 * The number of protocol periods that a member needs to recover from the worst
+	 * Lifeguard local health. Each successful probe lowers the period multiplier by one,
+	 * so this is 9 + 8 + ... + 1.
 	 */
 	private static final int PERIODS_TO_RECOVER_HEALTH = 45;
 
 	/**
-	 * One period for the roll call, which probes all members, and one for the handover.
+	 * The number of protocol periods until key owners are stable after a change. A node
+	 * needs one period to probe all members, and another to hand over the keys.
 	 */
 	private static final int PERIODS_TO_SETTLE = 2;
 
@@ -72,8 +85,9 @@ final class OwnershipChecker implements GuaranteeChecker {
 	private int minimum = 1;
 
 	/**
-	 * The longest protocol period since the cluster last converged. A period that has
-	 * already started is not shortened by new options.
+	 * The longest protocol period that any member has used since the cluster last
+	 * converged. The current options are not enough, because a long period that has
+	 * already started still runs to its end.
 	 */
 	private Duration period = Duration.ZERO;
 
@@ -92,7 +106,8 @@ final class OwnershipChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Adjusts the minimum to a majority of the current cluster, as an operator would.
+	 * Sets the minimum number of members for owning keys to a majority of the current
+	 * cluster, as an operator would.
 	 */
 	@Override
 	public void exercise(SplittableRandom random) {
@@ -151,8 +166,9 @@ final class OwnershipChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Waits until the local health of all members has recovered. A member with degraded
-	 * health sends additional probes, and each successful probe improves its score.
+	 * Waits until the Lifeguard local health of all members has recovered. Until then, a
+	 * member sends additional probes, which would distort the measurement of idle
+	 * traffic.
 	 */
 	@Override
 	public void awaitIdle() {
@@ -189,8 +205,8 @@ final class OwnershipChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Restarts a node that has detected a duplicate URI, because it would otherwise own
-	 * no keys for ten minutes.
+	 * Restarts a node that has detected another process with its URI. Without a restart,
+	 * the node would refuse to own keys for ten minutes.
 	 */
 	private void restartDuplicate(ScenarioNode node) {
 		if (!owned(node, WITHOUT_QUORUM).isEmpty()) {
@@ -236,8 +252,8 @@ final class OwnershipChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Isolates an owner and then heals the network. {@link #checkInvariants} checks that
-	 * the owner gives up its keys in time.
+	 * Isolates a member that owns a key, and then heals the network. Meanwhile,
+	 * {@link #checkInvariants} checks that the member gives up its keys in time.
 	 */
 	private void isolateOwner(List<ScenarioNode> owner, SplittableRandom random) {
 		if (random.nextBoolean()) {
@@ -258,8 +274,9 @@ final class OwnershipChecker implements GuaranteeChecker {
 	private void awaitOneOwnerEach() {
 		this.cluster.run((this.cluster.running().size() == 1) ? JOIN_TIME : Duration.ZERO);
 		this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
-		// Members without extensions may have missed a payload and can receive it at any
-		// time
+		// A member without protocol extensions may have a stale payload. The update can
+		// arrive at any time and change the key owners, so check the owners only once all
+		// payloads are current.
 		if (!this.cluster.isStandardSetup()) {
 			if (!Agreement.of(this.cluster.running().stream().map(ScenarioNode::membership).toArray(Membership[]::new))
 				.getAsBoolean()) {

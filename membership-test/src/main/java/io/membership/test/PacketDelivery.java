@@ -6,10 +6,11 @@ import java.util.function.Consumer;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Delivers packets over a {@link Network} and applies its faults: latency, loss,
- * duplication, reordering, corruption, the MTU and partitions. {@code SimulatedMesh},
- * {@code VirtualNetwork} and the engine's own tests all use this network model. The
- * engine's build compiles this source file and its dependencies directly.
+ * Delivers packets over a simulated {@link Network} and applies its faults: latency,
+ * loss, duplication, reordering, corruption, the MTU and partitions. {@code
+ * SimulatedMesh}, {@code VirtualNetwork} and the tests of membership-core all use this
+ * class. To share it, the test build of membership-core compiles this source file and its
+ * dependencies directly.
  */
 final class PacketDelivery {
 

@@ -9,8 +9,9 @@ import io.membership.swim.state.SendResult;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Routes packets between simulated members through the {@link PacketDelivery}, and
- * records them in the traffic counters, the fingerprint and the wiretaps.
+ * Routes packets between simulated members through the {@link PacketDelivery}. It also
+ * counts each packet, adds it to the hash that identifies the simulation's traffic, and
+ * passes it to the test's {@link Wiretap} listeners.
  */
 final class PacketRouter {
 
@@ -35,9 +36,9 @@ final class PacketRouter {
 	}
 
 	/**
-	 * Sends a packet and reports a refusal (ICMP port unreachable) to the callback. If
-	 * the recipient has stopped but its host is up, the host answers with a refusal,
-	 * which is subject to the faults of the return path.
+	 * Sends a packet and runs the callback if ICMP port unreachable comes back. That
+	 * happens if the recipient has stopped but its host is up. The ICMP message can be
+	 * lost or delayed like any other packet.
 	 */
 	void probeRefusal(int from, MemberUri uri, MessageType type, byte[] bytes, Runnable onRefused) {
 		long deadline = this.world.time().nanos() + IcmpRefusalDetector.PATIENCE.toNanos();

@@ -17,13 +17,15 @@ import io.membership.MembershipOptions;
 import io.membership.test.FaultScenarioStep.Kind;
 
 /**
- * A random sequence of faults in a {@link SimulatedMesh}, which checks its invariants
- * throughout and must converge afterwards. The text form is {@code
+ * A random sequence of faults in a {@link SimulatedMesh}. The cluster must keep its
+ * invariants throughout and converge afterwards. The text form is {@code
  * seed/size/step,step,…}.
  * <p>
- * The seed modulo 4 selects the extensions: none, all, all at every second member, or a
- * random subset at each member. If the seed modulo 8 is 4 or more, the members join
- * through a seed member and reap dead members quickly.
+ * The random seed also selects the configuration. Its value modulo 4 decides which
+ * protocol extensions are used: none (0), all (1), all at every second member (2), or a
+ * random subset at each member (3). If its value modulo 8 is 4 or more, the members join
+ * through member 1 instead of starting as a formed cluster, and they reap dead members
+ * quickly.
  *
  * @param seed the random seed of the simulation
  * @param size the number of members
@@ -59,7 +61,8 @@ record ProtocolFaultScenario(long seed, int size, List<FaultScenarioStep> steps)
 	static ProtocolFaultScenario parse(String text) {
 		String[] parts = text.split("/", -1);
 		if (parts.length != 3) {
-			throw new IllegalArgumentException("'" + text + "' is not of the form seed/size/step,step");
+			throw new IllegalArgumentException("Cannot parse the fault scenario '" + text
+					+ "'. Expected <random seed>/<cluster size>/<comma-separated steps>, for example 42/5/freeze:3:500@1000");
 		}
 		List<FaultScenarioStep> steps = parts[2].isEmpty() ? List.of()
 				: Arrays.stream(parts[2].split(",", -1)).map(FaultScenarioStep::parse).toList();
@@ -134,10 +137,10 @@ record ProtocolFaultScenario(long seed, int size, List<FaultScenarioStep> steps)
 	}
 
 	/**
-	 * Returns whether the cluster can still be expected to converge with this step.
-	 * Without the {@code IDENTITY} extension, incarnations do not follow the clock. If
-	 * such a member restarts while others still see it alive, they do not accept its
-	 * changed payload.
+	 * Returns whether the cluster can still converge if this step is applied. The only
+	 * exception is a payload change at a member that also restarts and lacks the {@code
+	 * IDENTITY} extension. Such a member restarts with a low incarnation instead of a
+	 * clock-based one. Members that still see it alive then ignore its new payload.
 	 */
 	private boolean allowsConvergence(FaultScenarioStep step) {
 		return step.kind() != Kind.PAYLOAD || extensions(step.member()).contains(MembershipExtension.IDENTITY)

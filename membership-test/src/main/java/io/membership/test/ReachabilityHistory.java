@@ -18,7 +18,10 @@ final class ReachabilityHistory {
 	/** The successive states of the network; the last one is the current state. */
 	private final List<State> history = new ArrayList<>();
 
-	/** For each member, the end of the last fault that affected the member itself. */
+	/**
+	 * For each member, the end time of the last fault of the member itself, such as a
+	 * pause or a wrong DNS record.
+	 */
 	private final Map<ScenarioNode, Duration> impairedUntil = new HashMap<>();
 
 	ReachabilityHistory(VirtualNetwork network) {
@@ -26,8 +29,9 @@ final class ReachabilityHistory {
 	}
 
 	/**
-	 * Records the faults that are in effect for the next run. Scenarios inject faults
-	 * only between runs.
+	 * Records the faults that are in effect before virtual time advances. They cannot
+	 * change until {@code end}, because scenarios inject faults only while time stands
+	 * still.
 	 * @param end the time until which the network is about to run
 	 */
 	void record(List<ScenarioNode> running, Duration end) {

@@ -29,10 +29,11 @@ import io.membership.MembershipPreset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster of a {@link NodeFaultScenario}. It starts, stops, moves and reconfigures
- * nodes on a {@link VirtualNetwork}, and runs the {@link GuaranteeChecker checkers} while
- * time advances. Each process has its own {@link VirtualHost}, and several hosts may
- * share an address. By default, the first three nodes are the seeds.
+ * The simulated cluster into which a {@link NodeFaultScenario} injects faults. It starts,
+ * stops, moves and reconfigures nodes on a {@link VirtualNetwork}, and runs the
+ * {@link GuaranteeChecker checkers} while time advances. Each process has its own
+ * {@link VirtualHost}, and several hosts may share an address. By default, the first
+ * three nodes are the seed nodes.
  */
 final class ScenarioCluster implements AutoCloseable {
 
@@ -42,14 +43,20 @@ final class ScenarioCluster implements AutoCloseable {
 
 	private static final int MEMBERS_PER_SHARED_HOST = 4;
 
-	/** Leaves room for members that move to the next port. */
+	/**
+	 * The gap between the ports of members that share a host. The gap is needed because
+	 * some faults move a member to the next higher port.
+	 */
 	private static final int PORT_DISTANCE = 100;
 
 	static final String PAYLOAD = "p";
 
 	private static final String SEED_DNS_NAME = "mesh";
 
-	/** Limits the cluster to a size that can be simulated in seconds. */
+	/**
+	 * The maximum number of nodes that a scenario may start, so that it can be simulated
+	 * in seconds.
+	 */
 	private static final int MAX_NODES = 400;
 
 	private static final Instant START_TIME = Instant.parse("2025-01-01T00:00:00Z");
@@ -81,7 +88,10 @@ final class ScenarioCluster implements AutoCloseable {
 
 	private int keys;
 
-	/** How often the key was replaced without a rotation. */
+	/**
+	 * How many times the encryption key was replaced abruptly, without a rotation in
+	 * which both keys are valid.
+	 */
 	private int keyGeneration;
 
 	private int hosts;
@@ -292,8 +302,8 @@ final class ScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a seed other than this node is running, so that a restarted node
-	 * can join immediately.
+	 * Returns whether a seed node other than the given node is running. If so, the given
+	 * node can rejoin immediately after a restart.
 	 */
 	boolean hasSeedOtherThan(ScenarioNode node) {
 		return this.running.stream().anyMatch((other) -> other != node && isSeed(other));
@@ -311,9 +321,10 @@ final class ScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether the documented timings apply. They do if all members use all
-	 * extensions and the same protocol period (also after a restart), can hold the
-	 * complete member list, and have names that resolve to them.
+	 * Returns whether the cluster is configured so that the documented time limits apply.
+	 * All members must use all protocol extensions and the scenario's initial protocol
+	 * period, which is also the period after a restart. Every member must be able to list
+	 * all other members, and every DNS name must belong to a single host.
 	 */
 	boolean isStandardSetup() {
 		Duration period = this.scenario.options(0).protocolPeriod();
@@ -333,8 +344,8 @@ final class ScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns random running nodes: usually one to three, sometimes up to 40%, and
-	 * sometimes up to all but one.
+	 * Returns a random selection of running nodes. It usually has one to three nodes, but
+	 * sometimes up to 40% of the cluster, or up to all nodes but one.
 	 */
 	List<ScenarioNode> randomNodes(SplittableRandom random) {
 		int size = this.running.size();
@@ -556,7 +567,10 @@ final class ScenarioCluster implements AutoCloseable {
 		}
 	}
 
-	/** Rotates the encryption key with the documented steps: install, use and remove. */
+	/**
+	 * Rotates the encryption key in the three documented steps: all nodes install the new
+	 * key, then encrypt with it, and then remove the old key.
+	 */
 	void rotateKeys(SplittableRandom random) {
 		if (this.encryption.isOn()) {
 			String old = this.encryption.key().orElseThrow().fingerprint();
@@ -591,7 +605,11 @@ final class ScenarioCluster implements AutoCloseable {
 		}
 	}
 
-	/** Toggles lifelines as well, where there are any. */
+	/**
+	 * Switches one random protocol extension on or off at each given node. If the
+	 * scenario uses lifelines (idle TCP connections for crash detection), they are
+	 * toggled too.
+	 */
 	void toggleExtensions(List<ScenarioNode> targets, SplittableRandom random) {
 		MembershipExtension[] all = MembershipExtension.values();
 		for (ScenarioNode node : targets.stream().filter((member) -> !member.isTarantool()).toList()) {
@@ -611,8 +629,8 @@ final class ScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Updates the options. If the node rejects them because its payload would no longer
-	 * fit, clears the payload and retries.
+	 * Updates the node's options. If the node rejects them because its payload would no
+	 * longer fit into a packet, this method clears the payload and retries.
 	 */
 	private static void updateOptions(ScenarioNode node, UnaryOperator<MembershipOptions.Builder> change) {
 		try {
@@ -657,14 +675,14 @@ final class ScenarioCluster implements AutoCloseable {
 	// Recovery
 
 	/**
-	 * Heals the network and DNS, and ensures that at least one seed is running.
+	 * Heals the network and DNS, and ensures that at least one seed node is running.
 	 */
 	void recover() {
 		new OutageInjector(this).heal();
 		running().forEach(this::moveToHostOfName);
 		if (this.running.stream().noneMatch(this::isSeed)) {
 			String seed = name(0);
-			// Another node may have taken the seed's original address
+			// Another node may have taken the seed node's original address
 			start((seed != null) ? hostOf(seed) : address(0), seed, PORT);
 		}
 		updateDns();

@@ -12,10 +12,10 @@ enum ScenarioSetting {
 	/** Members use the preset for a single host. */
 	LOCAL,
 
-	/** Every second member has no extensions. */
+	/** Every second member runs without protocol extensions. */
 	HALF,
 
-	/** Each member has a random subset of the extensions. */
+	/** Each member uses a random subset of the protocol extensions. */
 	SOME,
 
 	/** Members use authenticated encryption (AES-256-GCM). */
@@ -29,7 +29,7 @@ enum ScenarioSetting {
 	 */
 	NAMED,
 
-	/** Members find their seeds by resolving a single DNS name. */
+	/** Members find their seed nodes by resolving a single DNS name. */
 	LOOKED_UP,
 
 	/** Dead members are reaped after 20 s. */
@@ -47,13 +47,13 @@ enum ScenarioSetting {
 	/** Members use lifelines (idle TCP connections for crash detection). */
 	LIFELINES,
 
-	/** Members publish events. */
+	/** Members publish application events to each other. */
 	EVENTS,
 
-	/** Members share the ownership of keys. */
+	/** Members use key ownership, which assigns each application key to one member. */
 	OWNERS,
 
-	/** The first member is the only seed. */
+	/** The first member is the only seed node. */
 	ONE_SEED,
 
 	/**

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedEventLoop {
 
 	/**
-	 * The maximum number of packets to read before timers run, as on a real node. A
-	 * receive buffer usually holds fewer.
+	 * The maximum number of packets that the loop reads before it runs overdue timers. A
+	 * real node has the same limit. It is rarely reached, because a receive buffer
+	 * usually holds fewer packets.
 	 */
 	private static final int PACKETS_PER_ITERATION = 4096;
 

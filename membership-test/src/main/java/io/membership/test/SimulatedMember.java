@@ -105,7 +105,9 @@ final class SimulatedMember implements Environment {
 		return this.memberList;
 	}
 
-	/** Starts immediately and contacts the seeds until they are alive. */
+	/**
+	 * Starts the member immediately. It contacts the seed nodes until it sees them alive.
+	 */
 	void start(Map<String, Object> payload, List<MemberUri> seeds) {
 		announce(1, encode(payload), List.of());
 		execute(() -> {
@@ -130,8 +132,8 @@ final class SimulatedMember implements Environment {
 	}
 
 	/**
-	 * Returns the state in which the other members know this member when all start as a
-	 * formed cluster.
+	 * Returns this member's entry for the initial member lists, when all members start as
+	 * an already formed cluster.
 	 */
 	Rumor initialRumor(Map<String, Object> payload) {
 		long incarnation = this.protocol.options().uses(MembershipExtension.IDENTITY)
@@ -144,7 +146,8 @@ final class SimulatedMember implements Environment {
 	}
 
 	/**
-	 * Sets a payload entry. Does nothing before startup, which sets the initial payload.
+	 * Sets a payload entry. Before the member has started, this does nothing, because the
+	 * start sets the whole initial payload.
 	 */
 	void setPayload(String key, Object value) {
 		if (this.started) {
@@ -153,8 +156,8 @@ final class SimulatedMember implements Environment {
 	}
 
 	/**
-	 * Publishes an event. A rejection propagates to the caller and does not count as a
-	 * failure of the member.
+	 * Publishes an application event. If the protocol rejects the event, the exception
+	 * reaches the caller unchanged instead of failing the simulation.
 	 */
 	void publish(String name, @Nullable Object value) {
 		EventBroadcaster.of(this.protocol).publish(PacketCodec.encodeEvent(name, value));
@@ -272,8 +275,9 @@ final class SimulatedMember implements Environment {
 	}
 
 	/**
-	 * Wraps a callback so that it runs only once, and never after this member has
-	 * stopped. A real probe socket is closed in both cases.
+	 * Wraps the callback for ICMP port unreachable, so that it runs at most once and
+	 * never after this member has stopped. A real node behaves the same way, because it
+	 * closes the probe's socket after the first such message and when it stops.
 	 */
 	private Runnable once(Runnable onRefused) {
 		AtomicBoolean refused = new AtomicBoolean();

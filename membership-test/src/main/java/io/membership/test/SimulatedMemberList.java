@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The member list of one simulated member, stored as an array that is indexed by member
- * number. An entry costs 4 bytes, because all lists share interned rumors. The digest is
- * updated incrementally, so lists can be compared in constant time.
+ * number. An entry costs only a 4-byte reference, because all lists share the same member
+ * state objects. A hash of the list (the digest) is updated with every change, so two
+ * lists can be compared in constant time.
  */
 final class SimulatedMemberList {
 

@@ -71,9 +71,10 @@ public final class SimulatedMesh {
 	// Member lifecycle and faults
 
 	/**
-	 * Starts a member that knows only its seeds.
+	 * Starts a member that knows only its seed nodes.
 	 * @param member the number of the member
-	 * @param seeds the numbers of the members that it contacts until they are alive
+	 * @param seeds the numbers of the seed nodes, which the member contacts until it sees
+	 * them alive
 	 * @return this cluster
 	 */
 	public SimulatedMesh start(int member, int... seeds) {
@@ -83,7 +84,7 @@ public final class SimulatedMesh {
 
 	/**
 	 * Starts all members at random times within the next protocol period, with member 1
-	 * as their seed.
+	 * as their seed node.
 	 * @return this cluster
 	 */
 	public SimulatedMesh startAll() {
@@ -129,8 +130,8 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Starts a stopped member again with an empty member list. Its seeds are the first
-	 * three running members.
+	 * Starts a stopped member again with an empty member list. Its seed nodes are the
+	 * first three running members.
 	 * @param member the number of the member
 	 * @return this cluster
 	 */
@@ -399,7 +400,8 @@ public final class SimulatedMesh {
 	// Time
 
 	/**
-	 * Schedules an action, which runs when a later run reaches its time.
+	 * Schedules an action in virtual time. The action is executed during a later call of
+	 * {@link #run} or {@link #runUntil}, once the delay has passed.
 	 * @param delay the delay in virtual time
 	 * @param action the action, which receives this cluster
 	 * @return this cluster

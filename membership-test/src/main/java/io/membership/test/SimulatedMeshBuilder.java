@@ -66,7 +66,8 @@ public final class SimulatedMeshBuilder {
 	 */
 	public SimulatedMeshBuilder size(int size) {
 		if (size < 1) {
-			throw new IllegalArgumentException("size is " + size + ": use 1 or more");
+			throw new IllegalArgumentException(
+					"'size' (the number of simulated members) must be 1 or more, but was " + size);
 		}
 		this.size = size;
 		return this;
@@ -177,7 +178,8 @@ public final class SimulatedMeshBuilder {
 	 */
 	public SimulatedMeshBuilder newcomers(int newcomers) {
 		if (newcomers < 0) {
-			throw new IllegalArgumentException("newcomers is " + newcomers + ": use 0 or more");
+			throw new IllegalArgumentException(
+					"'newcomers' (members that join later) must be 0 or more, but was " + newcomers);
 		}
 		this.newcomers = newcomers;
 		return this;
@@ -192,8 +194,9 @@ public final class SimulatedMeshBuilder {
 	 */
 	public SimulatedMeshBuilder uriLength(int characters) {
 		if (characters < MemberDirectory.MIN_URI_LENGTH || characters > MemberDirectory.MAX_URI_LENGTH) {
-			throw new IllegalArgumentException("uriLength is " + characters + ": use " + MemberDirectory.MIN_URI_LENGTH
-					+ " to " + MemberDirectory.MAX_URI_LENGTH);
+			throw new IllegalArgumentException(
+					"'uriLength' (the length of each member URI) must be from " + MemberDirectory.MIN_URI_LENGTH
+							+ " to " + MemberDirectory.MAX_URI_LENGTH + " characters, but was " + characters);
 		}
 		this.uriLength = characters;
 		return this;

@@ -207,7 +207,10 @@ final class SimulationContext {
 		this.changes.add(this.time.nanos(), observer, subject, status);
 	}
 
-	/** Returns whether anything changed since the last call. */
+	/**
+	 * Returns whether a member list, a fault or the set of running members has changed
+	 * since the last call.
+	 */
 	boolean pollChanged() {
 		boolean was = this.dirty;
 		this.dirty = false;

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Swarm {
 
-	/** The run stops after this many failures, because a longer list is not useful. */
+	/**
+	 * The fuzzer stops after this many failed scenarios, because a longer list is not
+	 * useful.
+	 */
 	private static final int MAX_FAILURES = 20;
 
 	private static final Duration SHRINK_TIMEOUT = Duration.ofMinutes(1);
@@ -77,7 +80,10 @@ public final class Swarm {
 				+ " -Dtest=SwarmTests#replay -Dmembership.swarm.replay=" + scenario;
 	}
 
-	/** Runs the scenarios of consecutive seeds until the given real time has elapsed. */
+	/**
+	 * Runs the scenarios for consecutive random seeds until the given real time has
+	 * elapsed.
+	 */
 	void run(Duration wallTime, long firstSeed) {
 		this.out.printf("running random scenarios from seed %d for %s%n", firstSeed, wallTime);
 		long end = System.nanoTime() + wallTime.toNanos();
@@ -95,7 +101,10 @@ public final class Swarm {
 				sorted.get(sorted.size() * 99 / 100), sorted.get(sorted.size() - 1));
 	}
 
-	/** Runs one scenario, and shrinks and reports it if it fails. */
+	/**
+	 * Runs one scenario. If it fails, this method reduces it to the simplest variant that
+	 * still fails, and reports that variant.
+	 */
 	void run(FaultScenario scenario) {
 		CompletableFuture<?> notice = CompletableFuture.runAsync(
 				() -> this.out.printf("still running after %s: %s%n", SLOW_THRESHOLD, scenario),
@@ -108,7 +117,7 @@ public final class Swarm {
 		}
 	}
 
-	/** Runs one scenario with logging and without shrinking. */
+	/** Runs one scenario exactly as given, and prints each step. */
 	void replay(FaultScenario scenario) {
 		SimulationError failure = findFailure(() -> scenario.run(this.out::println));
 		if (failure != null) {

@@ -14,20 +14,26 @@ import io.membership.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that Java members never cause a Tarantool member to see another Tarantool member
- * dead before Tarantool's own suspect timeout has expired (docs/tarantool.md).
+ * Checks that Java members do not shorten Tarantool's suspect timeout in a mixed cluster
+ * (docs/tarantool.md). A Tarantool member must not see another Tarantool member dead
+ * earlier than it could in a cluster without Java members.
  * <p>
- * In a cluster of only Tarantool members, every death has the same origin: a member
- * suspects the subject for the whole timeout and then declares that incarnation dead. The
- * other members accept this verdict immediately, even if it arrives late or they can
- * reach the subject. A {@code DEAD} event at a Tarantool member is therefore a violation
- * if no Tarantool member has reached that verdict. This also applies to crashed subjects,
- * and under every fault. A URI that a Java member has ever used is exempt, because the
- * verdict may refer to that process.
+ * Without Java members, every death starts the same way: one member suspects the subject
+ * for the whole timeout and then declares that incarnation dead. The other members accept
+ * the death immediately, even if the gossip arrives late or they can reach the subject. A
+ * {@code DEAD} event at a Tarantool member is therefore a violation unless the suspicion
+ * of that incarnation has timed out at some Tarantool member. This rule holds under every
+ * fault, even if the subject has really crashed.
+ * <p>
+ * A URI that a Java member has used is not checked, because the death may refer to the
+ * Java process.
  */
 final class TarantoolTimeoutChecker implements GuaranteeChecker {
 
-	/** The default of Tarantool Cartridge. */
+	/**
+	 * The suspect timeout of the Tarantool members, which is the default of Tarantool
+	 * Cartridge.
+	 */
 	static final Duration SUSPECT_TIMEOUT = Duration.ofSeconds(20);
 
 	private final ScenarioCluster cluster;
@@ -37,7 +43,8 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 	private final Set<Verdict> verdicts = new HashSet<>();
 
 	/**
-	 * The first violation. A listener cannot throw it, because the node would catch it.
+	 * The description of the first violation. It is stored and thrown later, because a
+	 * node catches exceptions from its listeners.
 	 */
 	private @Nullable String violation;
 

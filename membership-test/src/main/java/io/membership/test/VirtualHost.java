@@ -190,7 +190,8 @@ public final class VirtualHost implements Platform {
 		}
 		long deadline = System.nanoTime() + timeout.toNanos();
 		try {
-			// Two rounds, because one executor may submit tasks to another
+			// Wait for all executors twice, because a task on one executor may submit a
+			// task to an executor that was already checked
 			for (int round = 0; round < 2; round++) {
 				for (ExecutorService executor : this.eventExecutors) {
 					awaitIdle(executor, deadline - System.nanoTime());
@@ -270,7 +271,8 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Binds the first free port, on both this host's address and the requested address.
+	 * Binds the first port that is free on both this host's own address and the requested
+	 * address.
 	 */
 	@Override
 	public DatagramPort bind(@Nullable InetAddress address, int firstPort, int attempts) throws IOException {

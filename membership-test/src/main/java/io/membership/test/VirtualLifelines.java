@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulates lifelines (idle TCP connections for crash detection) on a
  * {@link VirtualNetwork}. A frozen node keeps its lifelines open. If one endpoint is
- * unplugged or partitioned, only TCP keep-alive informs the other endpoint: after four
- * minutes on the connecting side, after two hours on the accepting side, and sooner if
- * the node requests a check.
+ * unplugged or partitioned, the other endpoint notices only through TCP keep-alive. That
+ * takes four minutes on the connecting side and two hours on the accepting side, unless
+ * the node asks for the connection to be checked.
  */
 final class VirtualLifelines {
 
@@ -32,7 +32,10 @@ final class VirtualLifelines {
 
 	private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(40);
 
-	/** All invitations can use the same port, because their tokens identify them. */
+	/**
+	 * The port on which every node accepts lifelines. One port is enough, because a
+	 * connection is matched to its listener by a token instead of by the port.
+	 */
 	private static final int PORT = 40_000;
 
 	private final VirtualNetwork network;
@@ -174,8 +177,8 @@ final class VirtualLifelines {
 		private final InetSocketAddress address;
 
 		/**
-		 * Identifies the node, because other nodes may use the same address at other
-		 * times.
+		 * The UDP port of the node that owns this endpoint. It identifies the node better
+		 * than the address, which another node may reuse later.
 		 */
 		private final @Nullable VirtualUdpPort port;
 

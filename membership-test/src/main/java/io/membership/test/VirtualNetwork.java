@@ -54,7 +54,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualNetwork {
 
-	/** The default of {@code net.ipv4.icmp_ratelimit} on Linux. */
+	/**
+	 * The minimum interval between ICMP port unreachable messages to one peer. It is the
+	 * default of {@code net.ipv4.icmp_ratelimit} on Linux.
+	 */
 	private static final long NANOS_PER_REFUSAL = TimeUnit.SECONDS.toNanos(1);
 
 	private static final int REFUSAL_BURST = 6;
@@ -79,8 +82,9 @@ public final class VirtualNetwork {
 	private final Map<InetSocketAddress, VirtualUdpPort> ports = new HashMap<>();
 
 	/**
-	 * The ICMP rate limit for each pair of addresses, stored as the time up to which its
-	 * budget is spent.
+	 * The state of the ICMP rate limit for each pair of host and peer. Each ICMP message
+	 * moves the stored time one second forward. A message is suppressed if that would
+	 * move the time into the future.
 	 */
 	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
@@ -92,10 +96,13 @@ public final class VirtualNetwork {
 
 	private final MiddleboxRules middleboxes = new MiddleboxRules();
 
-	/** The stream ports that have opened a connection and are not closed. */
+	/** The TCP ports that have opened an outgoing connection and are not closed yet. */
 	private final Set<VirtualTcpPort> dialers = new LinkedHashSet<>();
 
-	/** When a connection from one host to another last lost a packet, in nanoseconds. */
+	/**
+	 * For each pair of hosts, the time in nanoseconds at which a TCP connection from the
+	 * first to the second last lost a packet.
+	 */
 	private final Map<List<Integer>, Long> stalledAt = new HashMap<>();
 
 	private int hosts;
@@ -218,8 +225,7 @@ public final class VirtualNetwork {
 	 */
 	public void restartProxy(Collection<VirtualHost> behind, Duration downtime) {
 		if (downtime.isNegative()) {
-			throw new IllegalArgumentException(
-					"The proxy's downtime is " + downtime + ": use zero or a positive duration");
+			throw new IllegalArgumentException("The proxy's downtime must be zero or positive, but was " + downtime);
 		}
 		MiddleboxRules.Paths proxied = MiddleboxRules.acrossBoundaryOf(behind);
 		locked(() -> {
@@ -302,16 +308,16 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Returns the protocol thread that the calling thread is currently acting as, or
-	 * {@code null}.
+	 * Returns the simulated protocol thread whose task the calling thread is running, or
+	 * {@code null} if there is none.
 	 */
 	@Nullable VirtualProtocolThread current() {
 		return this.lock.isHeldByCurrentThread() ? this.current : null;
 	}
 
 	/**
-	 * Sets the protocol thread that the calling thread acts as. The caller must hold the
-	 * lock.
+	 * Records the simulated protocol thread whose task the calling thread is about to
+	 * run. The caller must hold the lock.
 	 */
 	void setCurrent(@Nullable VirtualProtocolThread thread) {
 		this.current = thread;
@@ -372,8 +378,8 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Returns the fault model. It may be used only while no other thread uses the
-	 * network.
+	 * Returns the object that holds the injected network faults. It is not thread-safe,
+	 * so use it only while no other thread uses this network.
 	 */
 	Network faults() {
 		return this.faults;
@@ -501,8 +507,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Returns whether the host's ICMP rate limit toward every peer is within one message
-	 * of its full burst.
+	 * Returns whether the host can still answer every peer with a burst of ICMP port
+	 * unreachable messages. This is true if at most one message of each peer's rate limit
+	 * is used up.
 	 */
 	boolean hasRefusalsLeft(InetAddress host) {
 		long fullBucketTime = nanos() - (REFUSAL_BURST - 1) * NANOS_PER_REFUSAL;
@@ -512,8 +519,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Applies the ICMP rate limit. Every packet to a closed port uses up the budget, even
-	 * if its sender ignores refusals.
+	 * Returns whether the rate limit allows the host to send ICMP port unreachable to the
+	 * peer, and if so, counts the message. Every packet to a closed port counts, even if
+	 * its sender does not listen for ICMP messages.
 	 */
 	private boolean mayRefuse(InetAddress host, InetAddress peer) {
 		if (!this.limitsRefusals || host.equals(peer)) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the TCP connections that carry a node's packets on a {@link VirtualNetwork}.
- * They work when only UDP is blocked, and every other fault affects them as it affects
- * UDP. A lost segment stalls its connection permanently, which models the worst case of
- * TCP.
+ * The connections keep working when a firewall blocks only UDP. Every other network fault
+ * affects TCP and UDP alike. A lost segment is never retransmitted and stalls its
+ * connection permanently, which models the worst case of TCP.
  */
 final class VirtualTcpPort implements StreamPort {
 
@@ -60,7 +60,7 @@ final class VirtualTcpPort implements StreamPort {
 		return connection;
 	}
 
-	/** Resets the connections that this port opened on some paths. */
+	/** Resets this port's outgoing connections that run over one of the given paths. */
 	void reset(MiddleboxRules.Paths paths) {
 		this.connections.stream()
 			.filter((connection) -> connection.dialer() == this
@@ -110,8 +110,9 @@ final class VirtualTcpPort implements StreamPort {
 		}
 
 		/**
-		 * Sends the SYN-ACK and the last ACK. The listener accepts the connection and
-		 * sends its header only then, so opening a connection takes two round trips.
+		 * Completes the TCP handshake with the SYN-ACK and the final ACK. Only then does
+		 * the accepting node send its protocol header, which the connecting node waits
+		 * for. Opening a connection therefore takes two round trips.
 		 */
 		private void finishHandshake(Runnable accept) {
 			VirtualNetwork network = VirtualTcpPort.this.network;

@@ -34,8 +34,8 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 	}
 
 	/**
-	 * Stops advancing virtual time, because the result is known and a real thread is
-	 * about to deliver it.
+	 * Completes this future on a real thread. From now on, waiting threads no longer
+	 * advance virtual time, because the result is already known.
 	 */
 	@Override
 	public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {

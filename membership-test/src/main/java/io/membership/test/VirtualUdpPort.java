@@ -71,7 +71,8 @@ final class VirtualUdpPort implements DatagramPort {
 	}
 
 	/**
-	 * Returns the open or closed TCP port with the same port number, if there is one.
+	 * Returns the TCP port that the node has bound to the same port number, even if it is
+	 * closed, or {@code null} if there is none.
 	 */
 	@Nullable VirtualTcpPort streams() {
 		return this.streams;

@@ -137,7 +137,7 @@ class AddressChangeTests {
 		assertThat(this.suspicions).as("each survivor declares the crashed member dead once").hasValue(5);
 	}
 
-	/** The node leaves gracefully under its old address. */
+	/** The node announces its graceful leave under its old address. */
 	@Test
 	void nodeAdvertisesTheNewAddressOfItsHost() {
 		List<VirtualHost> hosts = IntStream.range(0, 5).mapToObj((i) -> this.network.host("10.0.0." + i)).toList();
@@ -153,7 +153,7 @@ class AddressChangeTests {
 		assertThat(this.nodes.get(3).myself().uri()).hasToString("10.0.0.33:3301");
 	}
 
-	/** An isolated node contacts its seed at intervals of up to 30 seconds. */
+	/** An isolated node contacts its seed node at intervals of up to 30 seconds. */
 	@Test
 	void movedSeedIsFoundByTheNextRetry() {
 		this.network.name("pod0", this.network.host("10.0.9.1"));

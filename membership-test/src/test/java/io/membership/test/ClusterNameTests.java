@@ -38,7 +38,10 @@ class ClusterNameTests {
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	/** For each event, the cluster names of the observer and of the subject. */
+	/**
+	 * For each membership event, the cluster names of the node that reported the event
+	 * and of the member that it is about.
+	 */
 	private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
 	@AfterEach
@@ -74,8 +77,8 @@ class ClusterNameTests {
 	}
 
 	/**
-	 * The shared member acts as a Tarantool node and has no cluster name, but the members
-	 * that it gossips about do.
+	 * A member that is in contact with both clusters acts as a Tarantool node and has no
+	 * cluster name. The members that it gossips about do have cluster names.
 	 */
 	@Test
 	void memberOfTwoClustersDoesNotMergeThem() {
@@ -111,8 +114,8 @@ class ClusterNameTests {
 	}
 
 	/**
-	 * A manually added member is sent the whole member list, whose entries do not carry a
-	 * cluster name.
+	 * A node sends its whole member list to a manually added member. The entries of that
+	 * list carry no cluster name, so they could leak into another cluster.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "one, other", "one, default", "default, other" })

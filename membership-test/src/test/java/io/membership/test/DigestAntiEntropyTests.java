@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests the idle traffic and the convergence time of clusters whose anti-entropy compares
- * digests of the member lists.
+ * hashes (digests) of the member lists.
  */
 @Tag("slow")
 class DigestAntiEntropyTests {
@@ -75,7 +75,8 @@ class DigestAntiEntropyTests {
 		SimulatedMesh cluster = joined(32, extensions);
 		cluster.allow(Invariant.NO_FALSE_DEATHS);
 		cluster.network().isolate(IntStream.rangeClosed(1, 16).boxed().toList());
-		// Long enough for the members' seed retries to spread out
+		// Run long enough that the members no longer retry their seed nodes at the same
+		// time
 		cluster.run(Duration.ofMinutes(10));
 		for (int one = 1; one <= 16; one++) {
 			for (int other = 17; other <= 32; other++) {
@@ -132,7 +133,9 @@ class DigestAntiEntropyTests {
 			.options(MembershipOptions.REFERENCE.toBuilder().extensions(extensions.set()).build());
 	}
 
-	/** Returns a converged cluster whose members have two seeds, one in each half. */
+	/**
+	 * Returns a converged cluster with two seed nodes, one in each half of the cluster.
+	 */
 	private static SimulatedMesh joined(int size, Extensions extensions) {
 		SimulatedMesh cluster = cluster(size, extensions).build();
 		IntStream.rangeClosed(1, size).forEach((member) -> cluster.start(member, 1, size));

@@ -19,20 +19,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests two distant sites that are connected only by TCP. A ping and its ack may each
- * have to open a connection, and that time must not count toward the ack timeout.
+ * Tests two distant data centers that can reach each other only over TCP. A ping and its
+ * ack may each have to open a connection first, and the time to connect must not count
+ * toward the ack timeout.
  */
 class DistantTcpTests {
 
 	private static final Link WAN = Link.LAN
 		.withLatency(Latency.uniform(Duration.ofMillis(120), Duration.ofMillis(121)));
 
-	/** In a much smaller cluster, probes keep every connection from becoming idle. */
+	/**
+	 * The number of members in each data center. With far fewer members, frequent probes
+	 * would keep every connection open, and no ping would have to connect first.
+	 */
 	private static final int MEMBERS_PER_SITE = 8;
 
 	private static final Duration SETTLING = Duration.ofSeconds(70);
 
-	/** The other tests depend on a simulator that is as slow as real TCP. */
+	/**
+	 * Checks that opening a simulated connection takes as long as with real TCP. The
+	 * other tests in this class would prove nothing otherwise.
+	 */
 	@Test
 	void openingAConnectionTakesTwoRoundTrips() throws IOException {
 		VirtualNetwork network = new VirtualNetwork(1);
@@ -69,9 +76,9 @@ class DistantTcpTests {
 	}
 
 	/**
-	 * With the default of three indirect probes, members are not suspected at this
-	 * distance even if the time to connect counts toward the timeout. This test therefore
-	 * uses one.
+	 * This test uses only one indirect probe. With the default of three, no member would
+	 * be suspected at this latency even if the time to connect wrongly counted toward the
+	 * ack timeout.
 	 */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3 })

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests nodes that find their seeds through changing DNS records, in virtual time.
+ * Tests nodes that find their seed nodes through changing DNS records, in virtual time.
  */
 @Timeout(60)
 class DnsSeedTests {
@@ -32,7 +32,10 @@ class DnsSeedTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	/** The maximum backoff between two seed lookups, plus the time to join. */
+	/**
+	 * The maximum backoff between two DNS lookups of the seed nodes, plus the time to
+	 * join.
+	 */
 	private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(32);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);

@@ -92,8 +92,8 @@ class ForgedPacketTests {
 		Random random = new Random(1);
 		for (CapturedPacket packet : this.captured) {
 			byte[] flipped = packet.bytes.clone();
-			// Skip the recipient and cluster tags, whose corruption has a different drop
-			// reason
+			// Leave the first 12 bytes intact. They identify the recipient and the
+			// cluster, so a change there is counted under another drop reason
 			int bit = random.nextInt(12 * Byte.SIZE, flipped.length * Byte.SIZE);
 			flipped[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
 			this.cluster.inject(packet.from, packet.to, flipped);
@@ -127,8 +127,8 @@ class ForgedPacketTests {
 	}
 
 	/**
-	 * The header tags of a packet can be copied, but they do not authenticate its
-	 * content.
+	 * An attacker can copy the header fields that identify the recipient and the cluster.
+	 * The packet must still fail authentication.
 	 */
 	@Test
 	void packetWithACopiedHeaderIsDropped() {

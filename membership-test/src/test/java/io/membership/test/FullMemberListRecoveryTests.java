@@ -25,7 +25,7 @@ class FullMemberListRecoveryTests {
 
 	private static final int SIZE = 20;
 
-	/** The number of seeds, which are the first members. */
+	/** The number of seed nodes. The first members of the cluster are the seed nodes. */
 	private static final int SEEDS = 3;
 
 	private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(10);
@@ -50,7 +50,10 @@ class FullMemberListRecoveryTests {
 		}
 	}
 
-	/** The limit equals the number of running members at all times. */
+	/**
+	 * The maximum member list size equals the number of running members throughout this
+	 * test, so no list has a spare entry.
+	 */
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
 	void membersAreReplacedOneByOneInAFullList(Extensions extensions) {

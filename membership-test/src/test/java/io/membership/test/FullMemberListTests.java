@@ -43,8 +43,9 @@ class FullMemberListTests {
 	}
 
 	/**
-	 * A full list differs permanently from the others, so digest comparisons must skip
-	 * it.
+	 * A full member list lacks some members, so its hash never matches the hashes of
+	 * other lists. Anti-entropy must skip such a list instead of trying to repair it
+	 * forever.
 	 */
 	@Test
 	void fullListDoesNotCauseEndlessSynchronization() {
@@ -77,8 +78,8 @@ class FullMemberListTests {
 	}
 
 	/**
-	 * Seeds are evicted too, because a node contacts its seeds even if they are not in
-	 * its list.
+	 * A seed node may be evicted from a full list like any other member, because a node
+	 * contacts its seed nodes even if they are not listed.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "ALL, 18", "ALL, 8", "ALTERNATELY, 18", "ALTERNATELY, 8" })
@@ -156,7 +157,11 @@ class FullMemberListTests {
 		return true;
 	}
 
-	/** Skips the limited member, which may already have evicted the dead member. */
+	/**
+	 * Returns whether the members see the given member dead. The member with the
+	 * size-limited list is not checked, because it may already have evicted the dead
+	 * member.
+	 */
 	private boolean deadToOthers(int dead) {
 		return IntStream.rangeClosed(1, SIZE)
 			.filter((member) -> member != dead && member != LIMITED)

@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests that a fault of one host's proxy or firewall does not get healthy members
- * declared dead, and that a real crash is still detected quickly.
- * {@code -Dmembership.seeds=N} runs more seeds.
+ * declared dead, and that a real crash is still detected quickly. Set {@code
+ * -Dmembership.seeds=N} to run with more random seeds.
  */
 class HostFaultTests {
 
@@ -30,10 +30,16 @@ class HostFaultTests {
 
 	private static final Duration SETTLE_TIME = Duration.ofSeconds(6);
 
-	/** Long enough for every member to have probed a member across the firewall. */
+	/**
+	 * The time until all members have fallen back to TCP. By then, every member has
+	 * probed a member across the firewall.
+	 */
 	private static final Duration UNTIL_ALL_USE_TCP = Duration.ofSeconds(25);
 
-	/** Longer than a probe and the suspicion that follows it. */
+	/**
+	 * How long the test keeps watching after a fault. This is longer than a failed probe
+	 * plus the suspicion that follows it.
+	 */
 	private static final Duration AFTERMATH = Duration.ofSeconds(6);
 
 	private static final Duration CRASH_DETECTION = Duration.ofMillis(100);
@@ -44,7 +50,10 @@ class HostFaultTests {
 		forEachSeed((cluster) -> restartProxy(cluster, addresses, udp, SETTLE_TIME));
 	}
 
-	/** With this seed, one member has not yet found out that UDP is rejected. */
+	/**
+	 * With this random seed, one member has not yet found out that UDP is rejected when
+	 * the fault occurs.
+	 */
 	@Test
 	void refusalOfAnUninformedWitnessDoesNotKillAMemberThatOnlyTcpReaches() {
 		try (VirtualCluster cluster = new VirtualCluster(56)) {
@@ -62,7 +71,7 @@ class HostFaultTests {
 		});
 	}
 
-	/** With this seed, a member falls back to UDP while the proxy is down. */
+	/** With this random seed, a member falls back to UDP while the proxy is down. */
 	@Test
 	void refusalIsIgnoredByAMemberThatKnowsThatUdpFails() {
 		try (VirtualCluster cluster = new VirtualCluster(16)) {
@@ -85,8 +94,8 @@ class HostFaultTests {
 	}
 
 	/**
-	 * Across the firewall, a node without lifelines cannot distinguish this fault from a
-	 * crash.
+	 * To a node on the other side of the firewall, this fault looks like a crash, unless
+	 * the node has a lifeline (an idle TCP connection for crash detection).
 	 */
 	@ParameterizedTest(name = "{0} addresses")
 	@EnumSource
@@ -137,9 +146,10 @@ class HostFaultTests {
 	}
 
 	/**
-	 * Probes of the dead members use up their host's ICMP rate limit. These probes are
-	 * rare but random, so detection may still have to wait for the next refusal (seed
-	 * 44).
+	 * The host answers probes of its dead members with ICMP port unreachable, which uses
+	 * up its ICMP rate limit. Such probes are rare, but one may happen just before the
+	 * crash. Detection then has to wait until the host may send ICMP again, as with
+	 * random seed 44.
 	 */
 	@ParameterizedTest(name = "{0} members on a third host")
 	@ValueSource(ints = { 0, 1 })

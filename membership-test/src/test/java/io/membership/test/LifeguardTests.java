@@ -48,7 +48,8 @@ class LifeguardTests {
 	}
 
 	/**
-	 * Only the Lifeguard extensions are enabled, without refusal detection or gossip.
+	 * Only the Lifeguard extensions are enabled. Detection through ICMP port unreachable
+	 * and gossip between probes are off.
 	 */
 	@Test
 	void lifeguardAloneHalvesTheFalsePositives() {
@@ -57,8 +58,8 @@ class LifeguardTests {
 	}
 
 	/**
-	 * The Tarantool half still causes false positives, but no more than in a pure
-	 * Tarantool cluster.
+	 * Half of the members behave like Tarantool nodes. They still cause false positives,
+	 * but no more than in a cluster of only Tarantool nodes.
 	 */
 	@Test
 	void mixedClusterIsNoWorseThanOneWithoutLifeguard() {
@@ -67,8 +68,8 @@ class LifeguardTests {
 	}
 
 	/**
-	 * Such a member declares all others dead. If it gossiped those verdicts, every member
-	 * would have to refute.
+	 * A member whose probes all fail declares all other members dead. If it gossiped
+	 * these deaths, every member would have to refute.
 	 */
 	@Test
 	void memberThatReceivesNothingCausesNoMoreThanOneRefutation() {

@@ -194,7 +194,7 @@ class LifelineScenarioTests {
 		assertThat(statusChanges()).doesNotContain(MemberStatus.DEAD);
 	}
 
-	/** The experiment of Lifeguard §V. */
+	/** Repeats the slow-member experiment from section V of the Lifeguard paper. */
 	@Test
 	@Tag("slow")
 	void repeatedlyPausedMembersCauseNoSuspicionOfHealthyMembers() {
@@ -249,9 +249,10 @@ class LifelineScenarioTests {
 	}
 
 	/**
-	 * A host sends a burst of only six refusals, so any further processes need the
-	 * suspect timeout. Among 60 members, the time varies between 3.8 and 4.6 s with the
-	 * wall-clock time at which the cluster starts.
+	 * A host sends at most six ICMP port unreachable messages in a burst. If more
+	 * processes crash on one host, the others are detected only after the suspect
+	 * timeout. With 60 members, detection takes 3.8 to 4.6 s, depending on the wall-clock
+	 * time at which the cluster starts.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "18, 2, 1000", "10, 6, 4500", "45, 15, 5000" })

@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Tests for the firewalls and proxies of a {@link VirtualNetwork}, on ports without
- * nodes.
+ * Tests the simulated firewalls and proxies of a {@link VirtualNetwork}. The tests use
+ * the simulated ports directly, without running nodes.
  */
 class MiddleboxTests {
 
@@ -108,7 +108,10 @@ class MiddleboxTests {
 		this.events.clear();
 	}
 
-	/** A host with a UDP port, a TCP port and lifelines, which records its events. */
+	/**
+	 * A simulated host that records what happens on its UDP port, its TCP port and its
+	 * lifelines (idle TCP connections for crash detection).
+	 */
 	private final class Endpoint {
 
 		private final VirtualNetwork network = MiddleboxTests.this.network;

@@ -21,8 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that an owner quickly detects the loss of its quorum by probing all members (a
- * roll call), instead of relying on a stale member list. The random seed is 7.
+ * Tests that the owner of a key quickly notices when it can no longer reach the required
+ * minimum of members. The owner must probe all members instead of relying on a stale
+ * member list. The random seed is 7.
  */
 @Tag("slow")
 class OwnershipQuorumTests {

@@ -31,7 +31,7 @@ class OwnershipTests {
 
 	private static final List<String> KEYS = IntStream.range(0, 30).mapToObj((key) -> "key-" + key).toList();
 
-	/** A handover takes one protocol period. */
+	/** The time that a key needs to move to its new owner: one protocol period. */
 	private static final Duration HANDOVER = Duration.ofSeconds(1);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);
@@ -225,7 +225,10 @@ class OwnershipTests {
 		assertThat(owned(3)).isEqualTo(before);
 	}
 
-	/** This happens when a configuration is copied. */
+	/**
+	 * This situation arises when an operator copies the configuration of one node to
+	 * another.
+	 */
 	@Test
 	void twoProcessesWithOneUriOwnNothing() {
 		startThree();
@@ -364,8 +367,8 @@ class OwnershipTests {
 	}
 
 	/**
-	 * An application may replace the payload and thereby remove entries that it does not
-	 * know.
+	 * An application may replace its whole payload, and so unknowingly remove the entries
+	 * that key ownership stores there.
 	 */
 	@Test
 	void takePartRestoresAClearedPayloadEntry() {

@@ -17,8 +17,9 @@ import static io.membership.test.Conditions.viewsAreEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A member that returns from a long partition gossips that all other members are dead.
- * Tests that the members that stayed connected do not accept these rumors.
+ * Tests that members that stayed connected do not accept false deaths after a long
+ * partition. The member that returns from the partition gossips that all other members
+ * are dead.
  */
 @Tag("slow")
 class PartitionHealingTests {

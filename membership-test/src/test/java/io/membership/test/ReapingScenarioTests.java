@@ -61,7 +61,7 @@ class ReapingScenarioTests {
 				.build();
 		}
 
-		/** Returns the size of the member list of each member that reaps. */
+		/** Returns the member list size of each member that reaps dead members. */
 		private List<Integer> known(SimulatedMesh cluster) {
 			return IntStream.rangeClosed(1, SIZE).filter(this::reaps).mapToObj(cluster.views()::known).toList();
 		}
@@ -145,8 +145,9 @@ class ReapingScenarioTests {
 	}
 
 	/**
-	 * Each restarted member could learn of the dead member from older members and pass it
-	 * on to newer members.
+	 * The entry of a dead member could survive forever: each restarted member could learn
+	 * it from members that have not restarted yet, and pass it on to those that restart
+	 * later.
 	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
@@ -163,7 +164,9 @@ class ReapingScenarioTests {
 				.isNull());
 	}
 
-	/** All members have the same two seeds, and one seed is always running. */
+	/**
+	 * All members have the same two seed nodes, and one of the two is always running.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
 	void clusterConvergesAfterRandomFaults(long seed) {

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests when a simulated host sends a refusal (ICMP port unreachable), and when the
- * sender receives it.
+ * Tests when a simulated host answers a packet with ICMP port unreachable, and when the
+ * sender receives that answer.
  */
 class RefusalTests {
 

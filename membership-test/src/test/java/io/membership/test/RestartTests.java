@@ -52,8 +52,8 @@ class RestartTests {
 	}
 
 	/**
-	 * A member without extensions gossips that the restarted member is alive, but omits
-	 * its boot ID.
+	 * A member without protocol extensions gossips that the restarted member is alive. It
+	 * omits the boot ID, which tells the new process from the old one.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "10, 0", "300, 0", "2000, 0", "15000, 0", "10, 4", "300, 4", "2000, 4", "15000, 4" })

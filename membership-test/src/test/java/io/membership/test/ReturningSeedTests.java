@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests a redeployed seed that advertises a different URI than before. The other members
- * know only the old URI and must still find the seed.
+ * Tests a redeployed seed node that advertises a different URI than before. The other
+ * members know only the old URI and must still find the seed node.
  */
 @Timeout(60)
 class ReturningSeedTests {
@@ -28,7 +28,9 @@ class ReturningSeedTests {
 
 	private static final String NAME = "seed.example.com";
 
-	/** The maximum seed backoff plus the time to join. */
+	/**
+	 * The maximum backoff between attempts to contact a seed node, plus the time to join.
+	 */
 	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(45);
 
 	private final VirtualNetwork network = new VirtualNetwork(5);

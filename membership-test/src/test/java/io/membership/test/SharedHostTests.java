@@ -24,8 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests crash detection without lifelines for processes that share a host, whose ICMP
- * rate limit allows only a few refusals per peer.
+ * Tests crash detection for processes that share a host, when it relies on ICMP port
+ * unreachable instead of idle TCP connections. The host's rate limit allows only a few
+ * such ICMP messages per peer.
  */
 class SharedHostTests {
 
@@ -57,8 +58,9 @@ class SharedHostTests {
 	}
 
 	/**
-	 * A survivor on the same host is not rate-limited, and one burst of refusals covers
-	 * three processes.
+	 * A surviving member on the same host gets ICMP port unreachable without a rate
+	 * limit. For other members, one burst of ICMP messages is enough to detect three
+	 * crashed processes.
 	 */
 	@ParameterizedTest(name = "{1} of {0} processes are killed")
 	@CsvSource({ "3, 3", "7, 6" })
@@ -68,7 +70,8 @@ class SharedHostTests {
 	}
 
 	/**
-	 * Whether the rate limit leaves a refusal for the last process depends on chance.
+	 * It depends on chance whether the ICMP rate limit still allows a port unreachable
+	 * message for the last crashed process.
 	 */
 	@Test
 	void refusalsToManyHostsNearlyAlwaysCoverAllProcesses() {
@@ -79,7 +82,10 @@ class SharedHostTests {
 			.hasSizeGreaterThanOrEqualTo(SEEDS - 3);
 	}
 
-	/** Refusals for other ports are not evidence about a paused process. */
+	/**
+	 * ICMP port unreachable messages for other ports of the host must not count against a
+	 * process that is only paused.
+	 */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 4, 5, 6 })
 	void pausedProcessKeepsTheFullTimeoutWhenAllItsNeighborsAreKilled(long seed) {

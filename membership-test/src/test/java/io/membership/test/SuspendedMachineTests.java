@@ -13,8 +13,8 @@ import static io.membership.test.Conditions.allSeeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests members that resume after such a long pause that the other members have reaped
- * the dead members meanwhile.
+ * Tests members that resume after a very long pause. They still list members that the
+ * rest of the cluster has declared dead and reaped in the meantime.
  */
 class SuspendedMachineTests {
 

@@ -71,7 +71,10 @@ class SwarmTests {
 		FaultScenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + faults).run();
 	}
 
-	/** Each of these scenarios violates {@link AccuracyChecker} with release 3414fb0f. */
+	/**
+	 * In each of these scenarios, the older release 3414fb0f fails the checks of
+	 * {@link AccuracyChecker}.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "reject:1+0", "reject_and_reset:3+0", "reject_and_reset:7+0", "proxy_udp_dropped:2+0",
 			"proxy_udp_rejected:3+0" })
@@ -80,8 +83,8 @@ class SwarmTests {
 	}
 
 	/**
-	 * Each of these scenarios violates {@link TarantoolTimeoutChecker} with release
-	 * 3414fb0f.
+	 * In each of these scenarios, the older release 3414fb0f fails the checks of
+	 * {@link TarantoolTimeoutChecker}.
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "freeze:1+0", "crash:1+0", "island:2+0", "island:3+0" })

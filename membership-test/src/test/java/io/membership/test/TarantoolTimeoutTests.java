@@ -70,7 +70,10 @@ class TarantoolTimeoutTests {
 		}
 	}
 
-	/** The Tarantool nodes would need up to a round of 40 s to probe the subject. */
+	/**
+	 * On their own, the Tarantool nodes would need up to 40 s, a full probe round, until
+	 * one of them probes the failed member.
+	 */
 	@ParameterizedTest
 	@MethodSource("seeds")
 	void tarantoolNodesInALargeJavaClusterLearnOfACrashPromptly(long seed) {

@@ -116,7 +116,8 @@ class TcpPortBindingTests {
 		Membership second = start(moved(this.b).seeds("10.0.0.1:3302"));
 
 		await(() -> seeEachOther(first, second), Duration.ofSeconds(5));
-		// A connection attempt from before the second start may still have to time out
+		// A connection attempt that began before the restart may still be pending, so
+		// wait until it has timed out
 		this.network.run(Duration.ofSeconds(3));
 		assertThat(this.statusChanges).as("seed %d", SEED).doesNotContain(MemberStatus.DEAD);
 		this.statusChanges.clear();

@@ -80,7 +80,8 @@ class UdpBlockedTransportTests implements MembershipObserver {
 
 		await(() -> this.nodes.stream().noneMatch((node) -> sees(node, killed, MemberStatus.ALIVE)),
 				Duration.ofSeconds(1));
-		// A node for which UDP fails ignores refusals, and applies the suspect timeout
+		// A node whose UDP is blocked ignores ICMP port unreachable, so it waits for the
+		// full suspect timeout
 		await(() -> this.nodes.stream().allMatch((node) -> sees(node, killed, MemberStatus.DEAD)),
 				(first > 1) ? MembershipOptions.DEFAULTS.suspectTimeout().plusSeconds(1) : Duration.ofSeconds(1));
 		assertThat(this.suspected).containsOnly(killed.myself().uri());
