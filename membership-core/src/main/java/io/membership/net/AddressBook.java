@@ -29,31 +29,40 @@ import org.slf4j.event.Level;
 
 /**
  * Resolves member URIs to socket addresses and caches the results. DNS lookups block, so
- * they run on separate threads; everything else runs on the owner's thread. A cached
- * address stays in use while DNS fails. While a member's address is uncertain (see
- * {@link PeerAddresses}), each message triggers a lookup and is sent to several
- * addresses. A URI with an IPv4 literal needs no cache entry.
+ * they run on separate threads. Everything else runs on the node's protocol thread. A
+ * cached address stays in use while DNS fails. A URI with an IPv4 literal needs no cache
+ * entry.
  * <p>
- * Tarantool resolves names in its receive loop, where a slow DNS server delays all
- * members. The repeated lookups are necessary because DNS does not report changes.
+ * A member's address becomes uncertain when the member stops responding or appears at
+ * another address (see {@link PeerAddresses}). DNS does not report changes, so each
+ * message to such a member triggers a new lookup. The message is sent to several possible
+ * addresses.
+ * <p>
+ * This differs from Tarantool, which resolves names in its receive loop, so that a slow
+ * DNS server delays the packets of all members.
  */
 public final class AddressBook implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(AddressBook.class);
 
 	/**
-	 * Tarantool resolves names to IPv4, and so does Java unless this property is set.
+	 * Whether to prefer the IPv6 address of a name. The default is IPv4, in both Java and
+	 * Tarantool.
 	 */
 	private static final boolean PREFERS_IPV6 = Boolean.getBoolean("java.net.preferIPv6Addresses");
 
 	private static final Comparator<InetAddress> IPV4_FIRST = Comparator
 		.comparing((address) -> !(address instanceof Inet4Address));
 
-	/** Several threads, so that one hanging lookup does not block all others. */
+	/**
+	 * The number of lookup threads. There are several, so that one hanging lookup does
+	 * not block all others.
+	 */
 	private static final int THREADS = 3;
 
 	/**
-	 * Limits the memory that unknown senders can fill, to about 40,000 typical names.
+	 * The memory limit of the cache, enough for about 40,000 typical names. It stops
+	 * unknown senders from filling the heap with names.
 	 */
 	private static final int MAX_BYTES = 12 << 20;
 
@@ -61,8 +70,9 @@ public final class AddressBook implements AutoCloseable {
 	private static final int ENTRY_OVERHEAD_BYTES = 256;
 
 	/**
-	 * The maximum number of messages that wait for one lookup. A burst from a new peer is
-	 * read before the peer's name resolves, so all replies to the burst must fit.
+	 * The maximum number of outgoing messages that wait for one lookup. The limit is high
+	 * because a new peer may send many requests at once, and every reply must wait until
+	 * the peer's name is resolved.
 	 */
 	private static final int MAX_WAITING = 256;
 
@@ -102,7 +112,7 @@ public final class AddressBook implements AutoCloseable {
 	/**
 	 * Creates an empty address book.
 	 * @param threadName the name of the lookup threads
-	 * @param owner runs tasks on the owner's thread
+	 * @param owner runs tasks on the protocol thread
 	 * @param lookup resolves a name, and may block
 	 * @param onError called on any thread after an unexpected error, with a description
 	 * of the operation and the error
@@ -115,13 +125,14 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Passes the addresses of a URI to a route. Cached addresses are passed immediately.
-	 * If the address is unknown or uncertain, more addresses may follow after a lookup.
-	 * @param uri the URI
+	 * Finds the addresses of a URI, in order to send one message. Cached addresses are
+	 * passed to {@code route} immediately. If the address is unknown or uncertain, more
+	 * addresses may follow after a DNS lookup.
+	 * @param uri the recipient's URI
 	 * @param uncertain whether to treat the cached address as uncertain, see
 	 * {@link #markUncertain}
-	 * @param route receives the addresses; it receives none if the name does not resolve
-	 * or too many messages are waiting
+	 * @param route sends the message to each address. It receives no address if the name
+	 * does not resolve or too many messages are waiting.
 	 */
 	public void find(MemberUri uri, boolean uncertain, Route route) {
 		InetSocketAddress ipv4 = ipv4(uri);
@@ -171,9 +182,10 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Records the source address of a packet that claims to come from a member. The claim
-	 * may be forged, so the address only becomes an additional destination.
-	 * @param uri the claimed sender
+	 * Records the source address of a packet that names a member as its sender. The
+	 * sender field may be forged, so the address does not replace the cached one.
+	 * Messages are only sent to it in addition.
+	 * @param uri the sender that the packet names
 	 * @param from the source address
 	 */
 	public void onPacket(MemberUri uri, InetSocketAddress from) {
@@ -184,9 +196,9 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Records the address that a rumor gives for a member. The member may be new or may
-	 * have moved, so DNS may not have the address yet. The rumor may be forged, so the
-	 * address only becomes an additional destination.
+	 * Records the address that a rumor gives for a member. This helps if the member is
+	 * new or has moved, and DNS is not up to date yet. The rumor may be forged, so the
+	 * address does not replace the cached one. Messages are only sent to it in addition.
 	 * @param uri the member's URI
 	 * @param ipv4 an IPv4 address as an unsigned number
 	 */
@@ -390,8 +402,8 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the cached URIs that resolved to an address, plus the literal URI of that
-	 * address.
+	 * Returns the cached URIs that resolved to an address, plus the URI that consists of
+	 * the IP address and port themselves.
 	 * @param address the address
 	 * @return the URIs, usually one or two
 	 */
@@ -505,8 +517,8 @@ public final class AddressBook implements AutoCloseable {
 
 		/**
 		 * Returns whether the message is a probe that the sender repeats if no ACK
-		 * arrives. Only such a message may be sent to the primary address alone while
-		 * there are other candidates.
+		 * arrives. Such a message may be sent to just one of several possible addresses,
+		 * to test whether that address works.
 		 * @return whether losing the message is harmless
 		 */
 		default boolean isRetriedIfLost() {
@@ -533,7 +545,10 @@ public final class AddressBook implements AutoCloseable {
 	/** The cache entry of one URI. */
 	private static final class CacheEntry {
 
-		/** Replaced by a mutable list when the first message waits. */
+		/**
+		 * The messages that wait for a lookup. To save memory, a mutable list is
+		 * allocated only when a message has to wait.
+		 */
 		private List<PendingMessage> waiting = List.of();
 
 		private final PeerAddresses peerAddresses = new PeerAddresses();
@@ -542,7 +557,10 @@ public final class AddressBook implements AutoCloseable {
 
 		private boolean isLookupRunning;
 
-		/** Written by the lookup thread. Only one lookup per entry runs at a time. */
+		/**
+		 * Whether the current lookup failure has been logged. The lookup thread writes
+		 * this field, and only one lookup per entry runs at a time.
+		 */
 		private volatile boolean failureLogged;
 
 		CacheEntry(boolean isHostName) {

@@ -24,10 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdvertisedHostValidator {
 
-	/** This name is loopback on every host (RFC 6761 §6.3). */
+	/**
+	 * The host name that resolves to a loopback address on every machine (RFC 6761 §6.3).
+	 */
 	private static final String LOCALHOST = "localhost";
 
-	/** How long to wait for DNS before unresolved seeds are ignored. */
+	/**
+	 * How long to wait for DNS. Seed nodes whose names do not resolve in that time are
+	 * ignored.
+	 */
 	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
 	private static final int MAX_THREADS = 32;
@@ -43,12 +48,13 @@ public final class AdvertisedHostValidator {
 	}
 
 	/**
-	 * Rejects an unroutable advertised host, such as loopback, if any seed is on another
-	 * machine. Host names other than {@code localhost} are accepted, because they may
-	 * resolve differently on other machines. Seeds are resolved only if the host is
-	 * unroutable, and are ignored if they do not resolve within two seconds.
+	 * Checks that the seed nodes could reach this node. The check fails if the advertised
+	 * host is unroutable, such as a loopback address, and a seed node is on another
+	 * machine. Host names other than {@code localhost} always pass, because they may
+	 * resolve differently on other machines. Seed nodes whose names do not resolve within
+	 * two seconds are ignored.
 	 * @param self the URI that the node would advertise
-	 * @param seeds the seeds that the node will contact
+	 * @param seeds the seed nodes that the node will contact
 	 * @throws UnroutableAddressException if members on other hosts could not reach the
 	 * node
 	 */

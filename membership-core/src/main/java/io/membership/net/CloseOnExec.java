@@ -12,11 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Marks a node's sockets as close-on-exec. Otherwise the commands of {@code
- * -XX:OnOutOfMemoryError} and {@code -XX:OnError} inherit the sockets and hold the port
- * after the JVM has exited. Java does not set the flag (JDK-8207335), but Java 22 and
- * later can call {@code fcntl}. The JVM warns about native calls, so this class makes
- * them only if such a command is configured.
+ * Sets the close-on-exec flag on a node's sockets, so that child processes do not inherit
+ * them. The JVM starts such a process for the commands in {@code -XX:OnOutOfMemoryError}
+ * and {@code -XX:OnError}. Without the flag, that process keeps the port in use after the
+ * JVM has exited.
+ * <p>
+ * Java does not set the flag (JDK-8207335), but Java 22 and later can call {@code fcntl}.
+ * The JVM prints a warning for native calls, so this class makes them only if one of the
+ * two options is set.
  */
 final class CloseOnExec {
 
@@ -48,8 +51,9 @@ final class CloseOnExec {
 	}
 
 	/**
-	 * Marks the sockets on a background thread. Pending ports are batched, because
-	 * finding a descriptor reads the socket tables of the whole host.
+	 * Marks the sockets on a port from a background thread. Finding a socket's file
+	 * descriptor is slow, because it requires reading the list of all sockets from {@code
+	 * /proc/net}. Several ports are therefore handled in one batch.
 	 */
 	static void markAsync(int port) {
 		try {

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A selector thread that reads sockets, runs timers and executes tasks for one or more
- * nodes, its {@linkplain EventLoopTenant tenants}. Sockets are read before timers run, so
- * an ACK that arrived during a pause is processed before its timeout.
+ * nodes. Each node is represented by an {@link EventLoopTenant}, called a tenant here.
+ * Sockets are read before timers run. So if an ACK arrives while the JVM is paused, it is
+ * processed before the probe times out.
  * <p>
  * Only {@link #close()} ends the thread. To survive an {@link OutOfMemoryError}, the loop
  * avoids allocating between tasks and tolerates failures in its own error handling.
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class EventLoop implements AutoCloseable {
 
 	/**
-	 * The maximum number of read passes before due timers run. The passes are enough to
-	 * drain a full receive buffer, so only a flood reaches the limit.
+	 * How many times the sockets may be read in a row while timers are due. This is
+	 * enough to empty a full receive buffer, so only a packet flood reaches the limit.
 	 */
 	private static final int MAX_READ_PASSES = 16;
 
@@ -232,9 +233,9 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/**
-	 * Reads ready channels, then runs due timers. A timer runs only after all packets
-	 * that arrived before it was found due have been read, even if this thread was paused
-	 * between two steps.
+	 * Reads ready channels, then runs due timers. The channels are read again after the
+	 * current time is taken. So even if this thread is paused at any point, a timeout
+	 * never fires while an ACK that arrived in time is still unread.
 	 */
 	private void iterate() throws IOException {
 		long wait = this.tasks.isEmpty() ? this.timers.millisToNext(System.nanoTime()) : -1;
@@ -266,7 +267,10 @@ final class EventLoop implements AutoCloseable {
 		}
 	}
 
-	/** Skips channels that were closed after the selector found them ready. */
+	/**
+	 * Runs the task of a ready channel, unless the channel was closed after the selector
+	 * reported it.
+	 */
 	private void read(SelectionKey key) {
 		if (key.isValid()) {
 			run((Task) key.attachment());

@@ -17,9 +17,10 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's share of an {@link EventLoop}, which may be dedicated or shared with other
- * nodes. The node's sockets, timers and tasks run on the loop's thread, and their errors
- * do not affect other nodes.
+ * The {@link ProtocolThread} of one node, implemented on an {@link EventLoop}. The node
+ * is called a tenant of the loop, because other nodes may share the same loop. The node's
+ * sockets, timers and tasks run on the loop's thread, and their errors do not affect
+ * other nodes.
  */
 final class EventLoopTenant implements ProtocolThread {
 

@@ -47,15 +47,16 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 	}
 
 	/**
-	 * Refreshes a snapshot on a background thread. Must be used on the owner's thread.
+	 * Refreshes the list of this host's addresses on a background thread. Only the node's
+	 * protocol thread may call this class.
 	 */
 	public static final class Refresher {
 
 		private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 		/**
-		 * The interval is this multiple of the last refresh's duration, from 1 to 10
-		 * seconds.
+		 * The interval between refreshes, as a multiple of the time that the last refresh
+		 * took. The resulting interval is limited to between 1 and 10 seconds.
 		 */
 		private static final int INTERVAL_FACTOR = 10;
 
@@ -80,7 +81,7 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		/**
 		 * Creates a refresher whose first refresh is due after one second.
 		 * @param platform provides the addresses
-		 * @param owner runs tasks on the owner's thread
+		 * @param owner runs tasks on the protocol thread
 		 */
 		public Refresher(Platform platform, Executor owner) {
 			this.platform = platform;
@@ -92,8 +93,8 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		 * Starts a refresh, unless one is running or the next is not due yet.
 		 * @param last the current snapshot
 		 * @param self the URI of this node
-		 * @param onChange called later on the owner's thread with the new snapshot, if it
-		 * differs
+		 * @param onChange called later on the protocol thread with the new snapshot, if
+		 * the addresses have changed
 		 */
 		public void refreshIfDue(HostAddressSnapshot last, MemberUri self, Consumer<HostAddressSnapshot> onChange) {
 			long start = this.platform.nanoTime();
@@ -116,8 +117,8 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 				executor.execute(task);
 			}
 			catch (OutOfMemoryError ex) {
-				// No thread is available. The calling probe must continue, and the next
-				// probe retries
+				// No thread could be started. Do not fail the caller, which is sending a
+				// probe. A later call tries again
 				this.isRunning = false;
 			}
 		}

@@ -120,9 +120,9 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 		}
 
 		/**
-		 * Ends the probe on a refusal or a reply. A member replies to the node's main
-		 * socket, so a reply here comes from another program, but it still shows that the
-		 * port is open.
+		 * Ends the probe when an ICMP error or a reply arrives. A reply on this temporary
+		 * socket can only come from another program, because members reply to the node's
+		 * main socket. Such a reply shows that the port is open, so it is not a refusal.
 		 */
 		private void read() {
 			boolean refused = false;
@@ -137,7 +137,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 			}
 			end();
 			if (refused) {
-				// Deferred, so that the last packets of the exited process are read first
+				// Run the callback later, so that any packets that the process sent
+				// before it exited are handled first
 				IcmpRefusalDetector.this.loop.schedule(Duration.ZERO, this.onRefused);
 			}
 		}

@@ -65,8 +65,9 @@ public final class LocalNetworkInterfaces {
 	}
 
 	/**
-	 * Returns an address at which other hosts can reach this host. Container bridges rank
-	 * last; otherwise IPv4 is preferred, then the first interface.
+	 * Returns an address at which other hosts can reach this host. The address of a
+	 * container bridge is chosen only if there is no other. Among the remaining
+	 * addresses, IPv4 is preferred, and then the first interface.
 	 * @return the address without an IPv6 scope, or empty if no address is reachable from
 	 * other hosts
 	 */
@@ -88,8 +89,9 @@ public final class LocalNetworkInterfaces {
 	}
 
 	/**
-	 * Returns whether an address belongs to a container bridge. Every host may have the
-	 * same such address.
+	 * Returns whether an address belongs to a container bridge, such as {@code docker0}.
+	 * Such an address does not identify this host, because other hosts often have the
+	 * same one.
 	 */
 	static boolean isContainerBridge(LocalAddress local) {
 		return CONTAINER_INTERFACES.matcher(local.networkInterface()).matches();

@@ -81,8 +81,9 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Wraps a query so that it always delivers a result to the owner's thread, even after
-	 * an error. An owner that never received the result would never repeat the query.
+	 * Wraps a query in a task that always delivers a result, even after an error. Callers
+	 * do not repeat a query while they wait for its result, so a lost result would stop
+	 * their lookups permanently.
 	 * @param <T> the type of the result
 	 * @param query the query, which may block
 	 * @param fallback the result to deliver if the query throws
@@ -118,8 +119,8 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * A query and its result. The callback is allocated in advance, so storing the result
-	 * needs no memory.
+	 * Runs a query and delivers its result. The task that delivers the result is created
+	 * in advance, so that it exists even if the query runs out of memory.
 	 */
 	private static final class LookupTask<T> implements Runnable {
 

@@ -195,8 +195,9 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Tests whether an address can be bound at all. The operating system's error message
-	 * is localized, so it cannot be parsed.
+	 * Tests whether an address can be bound on any port. This tells an unusable address
+	 * from a port that is in use. The exception message cannot be used for that, because
+	 * the operating system localizes it.
 	 */
 	private boolean canBindTo(@Nullable InetAddress local) {
 		try {
@@ -299,9 +300,10 @@ public final class NodeAddressManager {
 
 	/**
 	 * Returns the URI to advertise after this host's addresses have changed. The URI
-	 * changes only if its address was detected automatically and the same interface now
-	 * has a replacement. Without a replacement the URI stays, because the address may
-	 * return and other interfaces may lead only to containers.
+	 * changes only if its address was detected automatically, that address is gone, and
+	 * the same network interface has a new address. The node never switches to another
+	 * interface: the old address may return, and other interfaces may be reachable only
+	 * from local containers.
 	 * @param advertised the URI advertised so far
 	 * @param snapshot the current addresses of this host
 	 * @return the URI to advertise from now on
@@ -335,8 +337,8 @@ public final class NodeAddressManager {
 	 * is mapped, or the address is ambiguous
 	 */
 	public int ipv4BehindHostName(MemberUri advertised) {
-		// "localhost" is loopback on every host (RFC 6761 §6.3), so no other address
-		// applies
+		// "localhost" means loopback on every host (RFC 6761 §6.3), so do not announce an
+		// external address for it
 		boolean isLocalhost = advertised.host().equalsIgnoreCase("localhost") && resolvesToSelf();
 		return (isLocalhost || IpLiterals.isLiteral(advertised.host()) || advertised.port() != this.port) ? 0
 				: this.ipv4;
@@ -388,8 +390,9 @@ public final class NodeAddressManager {
 
 	/**
 	 * Changes the advertised host and the port, binding a new socket if necessary.
-	 * @param uri the new host and port; the bound port is kept if the new port is 0 or
-	 * equals the advertised port, which may be mapped
+	 * @param uri the new host and port. The socket is kept if the port is 0 or is already
+	 * the advertised port. Behind a port mapping, the advertised port differs from the
+	 * bound port.
 	 * @param bound the current socket, or {@code null} if there is none
 	 * @return the socket to use from now on, which is new if the port changed
 	 * @throws SocketBindException if the port is in use; nothing changes in that case

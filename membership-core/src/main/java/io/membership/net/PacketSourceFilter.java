@@ -70,8 +70,9 @@ public final class PacketSourceFilter {
 	}
 
 	/**
-	 * Always allows this node's own packets, because a node that misses its own probes
-	 * declares itself dead.
+	 * Returns whether packets from an address are allowed. This node's own packets are
+	 * always allowed: a node can probe itself, and would declare itself dead if that
+	 * probe were dropped.
 	 */
 	private boolean isAllowed(InetSocketAddress from) {
 		return isInAllowedNetwork(from.getAddress()) || this.isOwn.test(from);

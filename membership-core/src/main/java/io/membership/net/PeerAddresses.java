@@ -10,19 +10,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known addresses of one member whose URI has a host name. The primary address is the
- * first DNS result, and later the address that sent an ACK. The primary address becomes
- * uncertain when the member stops responding or is reported at another address. Messages
- * are then sent to all candidate addresses too, until an ACK arrives. Not thread-safe.
+ * Tracks the IP addresses of one member whose URI contains a host name. Not thread-safe.
  * <p>
- * Any sender can forge a member's URI, so a candidate never replaces the primary address
- * by itself. That takes an ACK from an address that the name resolves to. A forger
- * therefore only receives copies of the member's messages until the real member responds.
+ * Messages normally go to one primary address. That is the first DNS result at first, and
+ * later the address from which the member's ACKs come. The primary address becomes
+ * uncertain when the member stops responding, or when a packet or rumor suggests another
+ * address (a candidate). Until an ACK arrives, messages then also go to the candidate and
+ * to the latest DNS results.
  * <p>
- * Several addresses may lead to the same process, so two rules end the duplication. A
- * candidate that was tried while the primary address responded is an alias, and is not
- * tried again until the member stops responding. If an ACK does not show which address
- * worked, a later probe goes to the primary address alone.
+ * An attacker can forge a packet or rumor to suggest a candidate. A new address therefore
+ * replaces the primary address only if an ACK comes from it and DNS confirms it. At
+ * worst, the attacker receives copies of the messages until the real member responds.
+ * <p>
+ * A member with several working addresses would keep receiving every message twice. Two
+ * rules prevent that. If the primary address responds while a candidate is being tried,
+ * the candidate is ignored until the member stops responding. If an ACK does not show
+ * which address worked, a later probe tests the primary address alone.
  */
 final class PeerAddresses {
 
@@ -39,10 +42,16 @@ final class PeerAddresses {
 	/** The latest candidate address, from a packet or a rumor. */
 	private @Nullable InetSocketAddress candidate;
 
-	/** The candidate that was last sent to, until an ACK arrives. */
+	/**
+	 * The candidate address to which a message was last sent, or {@code null} once an ACK
+	 * has arrived.
+	 */
 	private @Nullable InetSocketAddress triedCandidate;
 
-	/** A candidate that was not needed, because the primary address responded. */
+	/**
+	 * A former candidate address that is now ignored, because the primary address turned
+	 * out to work.
+	 */
 	private @Nullable InetSocketAddress alias;
 
 	/** The number of consecutive ACKs that did not show which address worked. */
@@ -56,7 +65,10 @@ final class PeerAddresses {
 	/** The latest DNS result, kept while the primary address is uncertain. */
 	private List<InetSocketAddress> resolved = List.of();
 
-	/** The offset by which the next long DNS result is rotated. */
+	/**
+	 * The position in the DNS result at which to continue, if the result has too many
+	 * addresses to try at once.
+	 */
 	private int rotation;
 
 	private boolean isConfirmed;
@@ -124,7 +136,10 @@ final class PeerAddresses {
 		this.resolved = isUncertain() ? rotate(addresses) : List.of();
 	}
 
-	/** Rotates a long DNS result, so that every address is tried eventually. */
+	/**
+	 * Rotates a DNS result that has too many addresses to try at once, so that every
+	 * address is tried eventually.
+	 */
 	private List<InetSocketAddress> rotate(List<InetSocketAddress> addresses) {
 		if (addresses.size() <= MAX_DESTINATIONS) {
 			return addresses;
@@ -156,8 +171,9 @@ final class PeerAddresses {
 	}
 
 	/**
-	 * Records the address from a rumor, which may be forged. Every rumor repeats the
-	 * address, so it is tried only once unless the member stops responding.
+	 * Records the address that a rumor gives for the member. The rumor may be forged.
+	 * Many rumors repeat the same address, so that address becomes a candidate only the
+	 * first time, or when the member stops responding.
 	 */
 	void onGossipedAddress(InetSocketAddress address) {
 		if (this.isUnresponsive || !address.equals(this.gossipedAddress)) {
@@ -183,8 +199,9 @@ final class PeerAddresses {
 			confirm((this.primary != null) ? this.primary : from, from);
 		}
 		else {
-			// The test probe is lost if the member has moved, so only ACKs 1, 4, 16 ...
-			// start a test
+			// The ACK does not show which address worked, so test the primary address
+			// alone. That probe is lost if the member has moved, so test only after the
+			// 1st, 4th, 16th ... such ACK
 			this.ambiguousAcks++;
 			this.isPrimaryTestDue |= Integer.bitCount(this.ambiguousAcks) == 1
 					&& Integer.numberOfTrailingZeros(this.ambiguousAcks) % 2 == 0;

@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the processes and file descriptors that hold a port, by reading {@code /proc} on
- * Linux. Without {@link CloseOnExec}, a command that the JVM runs after an error keeps
- * the port after the JVM has exited.
+ * Finds the processes and file descriptors that use a port, by reading {@code /proc} on
+ * Linux. This explains a bind failure whose cause is hard to see: a command that a JVM
+ * started after an error can inherit the socket, and keep the port in use after that JVM
+ * has exited (see {@link CloseOnExec}).
  */
 final class PortHolders {
 
@@ -30,8 +31,9 @@ final class PortHolders {
 	}
 
 	/**
-	 * Adds the processes that hold a UDP port to a bind failure. Returns the failure
-	 * unchanged if they are unknown or one of them is a JVM.
+	 * Returns a copy of a bind exception whose message names the processes that use the
+	 * UDP port. Returns the original exception if no such process is found, or if one of
+	 * them is a JVM.
 	 */
 	static BindException describeHolders(BindException failure, int port) {
 		try {

@@ -50,8 +50,8 @@ class RealPlatform implements Platform {
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * The seed comes from {@link SecureRandom}, because processes restored from the same
-	 * checkpoint would otherwise make the same random choices.
+	 * The random seed comes from {@link SecureRandom}, because processes restored from
+	 * the same checkpoint would otherwise make the same random choices.
 	 */
 	@Override
 	public RandomGenerator createRandom() {

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves seeds to socket addresses without blocking. Each name and each SRV target is
- * resolved on its own thread, so a failing or hanging lookup does not affect the others.
- * Not thread-safe.
+ * Resolves the names of seed nodes to socket addresses without blocking. Each name and
+ * each target of an SRV record is resolved on its own thread, so a failing or hanging
+ * lookup does not affect the others. Not thread-safe.
  */
 public final class SeedAddressResolver implements AutoCloseable {
 

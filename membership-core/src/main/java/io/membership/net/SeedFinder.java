@@ -24,22 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovers seed members from DNS names and {@link SeedProvider} instances. Each source
- * is queried on its own thread, so a hanging source does not delay the others; everything
- * else runs on the owner's thread. The last result of a failing source stays in use,
- * because a network partition often cuts off DNS too.
+ * Discovers seed nodes, which are the members that a node contacts to join the cluster.
+ * It queries two kinds of source: DNS names and {@link SeedProvider} instances.
  * <p>
- * Sources are polled even after members were found. Otherwise two halves of a cluster
- * behind one name would never merge. This design assumes that sources do not push changes
- * and that all addresses of a name fit in one DNS response.
+ * Each source is queried on its own thread, so a hanging source does not delay the
+ * others. Everything else runs on the node's protocol thread. If a query fails, the
+ * source's previous result stays in use. That result is needed after a network partition,
+ * which often makes DNS unreachable too.
+ * <p>
+ * The sources are polled even after this node has joined. Otherwise, if two groups of
+ * nodes formed separate clusters at startup, they would never find each other. Polling
+ * assumes that sources cannot push changes, and that all addresses of a name fit in one
+ * DNS response.
  */
 public final class SeedFinder implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(SeedFinder.class);
 
 	/**
-	 * The maximum number of concurrent queries. A source that gets no thread is queried
-	 * in the next round.
+	 * The maximum number of concurrent queries. If all threads are busy, a source is
+	 * skipped until the next call to {@link #find}.
 	 */
 	static final int MAX_THREADS = 32;
 
@@ -61,12 +65,12 @@ public final class SeedFinder implements AutoCloseable {
 	private final Map<Seed, Source> dnsSources = new HashMap<>();
 
 	/**
-	 * Creates a finder. No query starts until {@link #find} is called.
+	 * Creates an instance. No query starts until {@link #find} is called.
 	 * @param threadName the name of the query threads
-	 * @param owner runs tasks on the owner's thread
-	 * @param names resolves names, and may block
+	 * @param owner runs tasks on the protocol thread
+	 * @param names resolves DNS names, and may block
 	 * @param configuredSeeds the configured DNS names
-	 * @param providers supply further seeds, and may block
+	 * @param providers supply further seed nodes, and may block
 	 * @param onFailure called on any thread when a query fails
 	 * @param onError called on any thread after an unexpected error, with a description
 	 * of the operation and the error
@@ -87,9 +91,9 @@ public final class SeedFinder implements AutoCloseable {
 
 	/**
 	 * Queries every source that has no query in progress, without blocking. Must be
-	 * called on the owner's thread.
-	 * @param onFound called on the owner's thread after each result, with all seed
-	 * members known so far
+	 * called on the protocol thread.
+	 * @param onFound called on the protocol thread after each result, with all seed nodes
+	 * known so far
 	 */
 	public void find(Consumer<Collection<MemberUri>> onFound) {
 		this.providers.forEach((provider) -> startQuery(provider, onFound));
@@ -202,9 +206,10 @@ public final class SeedFinder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a source without any seeds is still being queried or has failed.
-	 * Must be called on the owner's thread.
-	 * @return {@code true} if there may be undiscovered seeds
+	 * Returns whether seed nodes may still be undiscovered. That is the case if a source
+	 * has returned no seed nodes so far, and its query is either still running or has
+	 * failed. Must be called on the protocol thread.
+	 * @return {@code true} if there is such a source
 	 */
 	public boolean isFailing() {
 		return Stream.concat(this.providers.stream(), this.dnsSources.values().stream())
@@ -213,8 +218,8 @@ public final class SeedFinder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a DNS name has not resolved to any member yet. Must be called on
-	 * the owner's thread.
+	 * Returns whether any DNS name has not resolved to an address yet. Must be called on
+	 * the protocol thread.
 	 * @return {@code true} if such a name exists
 	 */
 	public boolean hasUnresolvedName() {
@@ -236,12 +241,15 @@ public final class SeedFinder implements AutoCloseable {
 
 		private boolean isQueryRunning;
 
-		/** Written by the owner's thread while no query is in progress. */
+		/**
+		 * The result of the last successful query. The protocol thread writes this field
+		 * while no query is in progress.
+		 */
 		private volatile Collection<Seed> lastResult = List.of();
 
 		/**
-		 * The type of the latest exception. Written by the query thread; only one query
-		 * per source runs at a time.
+		 * The exception type of the last query, or {@code null} if it succeeded. The
+		 * query thread writes this field, and only one query per source runs at a time.
 		 */
 		private volatile @Nullable Class<?> lastFailureType;
 

@@ -96,7 +96,8 @@ final class Sockets {
 		SocketChannel channel = SocketChannel.open();
 		try {
 			channel.configureBlocking(false);
-			// Without this option, no server could bind this socket's ephemeral port
+			// SO_REUSEADDR lets a server bind the port that the kernel happens to pick
+			// for this outgoing connection
 			channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
 			bindToNodeAddress(channel, from);
 			loop.register(channel, channel.connect(to) ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT,
@@ -113,8 +114,9 @@ final class Sockets {
 			Consumer<Exception> onFailure) {
 		try {
 			if (channel.finishConnect()) {
-				// A connection to a closed local port can connect to itself if its
-				// ephemeral port happens to be the destination port (RFC 9293 §3.5)
+				// If the destination is an unused port on this host, the kernel may pick
+				// that same port as the source port. The socket then connects to itself
+				// (RFC 9293 §3.5)
 				if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
 					throw new ConnectException("The socket connected to itself");
 				}

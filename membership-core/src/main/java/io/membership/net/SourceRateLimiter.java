@@ -7,21 +7,22 @@ import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rate-limits incoming packets by source, so that a flood is cheap to drop and affects
- * only the source that it claims to come from.
+ * Rate-limits incoming packets by their source (IP address and port). A packet flood is
+ * then cheap to drop and does not affect other sources.
  * <p>
- * A source (address and port) is known once it has sent a valid message or this node has
- * sent to it. Each known source has its own limit. Unknown sources have one limit per IP
- * address and one shared limit, because an attacker who can forge one address can forge
- * any. Only invalid packets count toward those two limits, so thousands of new nodes
- * behind one address do not throttle each other. The table of known sources is bounded
- * and evicts a source that has been idle for long.
+ * A source is <em>known</em> once it has sent a valid message or this node has sent a
+ * packet to it. Each known source has its own limit. The table of known sources has a
+ * maximum size, and evicts long-idle sources when it is full.
  * <p>
- * Counting all packets from unknown sources would either throttle a cluster that starts
- * on one host or let a flood through. The design has three limitations. During a flood
- * from a new member's own address, that member's first packets are dropped at random. A
- * sender of valid messages gets a separate limit for each port. Members whose source port
- * changes with every packet, as behind some NAT gateways, would need another design.
+ * Unknown sources have one limit per IP address. They also share a total limit, because
+ * an attacker can forge any number of addresses. Only invalid packets count toward these
+ * two limits. If valid packets counted too, thousands of new nodes that start on one host
+ * would throttle each other.
+ * <p>
+ * There are three limitations. If a flood comes from the IP address of a new member, that
+ * member's first packets are dropped at random. A sender of valid messages gets a
+ * separate limit for each port that it uses. Members whose source port changes with every
+ * packet, as behind some NAT gateways, are not supported.
  */
 final class SourceRateLimiter {
 
@@ -109,8 +110,8 @@ final class SourceRateLimiter {
 	}
 
 	/**
-	 * Returns the bucket of an address. Addresses may collide, but only invalid packets
-	 * use up a bucket's limit.
+	 * Returns the hash bucket of an IP address. Addresses in the same bucket share a
+	 * limit. That is usually harmless, because only invalid packets count toward it.
 	 */
 	private static int bucketOf(InetSocketAddress from) {
 		int hash = from.getAddress().hashCode() * 0x9e3779b9;

@@ -8,11 +8,13 @@ import java.security.SecureRandom;
 import io.membership.message.Hash64;
 
 /**
- * A compact hash table that stores one timestamp per packet source, in 13 to 20 bytes
- * instead of about 200 in a {@code HashMap}. Each source hashes to two buckets of 16
- * slots and is stored in the emptier bucket, which fills the buckets evenly. If both are
- * full, the table grows; at its maximum size, it evicts the entry with the earliest
- * timestamp in those buckets.
+ * A compact hash table that stores one timestamp for each packet source (IP address and
+ * port). An entry takes 13 to 20 bytes, compared with about 200 in a {@code HashMap}.
+ * <p>
+ * Each source hashes to two buckets of 16 slots and is stored in the emptier one, which
+ * fills the buckets evenly. If both buckets are full, the table grows. If the table
+ * cannot grow any further, it evicts the entry with the earliest timestamp in those two
+ * buckets.
  */
 final class SourceTimestampTable {
 
@@ -28,7 +30,10 @@ final class SourceTimestampTable {
 
 	private final int maxSources;
 
-	/** A random seed, so that an attacker cannot choose sources that collide. */
+	/**
+	 * The random seed of the hash function, so that an attacker cannot choose sources
+	 * that collide.
+	 */
 	private final long seed = new SecureRandom().nextLong();
 
 	/** The hashes of the sources; 0 marks an empty slot. */
@@ -138,8 +143,8 @@ final class SourceTimestampTable {
 	}
 
 	/**
-	 * Grows the table until all entries fit. It grows alternately by a half and by a
-	 * third, to waste little space.
+	 * Grows the table until all entries fit. The capacity grows in small steps (64, 96,
+	 * 128, 192 ...), because doubling it would waste memory.
 	 */
 	private void grow() {
 		int[] oldKeys = this.keys;

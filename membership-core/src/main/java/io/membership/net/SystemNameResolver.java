@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves host names with the JVM's resolver, and SRV names with JNDI. Thread-safe.
  * <p>
- * The JVM caches a failed lookup for ten seconds, and only the application may change
- * that setting. The cache is case-sensitive, but DNS is not (RFC 4343). This class
- * therefore bypasses the cache by retrying a failed name with a different capitalization,
- * which changes twice a second.
+ * The JVM caches a failed lookup for ten seconds, which would delay contact with a member
+ * whose DNS record has just been created. A library must not change that JVM-wide
+ * setting. However, the JVM's cache is case-sensitive, and DNS is not (RFC 4343). This
+ * class therefore bypasses the cache by retrying a failed name with a different
+ * capitalization, which changes twice a second.
  */
 final class SystemNameResolver implements AddressBook.Lookup {
 
@@ -29,22 +30,23 @@ final class SystemNameResolver implements AddressBook.Lookup {
 	private static final long NANOS_PER_CASE_VARIANT = TimeUnit.MILLISECONDS.toNanos(500);
 
 	/**
-	 * The number of capitalizations. Cycling through them takes longer than the JVM
-	 * caches a failure.
+	 * The number of different capitalizations to use. There are enough that the JVM has
+	 * forgotten the failure of a capitalization before it is used again.
 	 */
 	private static final int CASE_VARIANTS = 32;
 
 	/**
-	 * If this property is set, the JVM uses no DNS server and matches names in the file
-	 * case-sensitively.
+	 * The path of a custom hosts file, if one is configured. The JVM then uses no DNS
+	 * server and matches names case-sensitively, so changing the capitalization cannot
+	 * work.
 	 */
 	private static final @Nullable String HOSTS_FILE = System.getProperty("jdk.net.hosts.file");
 
 	private final String servers;
 
 	/**
-	 * After a slow failure the cache is not bypassed until this time, to spare an
-	 * overloaded DNS server.
+	 * The time until which failed names are not retried with another capitalization. It
+	 * is set after a lookup fails slowly, because the DNS server may be overloaded.
 	 */
 	private volatile long backoffUntilNanos = System.nanoTime();
 

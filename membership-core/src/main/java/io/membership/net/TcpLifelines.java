@@ -26,11 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements lifelines, which are idle TCP connections for crash detection. In the
- * handshake, the client sends the first half of the secret and the server replies with
- * the second half. This shows both ends that the peer is the expected node, not another
- * program or a proxy that accepts connections on its behalf. After the handshake, any
- * byte signals a graceful close.
+ * Implements lifelines, which are idle TCP connections for crash detection: the kernel
+ * closes the connection as soon as the process at the other end exits.
+ * <p>
+ * The two nodes share a secret before they connect. The client sends the first half of
+ * the secret, and the server replies with the second half. This proves to both that the
+ * other end is the expected node, and not another program or a proxy. After this
+ * handshake, a node sends a byte only to signal that it is closing the connection on
+ * purpose.
  */
 final class TcpLifelines implements LifelinePort {
 
@@ -43,15 +46,17 @@ final class TcpLifelines implements LifelinePort {
 	private static final Logger logger = LoggerFactory.getLogger(TcpLifelines.class);
 
 	/**
-	 * The TCP keepalive idle time of the client. Keepalive probes keep the connection in
-	 * firewall tables, from which Azure removes it after four minutes. Kernel timers may
-	 * fire up to an eighth late.
+	 * How long the client's connection is idle before the kernel sends a TCP keepalive
+	 * probe. The probes stop firewalls from dropping the connection, which Azure does
+	 * after four idle minutes. The value leaves a margin, because kernel timers may fire
+	 * up to 12.5% late.
 	 */
 	private static final Duration CLIENT_KEEPALIVE_IDLE = Duration.ofSeconds(210);
 
 	/**
-	 * The TCP keepalive idle time of the server. It can be long, because a client reports
-	 * a lost lifeline in a packet.
+	 * How long the server's connection is idle before the kernel sends a TCP keepalive
+	 * probe. This can be long, because the client detects a lost connection first and
+	 * then sends the server a message.
 	 */
 	private static final Duration SERVER_KEEPALIVE_IDLE = Duration.ofHours(2);
 
@@ -237,8 +242,8 @@ final class TcpLifelines implements LifelinePort {
 				}
 				catch (IOException ex) {
 					logger.debug("A lifeline failed", ex);
-					// A reset comes from the peer, but a timeout proves nothing about the
-					// peer
+					// A connection reset (SocketException) shows that the peer's socket
+					// is gone. A timeout may be just a network problem
 					closeAndNotify(ex instanceof SocketException);
 				}
 			});
@@ -246,8 +251,9 @@ final class TcpLifelines implements LifelinePort {
 		}
 
 		/**
-		 * Shortens the keepalive idle time for long enough that the kernel detects a lost
-		 * peer.
+		 * Checks that the peer is still connected, by making the kernel send keepalive
+		 * probes soon. The normal idle time is restored once the probes have had time to
+		 * fail.
 		 */
 		void check() throws IOException {
 			SocketChannel channel = this.connection;
@@ -272,8 +278,9 @@ final class TcpLifelines implements LifelinePort {
 		}
 
 		/**
-		 * Closes the lifeline. The listener is notified later, because the caller may not
-		 * have received the handle yet.
+		 * Closes the lifeline after an error. The listener is notified from a later task,
+		 * because this method can run before {@code invite} or {@code connect} has
+		 * returned to its caller.
 		 */
 		private void fail(Exception cause) {
 			logger.debug("Failed to set up a lifeline", cause);

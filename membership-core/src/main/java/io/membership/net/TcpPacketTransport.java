@@ -24,17 +24,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries packets over TCP as length-prefixed frames, as specified in
- * docs/wire-protocol.md. Both ends first send a magic number, and send nothing more until
- * they have received it. The handshake is needed because a proxy accepts connections for
- * dead nodes, and a rumor may name any server. The kernel's send buffer is a connection's
- * only queue.
+ * docs/wire-protocol.md. Outgoing packets are queued only in the kernel's send buffer.
+ * <p>
+ * Both ends first send a magic number, and send nothing more until they have received it.
+ * A successful connect alone does not prove that the peer is a running node. A proxy also
+ * accepts connections for a dead node, and a forged rumor can point to an unrelated
+ * server.
  */
 final class TcpPacketTransport implements StreamPort {
 
 	/**
-	 * The handshake's magic number, whose last byte is the version. Tarantool often
-	 * listens on the same TCP port; it reads these bytes as an incomplete length prefix
-	 * and logs no error.
+	 * The magic number of the handshake, whose last byte is the version. A Tarantool
+	 * member often uses the same TCP port number for its database protocol. The value is
+	 * chosen so that Tarantool reads it as the start of a length prefix and logs no
+	 * error.
 	 */
 	private static final int MAGIC = 0xCE4D4201;
 
@@ -43,8 +46,9 @@ final class TcpPacketTransport implements StreamPort {
 	private static final int RESERVED_FOR_UNVERIFIED = MAX_INCOMING / 4;
 
 	/**
-	 * The number of consecutive invalid frames that closes a connection. Each connection
-	 * is read separately, so a flood on many connections would delay timers.
+	 * The number of consecutive invalid frames after which a connection is closed.
+	 * Without this limit, an attacker who floods many connections could keep the event
+	 * loop busy and delay its timers.
 	 */
 	private static final int MAX_INVALID_FRAMES = 64;
 
@@ -101,10 +105,10 @@ final class TcpPacketTransport implements StreamPort {
 	}
 
 	/**
-	 * Closes incoming connections until the limits on memory and connections hold. A
-	 * connection is unverified until its first valid message, so a share of the
-	 * connections is reserved for unverified ones. Those are closed first if they exceed
-	 * their share or memory is short.
+	 * Closes incoming connections until the memory limit and the connection limit are
+	 * met. A connection is <em>unverified</em> until it has delivered a valid message.
+	 * Unverified connections are normally closed first. However, a quarter of the
+	 * connection limit is reserved for them, so that new members can still connect.
 	 */
 	private void enforceLimits(int maxConnections) {
 		while (this.bufferedBytes > MAX_BUFFERED_BYTES) {
@@ -117,8 +121,9 @@ final class TcpPacketTransport implements StreamPort {
 	}
 
 	/**
-	 * Closes one candidate, preferring an unverified connection and then the longest
-	 * idle.
+	 * Closes one of the connections that match a filter. Unverified connections (without
+	 * a valid message so far) are chosen first, and among equals the one that has been
+	 * idle the longest.
 	 */
 	private void closeOneOf(Predicate<Incoming> candidates) {
 		this.incoming.stream()
@@ -235,8 +240,9 @@ final class TcpPacketTransport implements StreamPort {
 		}
 
 		/**
-		 * Closes the connection and runs the callback. An unreachable host does not count
-		 * as a refusal, so it causes no callback.
+		 * Closes the connection and runs {@code onClosed}. That callback means that the
+		 * peer refused or closed the connection, so it does not run if there is no route
+		 * to the host.
 		 */
 		private void end(Exception cause) {
 			logger.debug("An outgoing connection ended: {}", cause.toString());

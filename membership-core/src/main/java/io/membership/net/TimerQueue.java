@@ -55,8 +55,8 @@ final class TimerQueue {
 		while (isDue(nowNanos)) {
 			Timer first = this.timers.element();
 			boolean done = runner.test(first.task);
-			// Tasks that were added during the run are due later, so the head is
-			// unchanged
+			// The head of the queue is still this timer, because any timer that the task
+			// added is due later
 			this.timers.remove();
 			if (!done && !first.isCanceled()) {
 				first.postpone(nowNanos);
@@ -104,7 +104,10 @@ final class TimerQueue {
 			this.dueNanos = nowNanos + Math.max(this.delayNanos, MIN_RETRY_DELAY.toNanos());
 		}
 
-		/** A timer also counts as canceled once its tenant has left the loop. */
+		/**
+		 * Returns whether this timer was canceled, or its node was removed from the event
+		 * loop.
+		 */
 		boolean isCanceled() {
 			return this.canceled || this.task.tenant().isRemoved();
 		}

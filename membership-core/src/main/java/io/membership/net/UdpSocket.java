@@ -97,8 +97,9 @@ public final class UdpSocket implements DatagramPort {
 	}
 
 	/**
-	 * Binds an ephemeral port, preferring a number that is also free for TCP. The node
-	 * may need both, and the kernel considers only UDP.
+	 * Binds an ephemeral UDP port, preferring a port number that is also free for TCP.
+	 * The node may listen on the same number for TCP, which the kernel does not check
+	 * when it picks a UDP port.
 	 */
 	private static UdpSocket bindEphemeral(@Nullable InetAddress address) throws IOException {
 		UdpSocket socket = bind(address, 0);
@@ -121,8 +122,8 @@ public final class UdpSocket implements DatagramPort {
 
 	@Override
 	public void checkTcpPort() throws IOException {
-		// A server socket can bind even if connections of the previous run are in
-		// TIME_WAIT
+		// Test with a server socket, which can bind the port even if connections of a
+		// previous process are still in TIME_WAIT
 		try (ServerSocketChannel trial = ServerSocketChannel.open()) {
 			trial.bind(this.localAddress);
 		}

@@ -85,7 +85,10 @@ final class AesGcmPacketCipher implements PacketCipher {
 
 	private SecretKeySpec ownKey;
 
-	/** The readings of the two clocks at the last packet. */
+	/**
+	 * The wall-clock time when the last packet was encrypted. The next field holds the
+	 * monotonic time of the same moment.
+	 */
 	private long lastMicros;
 
 	private long lastNanos;
@@ -138,7 +141,9 @@ final class AesGcmPacketCipher implements PacketCipher {
 	}
 
 	/**
-	 * Picks a new salt after a clock jump. Gradual corrections stay within the tolerance.
+	 * Picks a new salt if the wall clock has jumped, which may mean that this process was
+	 * restored from a memory snapshot. Gradual clock corrections, such as those of NTP,
+	 * are too small to count.
 	 */
 	private void rekeyIfClockJumped() {
 		if (Math.abs(measureClockDrift()) > CLOCK_JUMP_TOLERANCE_MICROS) {
@@ -273,8 +278,9 @@ final class AesGcmPacketCipher implements PacketCipher {
 	}
 
 	/**
-	 * Returns a 16-bit tag of a recipient, based on {@link String#hashCode()}. It
-	 * identifies most misdirected packets without decryption.
+	 * Returns a 16-bit hash of the recipient's URI, based on {@link String#hashCode()}.
+	 * With this hash in the header, a node can recognize most packets that were meant for
+	 * another node without decrypting them.
 	 */
 	private static int recipientTagOf(byte @Nullable [] recipientUri) {
 		if (recipientUri == null) {

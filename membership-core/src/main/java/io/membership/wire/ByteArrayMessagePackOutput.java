@@ -7,7 +7,7 @@ import io.membership.MemberUri;
 import org.msgpack.core.MessagePack.Code;
 
 /**
- * An {@link MessagePackOutput} that encodes into a growing byte array (MessagePack
+ * A {@link MessagePackOutput} that encodes into a growing byte array (MessagePack
  * specification, "Formats"). The array is reused, because a node encodes several messages
  * per second.
  */

@@ -11,11 +11,16 @@ import org.msgpack.core.ExtensionTypeHeader;
 import org.msgpack.value.ValueType;
 
 /**
- * Hashes a MessagePack value independently of its encoding, because Tarantool re-encodes
- * the payloads that it forwards. The hash ignores the width of integers and floats, the
- * order of map entries, and overwritten duplicate keys. It also treats as equal a whole
- * float and the same integer, str and bin, and an empty array and an empty map, which are
- * the same table in Lua.
+ * Hashes a MessagePack value so that all encodings of the value have the same hash. This
+ * is needed because Tarantool re-encodes the payloads that it forwards. The hash ignores
+ * these differences:
+ * <ul>
+ * <li>the number of bytes of an integer or a float</li>
+ * <li>the order of map entries, and entries that a duplicate key overwrites</li>
+ * <li>a whole float versus the same integer, such as 2.0 and 2</li>
+ * <li>the str type versus the bin type</li>
+ * <li>an empty array versus an empty map, which are the same in Lua</li>
+ * </ul>
  */
 final class CanonicalHash {
 

@@ -6,28 +6,31 @@ import io.membership.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of decoding a packet: a message or a drop reason.
+ * The result of decoding a received packet: either the message, or the reason why the
+ * packet is dropped.
  */
 public sealed interface DecodeResult {
 
 	/**
-	 * A packet that holds a valid message.
+	 * The result for a packet that holds a valid message.
 	 *
 	 * @param message the message
-	 * @param skipped the number of invalid rumors and entries that were skipped, each
-	 * counted as {@link DropReason#BAD_EVENT}
+	 * @param skipped the number of invalid elements, such as rumors, that were left out
+	 * of the message. The metrics count them under {@link DropReason#BAD_EVENT}.
 	 */
 	record Success(Message message, int skipped) implements DecodeResult {
 
 	}
 
 	/**
-	 * A packet that must be dropped.
+	 * The result for a packet that must be dropped.
 	 *
-	 * @param reason the drop reason
-	 * @param sender the authenticated sender, or {@code null} if it is unknown
-	 * @param cluster the cluster name tag of a sender from another cluster; 0 for the
-	 * default name
+	 * @param reason why the packet is dropped
+	 * @param sender the sender's URI if the packet was authenticated, otherwise {@code
+	 * null}
+	 * @param cluster the hash of the sender's cluster name, if the packet is dropped
+	 * because it comes from another cluster. It is 0 for the default cluster name and for
+	 * all other drop reasons.
 	 */
 	record Dropped(DropReason reason, @Nullable MemberUri sender, long cluster) implements DecodeResult {
 
@@ -40,8 +43,9 @@ public sealed interface DecodeResult {
 		}
 
 		/**
-		 * Returns whether the packet could not be read at all. It may still be a valid
-		 * message from a member with another key.
+		 * Returns whether this node could not read the packet at all. Such a packet is
+		 * not necessarily garbage: it may come from a member that uses a different
+		 * encryption key.
 		 * @return {@code true} if nothing is known about the content
 		 */
 		public boolean isUnreadable() {

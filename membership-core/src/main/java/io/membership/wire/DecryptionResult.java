@@ -4,7 +4,9 @@ import io.membership.DropReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of decrypting a packet: the plaintext, a drop reason, or both.
+ * The result of decrypting a packet: either the plaintext, or the reason why the packet
+ * is dropped. A packet from another cluster has both, because its plaintext is needed to
+ * identify the sender.
  */
 public final class DecryptionResult {
 
@@ -29,7 +31,8 @@ public final class DecryptionResult {
 	}
 
 	/**
-	 * Returns the result for a packet that the sender's replay window has just accepted.
+	 * Returns the result for a packet that has passed the replay check.
+	 * @param window the record of the sequence numbers received from the packet's sender
 	 */
 	static DecryptionResult sequenced(byte[] plaintext, ReplayWindow window) {
 		return new DecryptionResult(plaintext, null, 0, window);
@@ -65,7 +68,10 @@ public final class DecryptionResult {
 		return this.window;
 	}
 
-	/** Returns the cluster name tag of a packet from another cluster. */
+	/**
+	 * Returns the hash of the sender's cluster name, if the packet comes from another
+	 * cluster.
+	 */
 	long clusterTag() {
 		return this.clusterTag;
 	}

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * A member's metadata (payload) in wire format: the bytes of a MessagePack map or array,
- * which are forwarded unchanged. Lua has one type for both, so an array is read as a map
- * from its 1-based indexes. Immutable and thread-safe.
+ * A member's metadata (payload) in wire format: the bytes of a MessagePack map or array.
+ * Lua has one type for both, so an array is read as a map whose keys are the indexes 1,
+ * 2, 3 and so on. Immutable and thread-safe.
  * <p>
- * Keeping the bytes preserves details that a relay must not change, such as large
- * integers and key types, and gives the exact size in a packet. The cost is that an
- * inefficient encoding is never compacted. This design holds as long as relays do not
- * modify payloads.
+ * A node must forward the payloads of other members unchanged. Decoding and re-encoding
+ * could alter large integers or key types, so this class keeps the original bytes. That
+ * also gives the exact size that the payload takes in a packet. The drawback is that an
+ * inefficient encoding is never made smaller.
  */
 final class EncodedPayload implements Payload {
 
@@ -33,8 +33,8 @@ final class EncodedPayload implements Payload {
 	private static final EncodedPayload EMPTY_MAP = new EncodedPayload(new byte[] { (byte) 0x80 });
 
 	/**
-	 * The nesting depth around a value: the packet, the rumor array, the rumor and the
-	 * payload.
+	 * The number of arrays and maps that enclose a payload value in a packet: the
+	 * message, its list of rumors, the rumor and the payload itself.
 	 */
 	private static final int ENCLOSING_DEPTH = 4;
 
@@ -239,8 +239,8 @@ final class EncodedPayload implements Payload {
 		}
 
 		/**
-		 * Decodes only the requested entry, because the engine reads a single entry on
-		 * every member change.
+		 * Returns one value without decoding the other entries. This matters because the
+		 * library looks up a single entry whenever a member changes.
 		 */
 		@Override
 		public @Nullable Object get(@Nullable Object key) {

@@ -26,8 +26,9 @@ final class Hkdf {
 	 * @return a 32-byte key
 	 */
 	static byte[] derive(byte[] secret, byte[] salt, byte[] info) {
-		// FIPS providers reject short HMAC keys, even for a public salt. HMAC pads its
-		// key with the same zeros (RFC 2104 §2), so the result is unchanged
+		// The salt is used as an HMAC key, and FIPS providers reject short keys. Padding
+		// the salt with zeros does not change the result, because HMAC pads short keys in
+		// the same way (RFC 2104 §2)
 		byte[] padded = Arrays.copyOf(salt, Math.max(salt.length, BLOCK_BYTES));
 		Mac expansion = mac(mac(padded).doFinal(secret));
 		expansion.update(info);

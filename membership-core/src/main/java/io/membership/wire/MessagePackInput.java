@@ -133,8 +133,8 @@ final class MessagePackInput {
 	double integerAsDouble() {
 		boolean unsigned = nextFormat() == MessageFormat.UINT64;
 		long bits = integerBits();
-		// Halve the unsigned value, but keep the lost bit as a sticky bit so that
-		// rounding is correct
+		// The value is too large for a signed long, so convert half of it and double the
+		// result. Keeping the lowest bit set makes the rounding correct
 		return (unsigned && bits < 0) ? ((bits >>> 1) | (bits & 1)) * 2.0 : bits;
 	}
 

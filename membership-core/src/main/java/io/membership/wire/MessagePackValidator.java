@@ -13,14 +13,16 @@ import org.msgpack.core.MessagePackException;
 final class MessagePackValidator {
 
 	/**
-	 * The maximum nesting depth of a payload, including the payload itself. Tarantool
-	 * encodes 128 levels, of which the packet, the rumor array and the rumor use three.
+	 * The maximum nesting depth of a payload, including the payload itself. Tarantool can
+	 * encode 128 levels, and a payload is enclosed in three: the message, its list of
+	 * rumors and the rumor.
 	 */
 	static final int MAX_PAYLOAD_DEPTH = 125;
 
 	/**
-	 * The maximum nesting depth of a packet. It allows any accepted payload to be
-	 * forwarded in any message, including a RANGE message, which nests one level deeper.
+	 * The maximum nesting depth of a packet. It leaves room for the deepest allowed
+	 * payload in every message type. Most messages enclose a payload in three levels, and
+	 * a RANGE message in four.
 	 */
 	static final int MAX_DEPTH = MAX_PAYLOAD_DEPTH + 4;
 

@@ -14,15 +14,17 @@ import org.msgpack.core.ExtensionTypeHeader;
 import org.msgpack.core.MessageFormat;
 
 /**
- * Decodes MessagePack into immutable Java values. One mode returns the types that
- * applications see. The lossless mode returns values that {@link MessagePackValueWriter}
- * encodes back to the same value and type.
+ * Decodes MessagePack into immutable Java values. A reader from {@link #forApplications}
+ * returns the types that the public API documents. A reader from {@link #lossless}
+ * returns values that {@link MessagePackValueWriter} encodes back to the same MessagePack
+ * value and type.
  */
 final class MessagePackValueReader {
 
 	/**
-	 * The maximum number of non-string map keys with the same hash code. Such keys are
-	 * not comparable, so each insertion compares all colliding keys.
+	 * The maximum number of non-string map keys with the same hash code. Further such
+	 * keys are dropped. {@code HashMap} may have to search these keys linearly, so a
+	 * crafted map would otherwise take quadratic time to decode.
 	 */
 	private static final int MAX_HASH_COLLISIONS = 64;
 

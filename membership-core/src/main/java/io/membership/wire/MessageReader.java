@@ -17,15 +17,17 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Decodes one message, {@code [sender, type, data, rumors]}. The piggybacked rumors are
- * read first, because they apply even if the data is invalid. The
- * {@link MessageTypeCodec} then reads the fields of the data. After the first invalid
- * field, all reads return default values and the result is a {@link Message.Unknown}.
+ * Decodes one message, which is the array {@code [sender, type, data, rumors]}. The
+ * piggybacked rumors are read before {@code data}, because they must be applied even if
+ * {@code data} is invalid. The {@link MessageTypeCodec} for the type then reads the
+ * fields of {@code data} through this class. If a field is invalid, all further reads
+ * return default values, and the result is a {@link Message.Unknown}.
  */
 final class MessageReader {
 
 	/**
-	 * The maximum length of a list of digests or numbers. This version never sends more.
+	 * The maximum length of a list of digests or numbers. This library never sends a
+	 * longer list.
 	 */
 	private static final int MAX_NUMBERS = 256;
 
@@ -158,7 +160,10 @@ final class MessageReader {
 		return publication;
 	}
 
-	/** Reads {@code [origin, boot id, number, age, {name: value}]}. */
+	/**
+	 * Reads a published event, which is the array {@code [origin, series id, sequence
+	 * number, age, {name: value}]}.
+	 */
 	private @Nullable Publication publication() {
 		tuple(5);
 		MemberUri origin = this.valid ? this.uris.read(this.in) : null;

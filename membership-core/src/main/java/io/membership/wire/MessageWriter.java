@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageWriter {
 
-	/** The nesting depth around a value: the packet and its data element. */
+	/**
+	 * The number of containers that enclose a value of the probe data: the message array
+	 * and the {@code data} map.
+	 */
 	private static final int ENCLOSING_DEPTH = 2;
 
 	private final MessagePackOutput out;
@@ -148,8 +151,8 @@ final class MessageWriter {
 	}
 
 	/**
-	 * Writes the data of an ACK, with the entries in the order that Tarantool uses for
-	 * other members.
+	 * Writes the data of an ACK, with the entries in the same order as in an ACK that
+	 * Tarantool sends to another member.
 	 */
 	void ack(ProbeData data) {
 		this.out.mapHeader(size(data));

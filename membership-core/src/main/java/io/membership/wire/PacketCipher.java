@@ -18,8 +18,9 @@ public interface PacketCipher {
 	/**
 	 * Encrypts an encoded message.
 	 * @param plaintext the encoded message
-	 * @param recipient the recipient, or {@code null} if the recipient may use a
-	 * different URI for itself
+	 * @param recipient the URI of the only node that may accept the packet, or {@code
+	 * null} to let any node accept it. Pass {@code null} if the URI that the recipient
+	 * advertises is not known.
 	 * @return the packet
 	 */
 	byte[] encrypt(byte[] plaintext, @Nullable MemberUri recipient);

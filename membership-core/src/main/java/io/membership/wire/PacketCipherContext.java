@@ -49,7 +49,8 @@ public record PacketCipherContext(String clusterName, Collection<String> accepte
 	}
 
 	/**
-	 * Returns the tag that identifies the cluster name in packets.
+	 * Returns the cluster tag, which is a short hash that stands for the cluster name in
+	 * packets.
 	 * @return the first 4 bytes of the name's SHA-256 as a number, or 0 for
 	 * {@value MembershipBuilder#DEFAULT_CLUSTER_NAME}
 	 */
@@ -68,10 +69,11 @@ public record PacketCipherContext(String clusterName, Collection<String> accepte
 	}
 
 	/**
-	 * Guesses the cluster name behind a tag. The candidates are the default name, and
-	 * this cluster's name with different case or whitespace.
-	 * @param tag the tag that a member of another cluster sent
-	 * @return the name, or {@code null} if no candidate matches
+	 * Guesses another cluster's name from its hash, to help diagnose a misconfiguration.
+	 * The method tries the default name, and this cluster's name with different case or
+	 * whitespace.
+	 * @param tag the hash of the cluster name that a member of another cluster sent
+	 * @return the name, or {@code null} if no guess matches
 	 */
 	public @Nullable String guessClusterName(long tag) {
 		String stripped = this.clusterName.strip();

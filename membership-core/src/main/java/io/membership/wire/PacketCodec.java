@@ -46,7 +46,10 @@ public final class PacketCodec implements WireFormat {
 
 	private MembershipCipher lastCipher;
 
-	/** The replay window that accepted the last decoded packet, if any. */
+	/**
+	 * The replay protection state for the sender of the last decoded packet, or {@code
+	 * null} if the packet's cipher has no replay protection.
+	 */
 	private @Nullable ReplayWindow lastWindow;
 
 	/**
@@ -186,8 +189,9 @@ public final class PacketCodec implements WireFormat {
 	}
 
 	/**
-	 * Rates how likely it is that a packet was decoded with the right cipher. Ciphertext
-	 * can look like a message of unknown type without a sender.
+	 * Rates how likely it is that a packet was decrypted with the right cipher, from 0 to
+	 * {@link #CERTAIN}. A message with an unknown type and no sender is rated in between,
+	 * because the wrong cipher can produce such a message by chance.
 	 */
 	private static int certainty(DecodeResult decoded) {
 		if (decoded instanceof DecodeResult.Dropped dropped) {

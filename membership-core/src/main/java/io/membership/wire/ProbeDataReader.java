@@ -28,8 +28,8 @@ final class ProbeDataReader {
 	private static final int MAX_ENTRIES = 32;
 
 	/**
-	 * The maximum encoded size in bytes of a collection that is decoded, because objects
-	 * take many times more memory.
+	 * The size limit, in encoded bytes, for decoding an array or a map. Larger ones stay
+	 * encoded, because decoded objects take many times more memory.
 	 */
 	private static final int MAX_DECODED_COLLECTION_BYTES = 32;
 
@@ -53,8 +53,9 @@ final class ProbeDataReader {
 	}
 
 	/**
-	 * Reads a value. Collections stay encoded, except the introductions of the source and
-	 * the target, which the protocol reads.
+	 * Reads the value of an entry. Arrays and maps stay encoded, because this node only
+	 * echoes them. The exceptions are the two entries in which the probing and the probed
+	 * node announce their capabilities.
 	 */
 	private @Nullable Object value(@Nullable Object key) {
 		if (!isCollection()) {

@@ -8,16 +8,17 @@ import org.jspecify.annotations.Nullable;
  * A sliding anti-replay window over the sequence numbers of one sender (RFC 4303 §3.4.3).
  * A bitmap tracks recent numbers, and all older numbers count as received.
  * <p>
- * A new window cannot recognize packets that were recorded before it existed. It
- * therefore also tracks which packets answered a challenge from this process: a packet
- * with a higher sequence number was sent after that challenge.
+ * After this node restarts, its windows are empty, so they would accept packets that an
+ * attacker recorded earlier. To detect those, this node sends a challenge (a PING), and
+ * the window stores the sequence number of the response. Any packet with a higher number
+ * must have been sent after the challenge.
  */
 final class ReplayWindow {
 
 	/**
-	 * How far a packet may lag behind the newest packet. A sender uses one sequence for
-	 * all recipients, which advances by a few thousand per second in a large, busy
-	 * cluster.
+	 * How far a packet's sequence number may lag behind the highest number received. The
+	 * window is large because a sender uses one counter for all recipients. In a large,
+	 * busy cluster, that counter advances by a few thousand per second.
 	 */
 	static final int SIZE = 1024;
 
@@ -30,7 +31,10 @@ final class ReplayWindow {
 
 	private @Nullable ChallengeResponse response;
 
-	/** The previous response, for packets that the latest response overtook. */
+	/**
+	 * The response to the previous challenge. It is kept to check delayed packets, which
+	 * were sent before the latest response but arrive after it.
+	 */
 	private @Nullable ChallengeResponse previousResponse;
 
 	/**

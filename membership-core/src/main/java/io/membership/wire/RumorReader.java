@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Decodes gossiped member states. A rumor is {@code [uri, status, incarnation, payload,
- * ttl]} with an optional sixth element, and an entry of a SYNC message has only the first
- * four elements. An unknown status, an incarnation outside the exact range of a double,
- * or a malformed URI is invalid, although Tarantool would store it. An invalid state is
- * read as {@code null}, and the rest of the packet still applies.
+ * Decodes gossiped member states. A rumor is the array {@code [uri, status, incarnation,
+ * payload, ttl]}, with an optional sixth element. An entry of a SYNC message has only the
+ * first four elements.
+ * <p>
+ * This class is stricter than Tarantool. It rejects a state with a malformed URI, an
+ * unknown status, or an incarnation that a {@code double} cannot represent exactly. A
+ * rejected state is returned as {@code null}, and the rest of the packet is still used.
  */
 final class RumorReader {
 
@@ -25,8 +27,9 @@ final class RumorReader {
 	private static final double DEFAULT_INCARNATION = 1;
 
 	/**
-	 * The maximum number of numeric strings per packet. Lua accepts them as numbers, but
-	 * no peer sends them, and parsing them is expensive for their size.
+	 * The maximum number of strings per packet that are parsed as numbers. Tarantool
+	 * accepts "5" in place of 5, so this class does too. Real members never send such
+	 * strings, and the limit stops an attacker from wasting CPU time with them.
 	 */
 	private static final int MAX_NUMERIC_STRINGS = 8;
 
@@ -35,8 +38,8 @@ final class RumorReader {
 	private final UriCache uris;
 
 	/**
-	 * Whether the packet is nested deeply enough to hold a payload that is too deep to
-	 * forward.
+	 * Whether the depth of each payload must be checked. The check is skipped if even the
+	 * whole packet is within the depth limit for payloads.
 	 */
 	private final boolean mayBeTooDeep;
 

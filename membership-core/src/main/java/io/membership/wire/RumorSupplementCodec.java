@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Encodes and decodes the optional sixth element of a rumor, a map with small integer
- * keys. Unknown keys and invalid values are ignored.
+ * Encodes and decodes the fields that this library adds to Tarantool's rumor format. They
+ * form the optional sixth element of a rumor, which is a map with small integer keys.
+ * Unknown keys and invalid values are ignored.
  */
 final class RumorSupplementCodec {
 
@@ -127,8 +128,9 @@ final class RumorSupplementCodec {
 	}
 
 	/**
-	 * Reads the first valid elements of an array. Uses a fixed-size array, because a
-	 * growing list would allocate too much for so few input bytes.
+	 * Reads an array and returns up to {@link #MAX_LIST_SIZE} of its valid elements. The
+	 * elements are collected in a fixed-size array. With an {@code ArrayList}, a few
+	 * input bytes would cause a disproportionately large allocation.
 	 */
 	private static <T> List<T> list(MessagePackInput in, IntFunction<T[]> arrays,
 			Function<MessagePackInput, @Nullable T> reader) {

@@ -9,9 +9,10 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache of the derived key and replay window of each process that has sent an
- * authenticated packet. A node keeps the cache when its keys change, so that old packets
- * cannot be replayed after a key rotation. Not thread-safe.
+ * An LRU cache with the decryption state of each remote process that has sent an
+ * authenticated packet. The state consists of the key derived for that process and the
+ * sequence numbers received from it. A node keeps this cache when its encryption keys
+ * change, so that old packets cannot be replayed after a key rotation. Not thread-safe.
  */
 public final class SenderReplayCache {
 

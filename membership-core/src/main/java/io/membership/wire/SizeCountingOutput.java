@@ -3,8 +3,8 @@ package io.membership.wire;
 import io.membership.MemberUri;
 
 /**
- * An {@link MessagePackOutput} that only counts the encoded size (MessagePack
- * specification, "Formats").
+ * A {@link MessagePackOutput} that writes nothing and only counts the bytes that the
+ * encoding would take (MessagePack specification, "Formats").
  */
 final class SizeCountingOutput implements MessagePackOutput {
 

@@ -16,9 +16,10 @@ import org.msgpack.value.ValueType;
  * the digits in packed BCD, with the sign in the last nibble (Tarantool manual,
  * "MessagePack extensions", "The DECIMAL type").
  * <p>
- * Only values that every Tarantool version supports are written, because older versions
- * drop or misread the others. The wider range of the newest version is read, but nothing
- * beyond it, because a scale in the thousands can stall an application.
+ * The encoder accepts only values that every Tarantool version supports, because older
+ * versions drop or misread other values. The decoder accepts the wider range of the
+ * newest Tarantool version. It rejects anything larger, because arithmetic on a {@code
+ * BigDecimal} with a huge scale can stall the application.
  */
 final class TarantoolDecimalCodec {
 

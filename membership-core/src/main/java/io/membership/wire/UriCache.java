@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches recently parsed member URIs. A packet contains dozens of URIs, and nearly all
  * have been seen before. A cache hit is cheaper than parsing, and sharing one instance
- * speeds up map lookups. Forged URIs cost only the time to parse them.
+ * speeds up map lookups. The table has a fixed size, so forged URIs can only cause cache
+ * misses.
  * <p>
- * All nodes in a process share one table, because with separate instances per node, CPU
- * cache misses dominate the decoding time. The table needs no lock, because URIs are
- * immutable and are compared with the input before use.
+ * All nodes in a process share one static table. With one table per node, a process with
+ * many nodes would spend most of its decoding time on CPU cache misses. The table needs
+ * no lock, because URIs are immutable and each entry is compared with the input before it
+ * is used.
  */
 final class UriCache {
 
