@@ -17,9 +17,10 @@ import io.membership.benchmark.engine.EngineProcess;
 import io.membership.benchmark.engine.NodeEventCollector;
 
 /**
- * Runs a benchmark cluster of one engine in three groups, each on its own host. Most
- * nodes share a few processes, one tenth run separately so that they can be killed
- * together, and one node has its own process.
+ * Runs a benchmark cluster of one engine (membership library). The nodes form three
+ * groups, each on its own host. The main group has most of the nodes, which share a few
+ * processes. The second group has one tenth of the nodes, which can be killed together.
+ * The third group is a single node in its own process.
  */
 final class BenchmarkCluster implements AutoCloseable {
 
@@ -29,13 +30,14 @@ final class BenchmarkCluster implements AutoCloseable {
 	private static final int FIRST_PORT = 20_000;
 
 	/**
-	 * The range of a per-process port offset, which keeps concurrent benchmarks apart.
+	 * The upper bound of the offset that each benchmark process adds to its ports, so
+	 * that concurrent benchmarks use different ports.
 	 */
 	private static final int OFFSETS = 2_000;
 
 	/**
-	 * The join batch size. A hundred simultaneous joins can overload 900 nodes on two
-	 * CPUs for minutes.
+	 * The number of nodes that join at the same time. A hundred simultaneous joins can
+	 * overload 900 nodes on two CPUs for minutes.
 	 */
 	private static final int JOIN_BATCH_SIZE = 10;
 
@@ -87,7 +89,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		return (nodes + engine.nodesPerProcess() - 1) / engine.nodesPerProcess();
 	}
 
-	/** Starts the seed, then all other nodes, and waits for convergence. */
+	/** Starts the seed node, then all other nodes, and waits for convergence. */
 	void start(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int inTenth = nodes / 10;
 		launch(this.mainGroup, 0, nodes - inTenth - 1);
@@ -153,7 +155,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		awaitResponses("the new node starts", 1);
 	}
 
-	/** Replaces the tenth of the nodes that was killed, if any. */
+	/** Starts new nodes in place of those that were killed together, if any. */
 	void replaceTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int missing = nodes - ports().size();
 		if (missing > 0) {
@@ -172,7 +174,10 @@ final class BenchmarkCluster implements AutoCloseable {
 		}
 	}
 
-	/** Returns one process ID per network namespace, or none on loopback. */
+	/**
+	 * Returns the ID of one process in each network namespace. Returns no IDs if the
+	 * cluster runs on loopback.
+	 */
 	List<Long> pidsOfHosts() {
 		return Stream.of(this.mainGroup, this.tenth, this.single)
 			.filter((group) -> this.hosts.usesNamespaces())
@@ -216,7 +221,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		return ports().stream().filter((other) -> other != port).toList();
 	}
 
-	/** Returns the port of the seed. */
+	/** Returns the port of the seed node. */
 	int seed() {
 		return this.mainGroup.values().iterator().next().get(0);
 	}
@@ -229,7 +234,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		return this.single.values().iterator().next().get(0);
 	}
 
-	/** Changes the seed's payload. */
+	/** Changes the seed node's payload. */
 	void setPayload(String value) throws IOException {
 		this.mainGroup.keySet().iterator().next().setPayload(seed(), value);
 	}

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the hosts of a benchmark cluster: network namespaces if possible, otherwise
- * loopback. Linux rate-limits ICMP port unreachable messages only between hosts.
+ * loopback. Namespaces are more realistic, because Linux rate-limits ICMP port
+ * unreachable messages between hosts but not on loopback.
  */
 final class BenchmarkHosts implements AutoCloseable {
 
@@ -30,7 +31,7 @@ final class BenchmarkHosts implements AutoCloseable {
 		return this.network != null;
 	}
 
-	/** Returns a host by its index. The seed runs on host 0. */
+	/** Returns a host by its index. The seed node runs on host 0. */
 	EngineHost site(int number) throws IOException {
 		if (this.network == null) {
 			return new EngineHost(List.of(), "127.0.0.1", "127.0.0.1");

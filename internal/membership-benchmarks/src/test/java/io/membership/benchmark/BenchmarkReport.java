@@ -170,7 +170,10 @@ final class BenchmarkReport {
 						.toList());
 	}
 
-	/** Returns the cluster sizes that each command measured. */
+	/**
+	 * Returns the cluster sizes that were measured, for each benchmark command line that
+	 * produced results.
+	 */
 	private static Map<String, List<String>> sizes(Map<Integer, ExperimentResults> measured) {
 		Map<String, List<String>> sizes = new LinkedHashMap<>();
 		measured.forEach((nodes, results) -> results.commands()

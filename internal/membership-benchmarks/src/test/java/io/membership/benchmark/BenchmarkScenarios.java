@@ -37,7 +37,7 @@ final class BenchmarkScenarios {
 
 	private static final String THROTTLED = "halted at ";
 
-	/** The suffix of metric names that contain a CPU limit. */
+	/** The suffix of the names of metrics that were measured under a CPU limit. */
 	private static final String PERCENT = " %";
 
 	/**
@@ -230,7 +230,10 @@ final class BenchmarkScenarios {
 		this.cluster.replaceSingle();
 	}
 
-	/** Waits a fixed time for connections to open and ICMP rate limits to recover. */
+	/**
+	 * Waits a fixed time, so that the nodes can open their connections and the kernel's
+	 * ICMP rate limit can reset.
+	 */
 	private void rest() throws InterruptedException {
 		TimeUnit.SECONDS.sleep(this.settings.number("rest"));
 	}
@@ -318,7 +321,7 @@ final class BenchmarkScenarios {
 		this.cluster.events().clearHistory();
 		int killed = this.cluster.singlePort();
 		try (CpuLimit limit = limit(percent)) {
-			// Let the nodes use up any remaining quota first
+			// Wait until the nodes have used up their CPU quota and are being throttled
 			TimeUnit.NANOSECONDS.sleep(CATCH_UP_TIME.toNanos());
 			limit.release(this.cluster.single().pid());
 			long since = System.nanoTime();
@@ -345,7 +348,10 @@ final class BenchmarkScenarios {
 		return "killed at " + percent + PERCENT;
 	}
 
-	/** Returns the name of the metric for the percentage of throttled periods. */
+	/**
+	 * Returns the name of the metric for the percentage of cgroup scheduling periods in
+	 * which the processes were throttled.
+	 */
 	static String throttled(String percent) {
 		return THROTTLED + percent + PERCENT;
 	}

@@ -132,7 +132,8 @@ public final class ClusterBenchmark {
 	}
 
 	/**
-	 * Measures this engine concurrently with the engines that the CPU goals refer to.
+	 * Measures the idle CPU time of this library, memberlist and ScaleCube at the same
+	 * time. The CPU goals compare this library with those two.
 	 */
 	private void runSideBySide() throws IOException, InterruptedException {
 		List<BenchmarkedEngine> engines = Stream

@@ -95,7 +95,8 @@ final class CpuLimit implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the fraction of active periods in which the processes were throttled.
+	 * Returns how often the processes were throttled, as a fraction of the 100 ms periods
+	 * in which they ran.
 	 */
 	double throttledFraction() throws IOException {
 		List<String> lines = Files.readAllLines(this.group.resolve("cpu.stat"));
@@ -110,7 +111,10 @@ final class CpuLimit implements AutoCloseable {
 			.sum();
 	}
 
-	/** Removes the limit from one process, which needs CPU time even to exit. */
+	/**
+	 * Removes the limit from one process. Call this before killing the process, because
+	 * it needs CPU time even to exit.
+	 */
 	void release(long pid) throws IOException {
 		move(pid, this.origin);
 	}

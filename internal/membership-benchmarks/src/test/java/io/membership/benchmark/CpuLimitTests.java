@@ -54,7 +54,10 @@ class CpuLimitTests {
 		assertThat(CpuLimit.groupOf(false, "0::/two")).isEmpty();
 	}
 
-	/** The busy loop is finite, so a leaked process cannot occupy a CPU for long. */
+	/**
+	 * Runs a busy process under a limit. Its loop is finite, so it cannot occupy a CPU
+	 * for long if the test fails to kill it.
+	 */
 	@Test
 	@EnabledIf("io.membership.benchmark.CpuLimit#isPossible")
 	void busyProcessIsThrottledUntilLimitIsRemoved() throws Exception {

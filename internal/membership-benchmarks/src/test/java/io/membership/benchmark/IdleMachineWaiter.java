@@ -15,7 +15,10 @@ final class IdleMachineWaiter {
 	/** The idle CPU fraction at which the machine counts as idle. */
 	static final double MIN_IDLE_FRACTION = 0.9;
 
-	/** Long enough that a briefly active process does not make the machine look busy. */
+	/**
+	 * The sampling interval. It is long enough that a briefly active process does not
+	 * make the machine look busy.
+	 */
 	private static final long SAMPLE_MILLIS = 1000;
 
 	private static final int KILL_SECONDS = 10;

@@ -55,14 +55,14 @@ final class NodeFootprintScenario {
 	private static final String HOST = "127.0.0.1";
 
 	/**
-	 * The number of members contacted before the baseline, so that one-time allocations
-	 * are not counted.
+	 * The number of members that the node contacts before the first heap measurement.
+	 * One-time allocations then happen early and do not count as per-member cost.
 	 */
 	private static final int WARM_UP_MEMBERS = 20;
 
 	private static final int RATE = 1000;
 
-	/** The minimum bytes per member for a class to be reported. */
+	/** The report omits classes that use fewer bytes per member than this. */
 	private static final double MIN_REPORTED_BYTES = 2;
 
 	private static final double NANOS = 1e9;
@@ -80,7 +80,8 @@ final class NodeFootprintScenario {
 
 	void run() throws IOException, InterruptedException, TimeoutException {
 		int port = freePort();
-		// Force full compaction, because the histogram counts heap gaps as int arrays
+		// Make every full GC compact the whole heap. Otherwise the JVM fills gaps with
+		// int arrays, which the class histogram counts.
 		JavaCommand command = JavaCommand.of(ProfiledNodeProcess.class, HOST, port)
 			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:MarkSweepAlwaysCompactCount=1");
 		try (ChildProcess node = command.start(this.lines::add);

@@ -15,7 +15,7 @@ import io.membership.test.report.MarkdownPageBuilder;
 import io.membership.test.report.ReportNumberFormat;
 
 /**
- * Compares the measured medians with this engine's performance goals. Goals without
+ * Compares the measured medians with this library's performance goals. Goals without
  * measurements are omitted. {@link MissedGoalExplanations} supplies the reasons for
  * missed goals.
  */
@@ -109,7 +109,10 @@ final class PerformanceGoals {
 				text(own.median(), SECONDS), best(peers, SECONDS), own.median() <= limit && isFastest));
 	}
 
-	/** Adds an upper limit for all cluster sizes, judged by the worst size. */
+	/**
+	 * Adds a goal that a metric stays below a limit at every cluster size. The worst
+	 * result is reported.
+	 */
 	private void largest(String key, String description, String engine, String metric, double limit, String unit) {
 		Map<Integer, Double> medians = medians(engine, metric);
 		if (medians.isEmpty()) {
@@ -162,9 +165,10 @@ final class PerformanceGoals {
 	}
 
 	/**
-	 * Adds the goal for CPU starvation. It is judged at the tightest limit at which this
-	 * engine has no false positives and another engine has some. An engine that does not
-	 * recover from one limit has no results for tighter limits.
+	 * Adds the goal that this library declares no live member dead under CPU starvation.
+	 * The goal is judged at the lowest CPU limit at which this library has no false
+	 * positives and another library has some. A library that does not recover from one
+	 * CPU limit has no results for lower limits.
 	 */
 	private void addStarvationGoal() {
 		int nodes = BenchmarkScenarios.STARVATION_CLUSTER_SIZE;

@@ -24,8 +24,8 @@ final class ProcFiles {
 	private static final int DISK_TIME = 4;
 
 	/**
-	 * The number of columns to sum. The guest columns that follow are already part of
-	 * user time.
+	 * The number of CPU time columns to sum in {@code /proc/stat}. The guest time columns
+	 * that follow are already included in user time.
 	 */
 	private static final int TIMES = 8;
 
@@ -42,7 +42,8 @@ final class ProcFiles {
 		double seconds = 0;
 		for (long pid : pids) {
 			String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-			// The command name in parentheses may contain spaces
+			// Split after the command name, which is in parentheses and may contain
+			// spaces
 			String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
 			seconds += (Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[SYSTEM_TIME])) / TICKS;
 		}

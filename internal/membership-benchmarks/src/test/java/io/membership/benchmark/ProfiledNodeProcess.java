@@ -23,7 +23,10 @@ import io.membership.process.ParentProcessIo;
  */
 final class ProfiledNodeProcess {
 
-	/** Limits concurrent probes, so that the responses do not arrive in one burst. */
+	/**
+	 * The maximum number of concurrent probes. The limit keeps the responses from
+	 * arriving in one burst.
+	 */
 	private static final int PROBES_AT_ONCE = 20;
 
 	/**

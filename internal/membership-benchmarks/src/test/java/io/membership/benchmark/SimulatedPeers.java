@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the members of a converged cluster for one real node. Each member has a real
- * socket in 127.64.0.0/10 and responds to PINGs. It keeps no member list and echoes the
- * node's digest instead.
+ * socket in 127.64.0.0/10 and responds to PINGs. The simulated members keep no member
+ * list. They send back the digest (member list checksum) that they receive, so the node
+ * concludes that all lists agree.
  */
 final class SimulatedPeers implements AutoCloseable {
 

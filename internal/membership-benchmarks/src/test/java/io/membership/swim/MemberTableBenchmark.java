@@ -68,7 +68,10 @@ public class MemberTableBenchmark {
 		return this.environment.lastSent();
 	}
 
-	/** Replaces a member twice, which updates the member list's digest each time. */
+	/**
+	 * Replaces a member twice. Each replacement updates the digest, which is a checksum
+	 * of the member list.
+	 */
 	@Benchmark
 	public long updateTheDigestTwice() {
 		this.store.put(this.other);
@@ -77,7 +80,8 @@ public class MemberTableBenchmark {
 	}
 
 	/**
-	 * Computes the range digests that anti-entropy compares when two member lists differ.
+	 * Computes a checksum for each range of members. Anti-entropy compares these
+	 * checksums to find where two member lists differ.
 	 */
 	@Benchmark
 	public List<Long> digestsOfRanges() {

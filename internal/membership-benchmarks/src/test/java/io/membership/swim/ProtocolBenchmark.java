@@ -79,7 +79,10 @@ public class ProtocolBenchmark {
 		return answer(this.tarantoolMode, this.fullPing);
 	}
 
-	/** Responds to a short PING, which members use when they compare digests. */
+	/**
+	 * Responds to a short PING, which carries a checksum of the sender's member list
+	 * instead of member states.
+	 */
 	@Benchmark
 	public byte[] answerAShortPing() {
 		return answer(this.extended, this.shortPing);
@@ -96,7 +99,10 @@ public class ProtocolBenchmark {
 		this.extended.inbox().receive(this.known);
 	}
 
-	/** Includes the time to create the rumors. */
+	/**
+	 * Merges a packet of rumors that are newer than the member list. The result includes
+	 * the time to create the rumors.
+	 */
 	@Benchmark
 	public void mergeNews() {
 		this.incarnation++;

@@ -24,9 +24,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the encryption of a full packet against the plain JDK ciphers. Replay
- * protection accepts an authenticated packet only once, so the decryption benchmark also
- * encrypts.
+ * Compares the time to encrypt a full packet with the time that the plain JDK ciphers
+ * take. The decryption benchmark also encrypts, because it needs a new packet each time:
+ * replay protection accepts a packet only once.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

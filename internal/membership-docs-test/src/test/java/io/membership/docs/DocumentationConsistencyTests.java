@@ -24,12 +24,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DocumentationConsistencyTests {
 
 	/**
-	 * Matches measured figures. Limits and settings are whole numbers, so a decimal with
-	 * a unit counts as measured.
+	 * Matches a measured figure, which is recognized as a decimal number with a unit.
+	 * Limits and settings do not match, because they are whole numbers.
 	 */
 	private static final Pattern FIGURE = Pattern.compile("(?<![\\w.])(\\d+\\.\\d+\\s(?:[mµn]?s|[kMG]B|%))(?!\\w)");
 
-	/** Decimal values that are protocol constants. */
+	/** Decimal values that look like measured figures but are protocol constants. */
 	private static final Set<String> CONSTANTS = Set.of("1.2 s");
 
 	/**
@@ -39,16 +39,22 @@ class DocumentationConsistencyTests {
 	private static final Pattern DETECTION_TIME = Pattern.compile(
 			"((?:kill|crash|death)[^.|]*(?:known?|notice[ds]?|dead)\\b[^.|]*(?:after|within|in)\\s[\\d.]+\\sm?s\\b)");
 
-	/** Ways to state a default that cannot be compared with the metadata. */
+	/**
+	 * Matches the forbidden ways to state a default value. A test could not compare such
+	 * a statement with the configuration metadata.
+	 */
 	private static final Pattern DEFAULT = Pattern
 		.compile("(`membership\\.[a-z.-]+`\\s\\(`?(?:\\d|true|false)|[Tt]he default is `?\\d"
 				+ "|(?:protocol period|entropy period|timeout)\\s\\(\\d+\\sm?s\\))");
 
-	/** A default in a sentence, or in the second column of a table. */
+	/**
+	 * Matches a property and its default value, in a sentence or in the first two columns
+	 * of a table.
+	 */
 	private static final Pattern STATED_DEFAULT = Pattern
 		.compile("`(membership\\.[a-z.-]+)`(?:\\s\\(default\\s| \\| )`([^`]+)`");
 
-	/** A table that is generated from the configuration metadata. */
+	/** Matches a table that is generated from the configuration metadata. */
 	private static final Pattern PROPERTY_TABLE = Pattern
 		.compile("(?s)<!-- begin: properties(.*?)<!-- end: properties");
 
@@ -57,8 +63,8 @@ class DocumentationConsistencyTests {
 	private static final Pattern NUMBER = Pattern.compile("(\\d[\\d,]*(?:\\.\\d+)?)");
 
 	/**
-	 * Matches a quoted figure, including the start of a range, which has no unit of its
-	 * own.
+	 * Matches a measured figure in the text. In a range such as "1.5 to 2.5 s", it also
+	 * matches the first number, which has no unit.
 	 */
 	private static final Pattern QUOTED = Pattern
 		.compile("(?<![\\w.])(\\d+\\.\\d+)(?=(?:\\s(?:to|and)\\s[\\d.]+)?\\s(?:[mµn]?s|[kMG]B|%)(?!\\w))");
@@ -77,7 +83,9 @@ class DocumentationConsistencyTests {
 			.containsOnlyKeys("0.87 s");
 	}
 
-	/** Skips the benchmark page, which is generated from its tables. */
+	/**
+	 * The benchmark page is not checked, because it is generated from the result tables.
+	 */
 	@Test
 	void quotedFiguresMatchTheLinkedTable() {
 		this.pages.remove("docs/benchmarks.md");
@@ -97,7 +105,8 @@ class DocumentationConsistencyTests {
 			.flatMap((text) -> Stream.of(text.replaceAll("(?s)```.*?```|\\|[^\n]*", "").split("\\.\\s|\n\n|\n\\* ", -1))
 				.map((sentence) -> sentence.strip().replaceAll("\\s+", " "))
 				.filter((sentence) -> sentence.length() > 50)
-				// Pages may share entries in their contents lists
+				// Ignore table-of-contents entries, which may be the same on several
+				// pages
 				.filter((sentence) -> !sentence.matches("(\\* )?\\[[^]]+]\\(#[^)]+\\)"))
 				.distinct());
 

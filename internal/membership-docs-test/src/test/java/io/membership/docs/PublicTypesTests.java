@@ -27,15 +27,15 @@ class PublicTypesTests {
 	private static final Pattern PUBLIC = Pattern.compile("(?m)^public ");
 
 	/**
-	 * Matches {@code internal} and the engine's subpackages, whose supported types the
-	 * core POM lists.
+	 * Matches the packages that are not supported API: {@code internal} and the
+	 * subpackages of the core module. The core module's POM lists the few exceptions.
 	 */
 	private static final Pattern NOT_PROMISED = Pattern
 		.compile("io/membership/(?:(?!spring/|test/)\\w+|spring/boot/autoconfigure/internal)/.*");
 
 	/**
-	 * Matches Spring Boot types that users know through their properties or exclude by
-	 * name.
+	 * Matches auto-configurations, property classes and endpoints. The manual need not
+	 * name these types, because users only set their properties or exclude them.
 	 */
 	private static final Pattern OF_SPRING_BOOT = Pattern.compile(
 			"(?m)^@(?:AutoConfiguration|ManagementContextConfiguration|ConfigurationProperties|\\w*Endpoint\\w*)\\b");

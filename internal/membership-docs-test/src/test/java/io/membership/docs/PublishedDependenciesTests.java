@@ -75,7 +75,11 @@ class PublishedDependenciesTests {
 			.toList();
 	}
 
-	/** The simulator needs no metadata: it adds only the first stable JSpecify. */
+	/**
+	 * Returns the modules that need Gradle metadata. {@code membership-test} needs none:
+	 * the only library that it adds is the first stable JSpecify release, which cannot
+	 * upgrade anything.
+	 */
 	static List<String> librariesWithGradleMetadata() {
 		return libraries().stream().filter((module) -> !module.equals("membership-test")).toList();
 	}

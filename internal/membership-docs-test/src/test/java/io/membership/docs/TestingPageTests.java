@@ -7,8 +7,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Ensures that the examples in docs/testing.md pass when they are pasted. An excerpt of a
- * passing test may omit its setup, so each example must be a whole file.
+ * Ensures that the examples in docs/testing.md pass when a reader pastes them into a
+ * project. Each example must be a whole test file, because an excerpt could omit setup
+ * that the test needs.
  */
 class TestingPageTests {
 

@@ -45,8 +45,9 @@ class TutorialTests {
 	private static final Path PROJECT = DocumentationFiles.ROOT.resolve("docs/example");
 
 	/**
-	 * Selects free ports and a faster schedule, and disables the libraries that are on
-	 * the class path of this module but not on that of the tutorial.
+	 * Properties for the tutorial application. They select free ports and a faster
+	 * schedule. They also disable libraries that are on this test's class path but that
+	 * the tutorial does not use.
 	 */
 	private static final List<String> OVERRIDES = List.of("--server.port=0", "--membership.port=0",
 			"--report.cron=* * * * * *", "--spring.main.banner-mode=off", "--spring.cloud.bus.enabled=false",
@@ -55,7 +56,7 @@ class TutorialTests {
 					"org.springframework.boot.security.autoconfigure.web.servlet.ServletWebSecurityAutoConfiguration",
 					"org.springframework.boot.security.autoconfigure.actuate.web.servlet.ManagementWebSecurityAutoConfiguration"));
 
-	/** Closed in reverse order after each test. */
+	/** The resources to close after each test, in reverse order. */
 	private final List<AutoCloseable> resources = new ArrayList<>();
 
 	@AfterEach

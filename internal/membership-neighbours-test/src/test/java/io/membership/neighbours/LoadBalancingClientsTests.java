@@ -167,8 +167,8 @@ class LoadBalancingClientsTests {
 	}
 
 	/**
-	 * Returns the instance that handled the call. Retries, because some calls go to the
-	 * refusing instance.
+	 * Returns the instance that handled the call. A failed call is retried, because some
+	 * calls go to the instance that refuses connections.
 	 */
 	private MemberUri handlingInstance(Runnable call) {
 		this.called = null;

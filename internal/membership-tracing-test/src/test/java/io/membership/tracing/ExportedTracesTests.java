@@ -157,8 +157,8 @@ class ExportedTracesTests {
 			awaitDelivery(this.sender, latest);
 			awaitDelivery(latest, this.sender);
 			String forth = sendAllEventTypes(this.sender, latest, "forth");
-			// The receiver of this build exports one of these spans, and the release the
-			// other
+			// Expect two spans: one from the receiver that runs the current code, and one
+			// from the receiver that runs an older release
 			await().untilAsserted(
 					() -> assertThat(this.exported).filteredOn((forth + " note process")::equals).hasSize(2));
 			String back = sendAllEventTypes(latest, this.sender, "back");
@@ -290,7 +290,11 @@ class ExportedTracesTests {
 			return new ContextPropagatingTaskDecorator();
 		}
 
-		/** Creates the event here, because each version loads its own event class. */
+		/**
+		 * Creates the cluster event inside the application. The test cannot create it,
+		 * because the applications on the current code and on the older release each load
+		 * their own copy of the event class.
+		 */
 		@EventListener
 		Note toClusterEvent(String text) {
 			return new Note(text);
@@ -329,8 +333,8 @@ class ExportedTracesTests {
 	}
 
 	/**
-	 * Loads the released jars instead of the current build, and its own copy of
-	 * {@link Shop}.
+	 * A class loader that loads an older release of this library instead of the current
+	 * code. It also loads its own copy of {@link Shop}.
 	 */
 	private static final class ReleasedJarsClassLoader extends URLClassLoader {
 

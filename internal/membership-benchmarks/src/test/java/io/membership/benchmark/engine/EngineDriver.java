@@ -3,15 +3,15 @@ package io.membership.benchmark.engine;
 import java.util.List;
 
 /**
- * Starts nodes of one engine in this process, with the engine's recommended setup and LAN
- * defaults.
+ * Starts nodes of one benchmarked membership library in this process, with that library's
+ * recommended setup and LAN defaults.
  */
 interface EngineDriver {
 
 	/** The address of this process's nodes. See {@link EngineHost}. */
 	String HOST = System.getenv("NODE_HOST");
 
-	/** The address of the seed. */
+	/** The address of the seed node. */
 	String SEED_HOST = System.getenv("SEED_HOST");
 
 	/**
@@ -27,7 +27,7 @@ interface EngineDriver {
 		return 1;
 	}
 
-	/** Returns the addresses of seeds. */
+	/** Returns the addresses of the given seed nodes. */
 	static List<String> addresses(List<Integer> ports) {
 		return ports.stream().map((port) -> SEED_HOST + ":" + port).toList();
 	}

@@ -1,7 +1,7 @@
 package io.membership.benchmark.engine;
 
 /**
- * A running node of a benchmarked engine.
+ * A running node of a benchmarked membership library.
  */
 interface EngineNode {
 

@@ -6,11 +6,11 @@ import java.util.List;
 import io.membership.process.ChildProcess;
 
 /**
- * Controls a process that runs nodes of one engine.
+ * Controls a process that runs nodes of one benchmarked membership library.
  */
 public interface EngineProcess extends AutoCloseable {
 
-	/** Starts a node on each port, with the given seeds. */
+	/** Starts a node on each port, with the given seed nodes. */
 	void start(List<Integer> ports, List<Integer> seeds) throws IOException;
 
 	/** Changes a node's metadata. */

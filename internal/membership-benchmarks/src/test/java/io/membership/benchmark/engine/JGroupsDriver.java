@@ -17,10 +17,12 @@ import org.jgroups.protocols.TP;
 import org.jgroups.util.UUID;
 
 /**
- * Starts JGroups nodes with the bundled TCP stack. When two nodes join at once,
- * installing the view for the first makes the coordinator close its connections to
- * non-members. The second node can lose its only discovery request that way. It then
- * forms its own cluster, which MERGE3 merges later.
+ * Starts JGroups nodes with the bundled TCP stack.
+ * <p>
+ * Simultaneous joins can be slow. When the JGroups coordinator admits the first of two
+ * joining nodes, it closes its connections to all non-members. The second node can
+ * thereby lose its only discovery request. It then forms its own cluster, which the
+ * MERGE3 protocol merges later.
  */
 final class JGroupsDriver implements EngineDriver {
 
@@ -46,8 +48,8 @@ final class JGroupsDriver implements EngineDriver {
 			.<TCPPING>findProtocol(TCPPING.class)
 			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(SEED_HOST, seed)).toList());
 		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(DETECTOR_PORT_OFFSET);
-		// Encode the port in the address, because member names arrive later than
-		// addresses
+		// Encode the port in the JGroups address, so that a member can be identified at
+		// once. Its logical name arrives later than its address.
 		channel.addAddressGenerator(() -> new UUID(ThreadLocalRandom.current().nextLong(), port));
 		channel.setReceiver(new ViewListener(eventWriter));
 		channel.connect("benchmark");

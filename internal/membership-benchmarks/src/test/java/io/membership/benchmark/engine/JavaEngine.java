@@ -13,7 +13,7 @@ import org.jgroups.JChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The benchmarked engines that run in a JVM.
+ * The benchmarked membership libraries that run in a JVM.
  */
 enum JavaEngine implements BenchmarkedEngine {
 

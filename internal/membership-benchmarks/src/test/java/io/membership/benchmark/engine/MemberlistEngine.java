@@ -57,9 +57,9 @@ final class MemberlistEngine implements BenchmarkedEngine {
 	}
 
 	/**
-	 * Extends the timeouts, because a node that gossip misses must wait for push-pull.
-	 * That runs every 30 seconds, and less often above 32 members ({@code
-	 * pushPullScale}).
+	 * Extends the timeouts, because a node that misses a gossip message must wait for the
+	 * next push-pull sync. Memberlist runs that sync every 30 seconds, and less often
+	 * above 32 members ({@code pushPullScale}).
 	 */
 	@Override
 	public int timeoutFactor() {

@@ -29,7 +29,10 @@ public final class NodeEventCollector {
 
 	private final LongSupplier clock;
 
-	/** Events by type and subject. UP events only update the member lists. */
+	/**
+	 * The recorded events, by type and by the member that they are about. UP events are
+	 * not recorded; they only update the member lists.
+	 */
 	private final Map<NodeEventType, Map<Integer, List<Event>>> history = new EnumMap<>(NodeEventType.class);
 
 	private final Map<Integer, BitSet> memberLists = new HashMap<>();
@@ -139,8 +142,8 @@ public final class NodeEventCollector {
 	}
 
 	/**
-	 * Summarizes when each observer first reported an event about the subject, at or
-	 * after the given time.
+	 * Summarizes when each reporting node (observer) first reported an event about one
+	 * member (the subject), at or after the given time.
 	 * @param type any event type except UP
 	 * @param value the payload to match, or {@code null} for any
 	 */
@@ -171,7 +174,8 @@ public final class NodeEventCollector {
 	}
 
 	/**
-	 * Counts the observers' DOWN events about the subjects, at or after the given time.
+	 * Counts the DOWN events that the observer nodes reported about the subject nodes, at
+	 * or after the given time.
 	 */
 	public synchronized long countDownEvents(Collection<Integer> observers, Collection<Integer> subjects, long since) {
 		BitSet counted = all(observers);

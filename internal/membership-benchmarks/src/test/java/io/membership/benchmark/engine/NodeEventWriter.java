@@ -1,10 +1,11 @@
 package io.membership.benchmark.engine;
 
 /**
- * Writes one node's events, timestamped by the monotonic clock that all processes on a
- * machine share. Each line has space-separated fields: {@value #MARK}, the time in
- * nanoseconds, the observer, the {@link NodeEventType} and the subject. A time of 0 means
- * that the reader supplies the timestamp.
+ * Writes one node's membership events as text lines. Each line has these space-separated
+ * fields: {@value #MARK}, the time in nanoseconds, the reporting node, the
+ * {@link NodeEventType} and the member that the event is about. The time comes from the
+ * monotonic clock that all processes on a machine share. A time of 0 means that the
+ * reader supplies the timestamp.
  */
 final class NodeEventWriter {
 

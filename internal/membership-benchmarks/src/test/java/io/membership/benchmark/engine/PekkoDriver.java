@@ -14,9 +14,9 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 
 /**
- * Starts Apache Pekko cluster nodes over Artery. A member counts as down as soon as it is
- * unreachable, long before the split brain resolver removes it. The resolver is needed
- * because unreachable members block joins.
+ * Starts Apache Pekko cluster nodes over Artery. The benchmark counts a member as down as
+ * soon as Pekko reports it as unreachable. Pekko's split brain resolver removes the
+ * member much later, but must still be enabled, because unreachable members block joins.
  */
 final class PekkoDriver implements EngineDriver {
 

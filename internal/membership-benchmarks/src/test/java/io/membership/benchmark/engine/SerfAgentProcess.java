@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Controls one Serf agent and parses its log for events, which are timestamped when read.
- * The log reports tag changes without values, so the most recently set value is assumed.
+ * The log reports that a member's tag changed, but not the new value. This class assumes
+ * the value that the benchmark set most recently.
  */
 final class SerfAgentProcess implements EngineProcess {
 

@@ -21,8 +21,8 @@ final class TarantoolEngine implements BenchmarkedEngine {
 
 	/**
 	 * Creates the engine.
-	 * @param directory the directory with the module and {@code checks}, or empty if not
-	 * configured
+	 * @param directory the directory that contains the Lua module {@code membership} and
+	 * its dependency {@code checks}, or an empty string if none is configured
 	 */
 	TarantoolEngine(String directory) {
 		this.directory = directory;

@@ -14,6 +14,7 @@ import org.springframework.http.HttpHeaders;
 
 /**
  * Extracts the affinity key of a request from an attribute, a header or a cookie. The
+ * load balancer sends all requests with the same affinity key to the same instance. The
  * result does not depend on which HTTP client sends the request. Thread-safe.
  */
 final class AffinityKeyExtractor {
@@ -78,9 +79,10 @@ final class AffinityKeyExtractor {
 	}
 
 	/**
-	 * Parses the {@code Cookie} header before using Spring Cloud's cookie map. Spring
-	 * Cloud treats several cookies on one line as a single cookie for blocking clients,
-	 * and it reads no cookies for OpenFeign.
+	 * Returns the cookie's value. The raw {@code Cookie} header is parsed first, because
+	 * Spring Cloud's cookie map is unreliable. For blocking clients, the map treats
+	 * several cookies on one header line as a single cookie. For OpenFeign, the map is
+	 * empty.
 	 */
 	private @Nullable String cookie(RequestData requestData) {
 		if (this.cookie == null || this.cookiePattern == null) {

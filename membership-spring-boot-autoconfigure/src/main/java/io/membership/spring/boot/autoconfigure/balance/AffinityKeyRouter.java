@@ -10,10 +10,13 @@ import io.membership.ownership.RendezvousHashing;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstance;
 
 /**
- * Maps an affinity key to an instance by rendezvous hashing. It uses the same hash as an
- * {@link Ownership} that is named after the service. The hash does not depend on the
- * caller, so all callers choose the same instance. While an instance is ejected, each of
- * its keys goes to the instance with the next highest score. Immutable.
+ * Maps an affinity key, such as a user ID, to a service instance by rendezvous hashing:
+ * the instance with the highest hash score for the key is chosen. All calling
+ * applications compute the same scores, so they choose the same instance. An
+ * {@link Ownership} that is named after the service uses the same hash.
+ * <p>
+ * If an instance is temporarily removed from load balancing, each of its keys goes to the
+ * instance with the next highest score. Immutable.
  */
 final class AffinityKeyRouter {
 
@@ -39,7 +42,8 @@ final class AffinityKeyRouter {
 	}
 
 	/**
-	 * Scales large weights down, because each unit of weight costs one hash computation.
+	 * Returns the weights from the instances' metadata. Large weights are scaled down,
+	 * because each unit of weight costs one hash computation.
 	 */
 	private static int[] metadataWeights(List<WeightedInstance> candidates) {
 		int[] unscaled = candidates.stream()
@@ -56,8 +60,8 @@ final class AffinityKeyRouter {
 		int owner = 0;
 		long highestScore = 0;
 		for (int i = 0; i < this.instanceHashes.length; i++) {
-			// A constant weight lets the JIT compiler remove the inner loop, which costs
-			// more than the hash
+			// Weight 1 is passed as a literal, so that the JIT compiler can remove the
+			// loop over the weight in score(). That loop costs more than the hash itself.
 			long score = (this.weights[i] == 1) ? RendezvousHashing.score(this.instanceHashes[i], 1, hash)
 					: RendezvousHashing.score(this.instanceHashes[i], this.weights[i], hash);
 			if (Long.compareUnsigned(score, highestScore) > 0) {

@@ -26,12 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks, per zone, how many instances of this application call each service. Each
- * instance lists the services that it recently called in its payload.
+ * Tracks, per zone, how many instances of this application call each service. These
+ * instances are the service's callers. Each instance lists the services that it recently
+ * called in its member payload.
  * <p>
- * Other applications are not counted because they call at different rates. If each
- * application loads all instances evenly, the total load is even too. The same holds for
- * callers that publish no list and use round robin. Thread-safe.
+ * Instances of other applications are not counted, because they call at different rates.
+ * They can be ignored: if each application spreads its own calls evenly, the total load
+ * is even too. An instance that publishes no list can also be ignored, because it uses
+ * round robin. Thread-safe.
  */
 final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 
@@ -90,17 +92,19 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	}
 
 	/**
-	 * Returns a 16-bit hash of a service ID. The hash is short because a gateway lists
-	 * many services. A collision only causes an idle caller to be counted.
+	 * Returns a 16-bit hash of a service ID. The hash is short because an API gateway
+	 * must fit many services into its payload. A collision does little harm: an instance
+	 * is counted as a caller of a service that it does not call.
 	 */
 	static long serviceHash(String service) {
 		return Hash64.of(service.toLowerCase(Locale.ROOT)) >>> 48;
 	}
 
 	/**
-	 * Counts the callers of a service by zone, including this instance. Returns an empty
-	 * map if this instance could not publish that it calls the service. It must then
-	 * spread its calls over all zones, because the other callers do not count it.
+	 * Counts, by zone, the instances of this application that call a service, including
+	 * this instance. Returns an empty map if the service did not fit in this instance's
+	 * payload. The other instances then do not know about this instance's calls, so this
+	 * instance must spread those calls over all zones.
 	 */
 	Map<String, Integer> countByZone(String service) {
 		Long serviceHash = serviceHash(service);
@@ -140,7 +144,7 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 		catch (InvalidPayloadException ex) {
 			if (this.unpublished.isEmpty()) {
 				logger.warn(
-						"Zone balancing is off for additional services, because their IDs do not fit in the payload."
+						"Zone balancing is off for newly called services, because their IDs do not fit in the payload."
 								+ " Shorten the payload, or raise 'membership.max-packet-size' on all members: {}",
 						ex.getMessage());
 			}
@@ -159,7 +163,8 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	public void onEvent(MembershipEvent event) {
 		updateCaller(event.member().uri());
 		if (event.member().uri().equals(this.membership.myself().uri())) {
-			// When this node leaves, no events are published for the other members
+			// When this node leaves, it forgets the other members without an event for
+			// each one, so check them all
 			this.otherCallers.keySet().forEach(this::updateCaller);
 		}
 	}

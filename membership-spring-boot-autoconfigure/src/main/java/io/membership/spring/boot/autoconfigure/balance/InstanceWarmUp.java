@@ -43,7 +43,10 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.balance.WarmUp");
 
-	/** The minimum factor. An instance needs some calls to warm up. */
+	/**
+	 * The smallest fraction of its full load that a new instance receives. It is above
+	 * zero because an instance needs some calls to warm up.
+	 */
 	private static final double MIN_FACTOR = 0.1;
 
 	private static final int MAX_CONCURRENT_PROBES = 16;
@@ -73,14 +76,18 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 		return this.durationMillis > 0;
 	}
 
-	/** Returns the time in which a new instance gains one percent of its load. */
+	/**
+	 * Returns how long a warming instance takes to gain one more percent of its full
+	 * load.
+	 */
 	long stepNanos() {
 		return isEnabled() ? TimeUnit.MILLISECONDS.toNanos(this.durationMillis) / 100 : Long.MAX_VALUE;
 	}
 
 	/**
-	 * Returns the current warm-up factor of each instance. If all instances are warming
-	 * up, none can relieve the others, so all factors are 1.
+	 * Returns the fraction of its full load that each instance should receive now. If all
+	 * instances are warming up, no warm instance can take the remaining load, so all
+	 * factors are 1.
 	 */
 	double[] factors(List<WeightedInstance> candidates) {
 		double[] factors = candidates.stream().map(WeightedInstance::member).mapToDouble(this::factor).toArray();
@@ -96,8 +103,8 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 			return 1;
 		}
 		double age = ((double) memberTimeMillis(member) - warmUpStart.toEpochMilli()) / this.durationMillis;
-		// A time far in the future means that the member's clock was set back, which must
-		// not starve the instance
+		// A start time far in the future means that the member's clock was set back.
+		// Treat the instance as warm, or it would receive few calls for a long time.
 		return (Math.abs(age) >= 1) ? 1 : Math.max(MIN_FACTOR, age);
 	}
 
@@ -111,9 +118,10 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	/**
-	 * Returns the current time on a member's clock. If the clock offset is unknown, this
-	 * method probes the member to measure it, because in a large cluster the regular
-	 * probe would come after the warm-up.
+	 * Returns the current time on a member's clock. If the offset between the clocks is
+	 * unknown, this method probes the member to measure the offset. Waiting for the
+	 * regular SWIM probe is not enough: in a large cluster, the warm-up could be over by
+	 * then.
 	 */
 	private long memberTimeMillis(Member member) {
 		Duration clockOffset = member.clockDelta();
@@ -130,9 +138,9 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	/**
-	 * Publishes the ready time, just before the instance starts to accept traffic. An
-	 * event is ignored until a port is known, because the web server may be in a context
-	 * that starts later.
+	 * Publishes the ready time, just before the instance starts to accept traffic. The
+	 * event is ignored if the HTTP port is not known yet. In that case the web server may
+	 * belong to a child context, which starts later and publishes its own ready event.
 	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {

@@ -21,17 +21,19 @@ import org.springframework.cloud.client.ServiceInstance;
  * Chooses an instance of one service for each call, based on affinity keys, weights,
  * warm-up and zones.
  * <p>
- * The load balancer caches its instance lists, but instance ages and callers keep
- * changing. This class therefore recomputes the distribution for a list when the previous
- * result is older than a short refresh interval. Thread-safe and non-blocking.
+ * For each instance list, this class computes a distribution: the share of calls that
+ * each instance receives. The shares change even if the list does not, because instances
+ * warm up and calling applications come and go. A distribution is therefore recomputed
+ * after a short refresh interval. Thread-safe and non-blocking.
  */
 final class LoadBalancingPolicy {
 
 	private static final long MAX_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/**
-	 * How many distributions are cached. Hints, API versions and retries produce
-	 * different instance lists for the same service.
+	 * The maximum number of cached distributions. One service can have several instance
+	 * lists, because Spring Cloud filters the list per request by hint, API version or
+	 * previous attempt.
 	 */
 	private static final int MAX_CACHED_DISTRIBUTIONS = 8;
 
@@ -48,8 +50,8 @@ final class LoadBalancingPolicy {
 	private final long refreshIntervalNanos;
 
 	/**
-	 * Starts at a random value so that callers that start together begin with different
-	 * instances.
+	 * Counts calls, and thereby selects the next instance. It starts at a random value,
+	 * so that applications that start together do not all call the same instance first.
 	 */
 	private final AtomicLong callCounter = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
@@ -148,8 +150,9 @@ final class LoadBalancingPolicy {
 		}
 
 		/**
-		 * Compares the elements by identity, because some suppliers copy their list for
-		 * each call and others modify it in place.
+		 * Returns whether this distribution was computed for the given instances.
+		 * Comparing the list references would not work: some instance list suppliers copy
+		 * their list for each call, and others modify it in place.
 		 */
 		boolean matches(List<ServiceInstance> instances) {
 			if (instances.size() != this.sourceList.length) {

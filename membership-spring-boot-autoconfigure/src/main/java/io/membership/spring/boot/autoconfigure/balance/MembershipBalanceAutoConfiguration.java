@@ -39,8 +39,8 @@ import org.springframework.util.StringUtils;
 public final class MembershipBalanceAutoConfiguration {
 
 	/**
-	 * Also needed in applications that make no calls, because it publishes their ready
-	 * time.
+	 * Creates the warm-up bean even without a load balancer. An application that only
+	 * receives calls still needs the bean to publish the time at which it became ready.
 	 */
 	@Bean("membership.warmUp")
 	@ConditionalOnMissingBean

@@ -24,8 +24,9 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Adapts {@link LoadBalancingPolicy} to Spring Cloud's load balancer interface. The
- * policy chooses from the list that the instance suppliers return, so ejection, hints and
- * retries are applied first.
+ * policy chooses from the list that Spring Cloud's {@link ServiceInstanceListSupplier}
+ * returns. Instances that the supplier filters out, such as unreachable ones, are
+ * therefore never chosen.
  */
 final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 

@@ -16,9 +16,9 @@ import org.springframework.web.client.RestTemplate;
 
 /**
  * Passes the request attributes of a load-balanced {@code RestClient} or {@code
- * RestTemplate} call to the load balancer. Spring Cloud drops these attributes, but it
- * chooses the instance on the calling thread, so an interceptor can provide them in a
- * thread-local.
+ * RestTemplate} call to the load balancer, which Spring Cloud does not do. An interceptor
+ * stores the attributes in a thread-local. This works because the load balancer chooses
+ * the instance on the calling thread.
  */
 final class RequestAttributesPropagator implements BeanPostProcessor {
 

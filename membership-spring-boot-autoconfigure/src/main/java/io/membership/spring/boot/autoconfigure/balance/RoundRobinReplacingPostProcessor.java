@@ -12,9 +12,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Replaces Spring Cloud's default round-robin load balancer with a
- * {@link MembershipLoadBalancer} in each service's load balancer context. A conditional
- * bean would not work: default configurations have no defined order, so the bean could be
- * registered before the application's own load balancer.
+ * {@link MembershipLoadBalancer} in each service's load balancer context. A
+ * {@code @ConditionalOnMissingBean} bean would not work. Spring Cloud applies default
+ * configurations in no defined order, so the condition could be evaluated before the
+ * application has registered its own load balancer.
  */
 final class RoundRobinReplacingPostProcessor implements BeanPostProcessor {
 

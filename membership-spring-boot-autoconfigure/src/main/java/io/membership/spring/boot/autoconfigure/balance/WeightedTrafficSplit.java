@@ -7,14 +7,15 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Divides the calls that have no affinity key among instances, in proportion to each
- * instance's share. Immutable.
+ * Divides calls among service instances in proportion to each instance's share. It is
+ * used for calls that need not go to a particular instance. Immutable.
  */
 final class WeightedTrafficSplit {
 
 	/**
-	 * 2^64 divided by the golden ratio. Unlike random numbers, its multiples are spread
-	 * evenly even over a few calls and while the shares change.
+	 * 2^64 divided by the golden ratio. Multiplying consecutive call numbers by this
+	 * constant spreads them evenly over the range of a long. Random numbers would be
+	 * uneven over a small number of calls.
 	 */
 	private static final long GOLDEN_RATIO_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -24,11 +25,11 @@ final class WeightedTrafficSplit {
 	private final double[] cumulativeShares;
 
 	/**
-	 * Computes the shares.
+	 * Computes each instance's share of the calls.
 	 * @param candidates the instances, at least one
 	 * @param warmUpFactors each instance's warm-up factor, which scales its weight
-	 * @param zoneRouting converts each zone's share of the total load into its share of
-	 * this caller's calls
+	 * @param zoneRouting takes the share of the total load that each zone should receive,
+	 * and returns the share of this application instance's calls to send to each zone
 	 */
 	WeightedTrafficSplit(List<WeightedInstance> candidates, double[] warmUpFactors,
 			UnaryOperator<Map<String, Double>> zoneRouting) {

@@ -6,10 +6,11 @@ import java.util.Map;
 /**
  * Computes how the calls from one zone are distributed over all zones.
  * <p>
- * A zone keeps as many of its calls as its instances' share of the total load allows. The
- * remaining calls go to zones with spare capacity, in proportion to that capacity. Every
- * zone thus receives its target share with the fewest possible cross-zone calls. The
- * calculation has no threshold and no feedback, so it cannot flap.
+ * Each zone has a target share of all calls. A zone serves its own calls until it reaches
+ * that share. Its remaining calls go to the zones that are below their target, in
+ * proportion to their spare capacity. This balances the load with the fewest possible
+ * cross-zone calls. The calculation uses no threshold and no measured load, so the result
+ * cannot oscillate.
  */
 final class ZoneTrafficCalculator {
 

@@ -46,7 +46,10 @@ final class ClusterBusTransport {
 		}
 	}
 
-	/** Checked on every use, because keys and ciphers can change at runtime. */
+	/**
+	 * Returns whether the cluster may carry bus events. The result is not cached, because
+	 * keys and ciphers can change at runtime.
+	 */
 	boolean isProtected() {
 		return this.properties.isAllowUnprotected() || (this.membership.isEncrypted()
 				&& AUTHENTICATED_CIPHERS.equals(this.membership.encryption().accepted()));

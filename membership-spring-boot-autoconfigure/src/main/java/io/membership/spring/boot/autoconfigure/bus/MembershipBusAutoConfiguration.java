@@ -29,8 +29,9 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that runs Spring Cloud Bus over the
- * cluster instead of Spring Cloud Stream. The bridge is created even if there is no node,
- * because Spring Cloud Bus cannot start without a bridge.
+ * cluster instead of Spring Cloud Stream. The {@link BusBridge} bean is created even if
+ * the application has no membership node, because Spring Cloud Bus cannot start without
+ * that bean.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		afterName = "org.springframework.cloud.bus.BusStreamAutoConfiguration",

@@ -19,10 +19,10 @@ import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 
 /**
  * A {@link BusBridge} that sends Spring Cloud Bus events to all cluster members. If the
- * application has no node, events stay local.
+ * application has no membership node, events stay local.
  * <p>
- * Acknowledgments are sent only when bus tracing is enabled, because every instance that
- * receives an event would broadcast one.
+ * Acknowledgments are sent only when bus tracing is enabled. They are expensive, because
+ * each event causes one broadcast from every instance that receives it.
  */
 final class MembershipBusBridge implements BusBridge {
 

@@ -24,14 +24,13 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 
 /**
- * Coordinates a rolling refresh: asks the other members to refresh one at a time and
- * stops at the first failure. The calling thread blocks until the refresh ends, so it
- * learns the outcome.
+ * Coordinates a rolling configuration refresh: asks the other members to refresh one at a
+ * time and stops at the first failure. The calling thread blocks until the refresh ends.
  * <p>
  * Members advertise support for rolling refresh in their payload. Requests and results
- * are published events, which are broadcast and can be lost. A request therefore names
- * its target member, a result names its refresh, and the coordinator repeats the request
- * until it gets a result. Thread-safe.
+ * are broadcast to all members, so each request contains its target member, and each
+ * result contains the refresh ID. A broadcast can be lost, so the coordinator repeats the
+ * request until it gets a result. Thread-safe.
  */
 final class RollingRefreshCoordinator extends PublishedEventReceiver {
 
@@ -114,8 +113,9 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 	}
 
 	/**
-	 * Returns the next member to refresh. The order is fixed, so a repeated refresh stops
-	 * at the same failing member and does not break another one.
+	 * Returns the next member to refresh. Members are always refreshed in the same order.
+	 * If a bad configuration breaks one member, a second attempt therefore stops at that
+	 * member and does not break another one.
 	 */
 	private @Nullable MemberUri nextMember(Set<MemberUri> refreshed) {
 		MemberUri self = this.transport.node().myself().uri();
@@ -160,8 +160,9 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 	}
 
 	/**
-	 * Publishes a request or a result. If the rate limit rejects it, the next repeated
-	 * request makes up for the loss.
+	 * Publishes a request or a result. A rejection by the event rate limit is ignored:
+	 * the coordinator repeats its request, and the target member then sends its result
+	 * again.
 	 */
 	static void tryPublish(ClusterBusTransport transport, String name, String subject, String text) {
 		try {

@@ -19,8 +19,9 @@ import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * Performs this instance's step of a rolling refresh and reports the result. Each refresh
- * runs once, even if the coordinator repeats its request. Used only on the bus thread.
+ * Refreshes this instance's configuration when the member that coordinates a rolling
+ * refresh requests it, and reports the result. Each refresh runs once, even if the
+ * request is repeated. Used only on the thread that receives Spring Cloud Bus events.
  */
 final class RollingRefreshParticipant {
 
@@ -100,7 +101,10 @@ final class RollingRefreshParticipant {
 		return (thrown != null) ? thrown.getClass().getName() + ", see its log" : "";
 	}
 
-	/** Nested so that it is loaded only if the actuator is on the class path. */
+	/**
+	 * Reads the local health status. This is a separate class so that the JVM loads it
+	 * only if the actuator is on the class path.
+	 */
 	private static final class LocalHealthCheck {
 
 		static boolean isDown(BeanFactory beans) {

@@ -39,7 +39,10 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 
 	private static final String GET_CACHE = "getCache";
 
-	/** This method exists since Spring Framework 7.0.2. */
+	/**
+	 * The name of the {@code CacheManager} method that clears all caches. The method was
+	 * added in Spring Framework 7.0.2.
+	 */
 	private static final String RESET_CACHES = "resetCaches";
 
 	private final List<String> names;
@@ -113,7 +116,9 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Called both during AOT processing and at startup, so both use the same proxy class.
+	 * Chooses between a subclass proxy and an interface proxy. Spring calls this method
+	 * both during AOT processing and at startup, so the proxy class that AOT generates is
+	 * the class that startup needs.
 	 */
 	@Override
 	protected void customizeProxyFactory(ProxyFactory factory) {
@@ -166,8 +171,9 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Matches {@code getCache}, and {@code resetCaches}, which clears the caches without
-	 * calling {@code getCache} on the proxy.
+	 * Matches {@code getCache} and {@code resetCaches}. The latter must be intercepted
+	 * too, because it clears the caches directly, without calling {@code getCache} on the
+	 * proxy.
 	 */
 	private static final class CacheAccessPointcut extends StaticMethodMatcherPointcut {
 

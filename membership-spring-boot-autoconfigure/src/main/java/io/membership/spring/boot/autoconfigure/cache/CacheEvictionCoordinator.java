@@ -36,8 +36,9 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Marks the end of startup. This event follows all runners and all {@code
-	 * ApplicationReadyEvent} listeners, which may fill caches.
+	 * Marks the end of startup when the application starts to accept traffic. By then,
+	 * all application runners and {@code ApplicationReadyEvent} listeners have finished.
+	 * They may preload caches, which must not count as changing data.
 	 */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
@@ -55,8 +56,9 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Handles a replaced value. If the outcome of the commit is unknown, the new value is
-	 * evicted locally too.
+	 * Tells the other instances to evict a key whose value this instance has replaced. If
+	 * it is unknown whether the transaction committed, the new value is evicted locally
+	 * too.
 	 */
 	void onReplaced(Cache cache, EvictionTarget entry) {
 		CurrentTransaction.afterCommit(this, () -> broadcast(entry));
@@ -108,8 +110,9 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Runs a cache change with broadcasting suppressed on this thread. This is needed
-	 * because the target cache may wrap another broadcasting cache.
+	 * Runs a cache change with broadcasting suppressed on this thread. The changed cache
+	 * may wrap another cache that also broadcasts its evictions, and that inner cache
+	 * must not broadcast the change again.
 	 */
 	void runWithoutBroadcast(Runnable change) {
 		boolean wasSuppressed = isBroadcastSuppressed();

@@ -108,8 +108,9 @@ final class CacheEvictionPublisher extends NodeAdjacentLifecycle {
 	}
 
 	/**
-	 * Publishes the pending batch and returns whether there was one. It uses a separate
-	 * lock, so evicting threads never wait for the node.
+	 * Publishes the pending batch and returns whether there was one. Publishing holds a
+	 * different lock than adding keys, so a thread that evicts a key never waits for a
+	 * batch to be sent.
 	 */
 	private boolean flush() {
 		synchronized (this.publishLock) {

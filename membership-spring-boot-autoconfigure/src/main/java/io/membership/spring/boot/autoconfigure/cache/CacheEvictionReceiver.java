@@ -93,8 +93,9 @@ final class CacheEvictionReceiver extends PublishedEventReceiver {
 	}
 
 	/**
-	 * Decodes the keys. If a key cannot be decoded, for example because a later version
-	 * sent it, returns an empty list, which clears the cache.
+	 * Decodes the keys. Returns an empty list, which means "clear the whole cache", if
+	 * any key cannot be decoded. For example, a newer release of this library may send a
+	 * key type that this release does not know.
 	 */
 	private static List<Object> decodeKeys(@Nullable Object keys) {
 		try {

@@ -14,9 +14,10 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Encodes cache keys for the network and decodes them. A decoded key must equal the
- * original, and {@code 1} does not equal {@code 1L}, so each key is encoded as a type
- * letter followed by its text. Keys of unsupported types cannot be encoded.
+ * Encodes cache keys for the network and decodes them. Each key is encoded as a letter
+ * for its type, followed by its text. The type is needed because a decoded key must equal
+ * the original: for example, the Integer 1 does not equal the Long 1. Keys of unsupported
+ * types cannot be encoded.
  */
 final class CacheKeyCodec {
 

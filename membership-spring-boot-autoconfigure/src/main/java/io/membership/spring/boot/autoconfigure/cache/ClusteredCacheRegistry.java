@@ -40,8 +40,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private final Set<String> names = new CopyOnWriteArraySet<>();
 
 	/**
-	 * Managers that cache annotations use and that still have to be checked, because they
-	 * may not be beans.
+	 * The cache managers that cache annotations use and that have not been checked yet.
+	 * The check warns if a manager is not a bean, because evictions from other instances
+	 * only reach beans.
 	 */
 	private final Queue<CacheManager> uncheckedManagers = new ConcurrentLinkedQueue<>();
 
@@ -89,8 +90,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	}
 
 	/**
-	 * Decorates a listed cache that an annotation uses, regardless of which resolver
-	 * provided it.
+	 * Wraps a cache from {@code membership.cache.evict} so that it broadcasts its
+	 * evictions. Used for cache annotations, whichever {@code CacheResolver} provided the
+	 * cache.
 	 */
 	EvictionBroadcastingCache decorate(CacheResolver resolver, Cache cache) {
 		if (!(cache instanceof EvictionBroadcastingCache) && this.isStarted) {
@@ -139,8 +141,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 			.flatMap((manager) -> manager.getCacheNames().stream())
 			.sorted()
 			.toList();
-		// Most managers create caches on demand, and a manager without any caches is
-		// assumed to do so
+		// Most managers create caches on demand, so a missing name is not always an
+		// error. Do not warn if a manager has no caches yet or creates this cache on
+		// request.
 		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
 				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
 			logger
@@ -162,8 +165,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	}
 
 	/**
-	 * Warns if remote evictions cannot reach a cache. They reach it if a manager bean has
-	 * a cache with the same native cache.
+	 * Warns if evictions from other instances cannot reach the given cache. These
+	 * evictions are applied to the {@code CacheManager} beans, so one of those beans must
+	 * manage the same underlying native cache.
 	 */
 	private void checkReceivesEvictions(Cache cache) {
 		String name = cache.getName();

@@ -77,8 +77,8 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 					: AopUtils.invokeJoinpointUsingReflection(cache.target(), invoked, call.getArguments());
 		});
 		Object proxy = factory.getProxy(type.getClassLoader());
-		// Copy the fields, because final methods such as getName in Spring's caches run
-		// on the proxy itself
+		// Copy the cache's fields into the proxy. A final method, such as getName in
+		// Spring's caches, cannot be intercepted and reads the proxy's own fields.
 		ReflectionUtils.doWithFields(type, (field) -> field.set(proxy, field.get(cache.target())),
 				(field) -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
 		return proxy;

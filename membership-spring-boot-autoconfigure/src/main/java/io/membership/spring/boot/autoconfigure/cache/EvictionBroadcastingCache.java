@@ -26,10 +26,11 @@ import org.springframework.util.ClassUtils;
  * A {@link Cache} decorator that broadcasts evictions and replaced values, so that other
  * instances evict their stale entries.
  * <p>
- * A {@link #put} either stores a loaded value, which is not broadcast, or replaces a
- * value, which is. If the call comes from a cache annotation, the annotation decides.
- * Otherwise a put is a replacement if it overwrites a different value, or if it runs in a
- * read-write transaction without a preceding miss on the key.
+ * A {@link #put} is broadcast if it replaces a value, but not if it only stores a value
+ * that was loaded after a cache miss. With annotations, {@code @CachePut} replaces and
+ * {@code @Cacheable} loads. A direct call counts as a replacement if it overwrites a
+ * different value. It also counts as one if it runs in a read-write transaction and no
+ * cache miss on the key came before it.
  */
 final class EvictionBroadcastingCache implements Cache {
 
@@ -37,14 +38,15 @@ final class EvictionBroadcastingCache implements Cache {
 			EvictionBroadcastingCache.class.getClassLoader());
 
 	/**
-	 * How many stack frames to inspect: enough for this class, a few decorators and their
-	 * caller.
+	 * The number of stack frames to search for Spring's cache aspect when a value is put.
+	 * The number is enough for this class, a few other cache decorators and their caller.
 	 */
 	private static final int MAX_STACK_FRAMES = 16;
 
 	/**
-	 * Limits the remembered misses, because a caller that keeps this object may look up
-	 * many keys without ever storing them.
+	 * The maximum number of keys for which a cache miss is remembered. A miss is
+	 * forgotten when the key is stored, but an application may look up many keys without
+	 * ever storing them.
 	 */
 	private static final int MAX_REMEMBERED_MISSES = 1000;
 
@@ -151,8 +153,8 @@ final class EvictionBroadcastingCache implements Cache {
 	@Override
 	public void put(Object key, @Nullable Object value) {
 		if (this.operation instanceof CacheableOperation && pendingEviction(key) != null) {
-			// The pending eviction would hide the value, and the put would block on the
-			// same slow load
+			// An eviction of this key is still blocked by a slow cache load. Skip the
+			// put: it would block too, and readers would not see the value.
 			return;
 		}
 		boolean isReplacement = !this.coordinator.isBroadcastSuppressed() && isReplacement(key, value);
@@ -173,10 +175,11 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Detects a {@code @CachePut} that does not go through
-	 * {@link OperationAwareCacheInterceptor}, for example with AspectJ. Such aspects do
-	 * not reveal their annotation, but a {@code @Cacheable} would have read the cache
-	 * before the put.
+	 * Returns whether this put comes from a {@code @CachePut} that bypasses
+	 * {@link OperationAwareCacheInterceptor}, for example with AspectJ weaving. The
+	 * annotation is then unknown and must be inferred. {@code @Cacheable} always reads
+	 * the cache before its put, so a put by Spring's cache aspect without an earlier read
+	 * is a {@code @CachePut}.
 	 */
 	private boolean isPutOfAnotherAspect() {
 		return !this.wasRead && StackWalker.getInstance()
@@ -197,8 +200,10 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Trusts {@code equals} only for simple values and records. Entities may be equal by
-	 * ID alone, and the cached object itself may have been modified in place.
+	 * Returns whether the new value is certainly the same as the cached value. The result
+	 * of {@code equals} is trusted only for simple values and records. Two entities may
+	 * be equal by ID although their data differs, and the application may have modified
+	 * the cached object in place.
 	 */
 	private static boolean isCertainlyUnchanged(@Nullable Object previous, @Nullable Object value) {
 		return Objects.equals(previous, value) && (value == null || ClassUtils.isSimpleValueType(value.getClass())
@@ -238,9 +243,9 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Evicts locally and then broadcasts, even if the local eviction fails. An earlier
-	 * broadcast could make other instances reload the stale value from a shared cache
-	 * level.
+	 * Evicts locally and then broadcasts, even if the local eviction fails. The order
+	 * matters for a two-level cache whose second level is shared. If the broadcast came
+	 * first, other instances could reload the stale value from the shared level.
 	 */
 	private boolean evictAndBroadcast(@Nullable Object key, BooleanSupplier eviction) {
 		try {

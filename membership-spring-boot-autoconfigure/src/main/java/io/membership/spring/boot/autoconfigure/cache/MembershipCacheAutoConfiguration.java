@@ -37,8 +37,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for cluster-wide cache eviction. If
- * a parent context already has this configuration, a child context only contributes its
- * cache managers.
+ * a parent context already has this configuration, a child context only wraps its own
+ * cache managers. The parent's beans send and receive the evictions for both contexts.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		beforeName = "org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration")

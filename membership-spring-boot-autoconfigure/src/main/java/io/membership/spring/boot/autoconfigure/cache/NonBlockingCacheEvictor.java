@@ -27,28 +27,33 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Evicts cache entries with a bounded wait, for callers that must not block: the receiver
- * of remote evictions and committing transactions.
+ * Evicts cache entries without making the calling thread wait long. It is used for
+ * evictions from other instances and for evictions after a commit.
  * <p>
- * In most caches, an eviction waits for a running load of the same key, and that load may
- * hang. Each eviction therefore runs on a separate thread. If it does not finish in time,
- * it becomes overdue, and its entries are hidden from readers until it finishes. A
- * failing eviction does not affect other evictions. Thread-safe.
+ * In most caches, an eviction waits while a cache loader is computing the value of the
+ * same key, and that loader may hang. Each eviction therefore runs on a separate thread.
+ * An eviction that does not finish in time is called overdue. Until it finishes, reads of
+ * the affected entries bypass the cache. A failing eviction does not affect other
+ * evictions. Thread-safe.
  */
 final class NonBlockingCacheEvictor {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.cache.Evictor");
 
-	/** How long the caller waits before an eviction becomes overdue. */
+	/**
+	 * How long the calling thread waits for an eviction. After this time, the eviction is
+	 * overdue and continues in the background.
+	 */
 	private static final Duration CALLER_TIMEOUT = Duration.ofMillis(100);
 
 	/** How long an eviction may be overdue before a warning is logged. */
 	private static final Duration SLOW_EVICTION_THRESHOLD = Duration.ofSeconds(5);
 
 	/**
-	 * The maximum number of overdue evictions per cache, each of which holds a thread.
-	 * Beyond this limit, the whole cache is cleared, which takes one more thread.
+	 * The maximum number of blocked single-key evictions per cache. The limit exists
+	 * because each one occupies a thread. Further evictions are merged into one eviction
+	 * of the whole cache, which needs only one more thread.
 	 */
 	static final int MAX_OVERDUE = 8;
 
@@ -80,8 +85,10 @@ final class NonBlockingCacheEvictor {
 	}
 
 	/**
-	 * Evicts entries and returns once they are removed or hidden.
-	 * @param removal removes the entries passed to it, which may be the whole cache
+	 * Evicts entries. Returns when they are removed or, if the removal is blocked, when
+	 * reads of them bypass the cache.
+	 * @param removal removes the entries that are passed to it, which may be all entries
+	 * of the cache
 	 */
 	void evict(EvictionTarget entries, Consumer<EvictionTarget> removal) {
 		Eviction eviction;
@@ -92,7 +99,8 @@ final class NonBlockingCacheEvictor {
 			isNew = !this.running.containsKey(affected);
 			eviction = this.running.computeIfAbsent(affected, Eviction::new);
 			eviction.pendingRemoval = removal;
-			// Later readers must not share a load that started before this eviction
+			// A value that is being loaded now may already be stale, so later readers
+			// must start a new load
 			eviction.loads.clear();
 			if (this.overdue.containsKey(affected)) {
 				return;
@@ -221,14 +229,16 @@ final class NonBlockingCacheEvictor {
 		private void warnIfStillBlocked() {
 			if (this.done.getCount() > 0) {
 				logger.warn(
-						"A cache eviction is blocked, probably by a hanging load. Until it finishes, {}"
-								+ " bypasses the cache. Give the load a timeout: cache={}",
+						"A cache eviction is blocked, probably by a hanging loader or @Cacheable method."
+								+ " Until the eviction finishes, reads of {} bypass the cache."
+								+ " Add a timeout to the code that loads the value: cache={}",
 						(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());
 			}
 		}
 
 		/**
-		 * Loads a hidden value, bypassing the cache. Concurrent callers share one load.
+		 * Loads the value of a key whose eviction is still blocked, bypassing the cache.
+		 * Concurrent readers of the key share one call of the loader.
 		 */
 		@SuppressWarnings("unchecked") // a cache cannot check its value types
 		<T> @Nullable T load(Object key, Callable<T> loader) {

@@ -56,8 +56,9 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	}
 
 	/**
-	 * Replaces Spring's interceptor. It is {@link PriorityOrdered} because Spring creates
-	 * that interceptor before most post-processors.
+	 * Replaces Spring's {@link CacheInterceptor} bean with this subclass. Spring creates
+	 * that bean before most post-processors exist, so this post-processor is
+	 * {@link PriorityOrdered}.
 	 */
 	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
 

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StaleCacheKeys {
 
-	/** About as many short keys as fit in one packet. */
+	/**
+	 * The maximum number of keys in a batch. About this many short keys fit in one
+	 * packet.
+	 */
 	static final int MAX_KEYS = 100;
 
 	private final Set<Object> keys = new LinkedHashSet<>();

@@ -13,23 +13,27 @@ import org.springframework.util.ClassUtils;
  * Lets the Spring Cloud Config client find its server in the cluster ({@code
  * spring.cloud.config.discovery.enabled}).
  * <p>
- * If the application also uses another service registry, that registry keeps locating the
- * server. Other registries register their lookup in bootstrap initializers, which run in
- * no defined order. This class therefore registers on {@link ApplicationStartingEvent},
- * which is published after all initializers.
+ * If the application also uses another service registry, such as Eureka, that registry
+ * should keep locating the server. This class therefore registers its lookup only if no
+ * other lookup exists. Other registries register theirs in bootstrap initializers, so
+ * this class waits for {@link ApplicationStartingEvent}, which follows all initializers.
  */
 final class ConfigServerBootstrapper implements ApplicationListener<ApplicationStartingEvent> {
 
 	@Override
 	public void onApplicationEvent(ApplicationStartingEvent event) {
-		// This listener runs before an unsupported Spring Boot version is reported
+		// Check the Spring Boot version here, because this listener runs before the
+		// startup check that reports an unsupported version
 		if (SpringBootVersionVerifier.isSupported() && ClassUtils.isPresent(
 				"org.springframework.cloud.config.client.ConfigServerInstanceProvider", getClass().getClassLoader())) {
 			LocatorRegistrar.register(event);
 		}
 	}
 
-	/** Nested so that it is loaded only if Spring Cloud Config is on the class path. */
+	/**
+	 * Registers the Config Server lookup. This is a separate class so that the JVM loads
+	 * it only if Spring Cloud Config is on the class path.
+	 */
 	private static final class LocatorRegistrar {
 
 		static void register(ApplicationStartingEvent starting) {

@@ -23,9 +23,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * Builds the {@link ServiceDescription} of this application from the {@code
- * membership.discovery} properties. Unset values come from the web server, which may run
- * in a child of the node's context, and from the environment, where Spring Boot records
- * the actual server ports.
+ * membership.discovery} properties. Values that are not configured come from the web
+ * server or from the environment, where Spring Boot records the actual server ports. The
+ * web server may run in a child application context.
  */
 final class LocalServiceDescriber {
 
@@ -64,8 +64,9 @@ final class LocalServiceDescriber {
 	}
 
 	/**
-	 * Returns a copy of the properties, because Spring Cloud rebinds the bean in place on
-	 * a refresh, even with invalid values.
+	 * Returns a copy of the properties. A copy is needed to undo an invalid refresh,
+	 * because Spring Cloud writes the new values into the original bean even if they are
+	 * invalid.
 	 */
 	MembershipDiscoveryProperties properties() {
 		MembershipDiscoveryProperties copy = new MembershipDiscoveryProperties();

@@ -160,8 +160,8 @@ final class MembershipAutoServiceRegistration extends NodeAdjacentLifecycle
 		}
 		this.describer.setServer(server);
 		if (server.context() != this.context) {
-			// Only a context started by SpringApplication publishes its readiness, and
-			// not again after a restart
+			// A child context publishes its readiness only if SpringApplication started
+			// it, and only on its first start. In all other cases, treat it as ready now.
 			boolean publishesReadiness = !isRestart && server.context().containsLocalBean("springApplicationArguments");
 			publishReadiness(publishesReadiness ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
 		}
@@ -178,8 +178,9 @@ final class MembershipAutoServiceRegistration extends NodeAdjacentLifecycle
 	}
 
 	/**
-	 * Returns whether an event comes from an unrelated context. For example, the
-	 * management server's child context propagates its events to the parent.
+	 * Returns whether an event comes from a context other than the node's context or the
+	 * web server's context. For example, events from the management server's child
+	 * context also reach this listener.
 	 */
 	private boolean isUnrelatedContext(Object source) {
 		return source instanceof ApplicationContext other && other != this.context

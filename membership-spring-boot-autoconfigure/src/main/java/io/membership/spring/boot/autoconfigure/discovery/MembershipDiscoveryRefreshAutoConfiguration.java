@@ -21,8 +21,9 @@ import org.springframework.context.annotation.Import;
 public final class MembershipDiscoveryRefreshAutoConfiguration {
 
 	/**
-	 * Runs after the node's own refresh, which may first have to raise the maximum packet
-	 * size.
+	 * Republishes the service description after the node's own properties have been
+	 * refreshed. The order matters because a longer description may only fit once the
+	 * same refresh has raised the maximum packet size.
 	 */
 	@Bean("membership.discoveryRefresher")
 	PropertyRefreshListener.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {

@@ -34,9 +34,9 @@ import org.springframework.util.StringUtils;
 public final class MembershipLoadBalancerAutoConfiguration {
 
 	/**
-	 * Declared as a bean instead of with {@code @LoadBalancerClients}. The AOT code for
-	 * that annotation is generated in a Spring Cloud package, so it can only refer to
-	 * public classes.
+	 * Registers the default load balancer configuration as a bean instead of with
+	 * {@code @LoadBalancerClients}. For that annotation, Spring AOT generates code in a
+	 * Spring Cloud package, and that code can only refer to public classes.
 	 */
 	@Bean("membership.loadBalancerDefaults")
 	static LoadBalancerClientSpecification membershipLoadBalancerDefaults() {

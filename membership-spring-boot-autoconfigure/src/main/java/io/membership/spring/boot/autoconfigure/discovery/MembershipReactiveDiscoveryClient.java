@@ -44,7 +44,8 @@ public final class MembershipReactiveDiscoveryClient implements ReactiveDiscover
 	}
 
 	/**
-	 * Moves the lookup off the subscriber's thread during startup, when it may block.
+	 * Runs a lookup on subscription. During startup a lookup may block, so it then runs
+	 * on a Reactor worker thread instead of the subscriber's thread.
 	 */
 	private <T> Flux<T> find(Supplier<List<T>> query) {
 		Flux<T> result = Flux.defer(() -> Flux.fromIterable(query.get()));

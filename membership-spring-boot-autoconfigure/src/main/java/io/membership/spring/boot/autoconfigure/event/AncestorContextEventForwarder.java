@@ -19,19 +19,21 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Sends cluster events to the other instances if they are published in an ancestor of the
- * node's context.
+ * Sends {@code @ClusterEvent} objects to the other instances if they are published in a
+ * parent of the application context that contains the membership node.
  * <p>
- * Spring propagates every event up to the root context, where this listener is
- * registered, but does not reveal where the event was published. Events that have already
- * passed through a node's context are therefore remembered and skipped. That state is
- * static, because several nodes can share one root context.
+ * Spring propagates every event up to the root context, so this listener is registered
+ * there. It therefore also sees events from the node's own context, which have already
+ * been sent. Spring does not reveal where an event was published, so sent events are
+ * remembered and skipped. They are kept in static fields, because several nodes can share
+ * one root context.
  */
 final class AncestorContextEventForwarder implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
 
 	/**
-	 * Payloads that were already sent. The references are weak because an event never
-	 * reaches the root if a listener throws.
+	 * The event objects that this thread has already sent to the cluster. An entry is
+	 * removed when its event reaches the root context. That never happens if a listener
+	 * throws, so the references are weak.
 	 */
 	private static final ThreadLocal<List<WeakReference<Object>>> sentPayloads = ThreadLocal
 		.withInitial(ArrayList::new);

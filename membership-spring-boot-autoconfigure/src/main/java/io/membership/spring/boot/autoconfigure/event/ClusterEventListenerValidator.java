@@ -33,7 +33,8 @@ import org.springframework.util.ReflectionUtils;
 final class ClusterEventListenerValidator implements ApplicationListener<ContextRefreshedEvent> {
 
 	/**
-	 * Called reflectively because it is not public in every version of Spring Framework.
+	 * The method that returns the {@code @EventListener} method behind a listener. It is
+	 * called by reflection because it is not public in every version of Spring Framework.
 	 */
 	static final Method GET_TARGET_METHOD = Objects
 		.requireNonNull(ReflectionUtils.findMethod(ApplicationListenerMethodAdapter.class, "getTargetMethod"));
@@ -110,10 +111,11 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 	}
 
 	/**
-	 * Warns about a transactional listener that Spring skips for remote events. This
-	 * library does not call it anyway, because an after-commit action often must run once
-	 * and not on every instance. Listeners for {@code Object} are not reported, because
-	 * they are not specific to cluster events.
+	 * Warns about a transactional listener that Spring skips because events from other
+	 * instances arrive outside a transaction. This library deliberately does not force
+	 * the call: an after-commit action often must run once, not on every instance.
+	 * Listeners for {@code Object} are not reported, because they are not specific to
+	 * cluster events.
 	 */
 	private void checkTransactional(ApplicationListenerMethodAdapter listener) {
 		List<String> missed = this.types.all()

@@ -33,8 +33,10 @@ import org.springframework.util.StringUtils;
 /**
  * Sends each locally published {@link ClusterEvent} to the other instances.
  * <p>
- * This listener runs before all others, so a rejected event has no local effect either.
- * Spring may create it as soon as any event is published, so it resolves the node lazily.
+ * This listener runs before all others. If the cluster rejects an event, the exception
+ * therefore keeps the event from local listeners too. Spring may create this listener
+ * very early, as soon as any event is published, so the {@link Membership} bean is looked
+ * up lazily.
  */
 final class ClusterEventSender implements GenericApplicationListener, InitializingBean, DisposableBean {
 
@@ -78,8 +80,9 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	/**
-	 * Accepts events whose payload type is unresolvable. Their payload is checked when
-	 * they arrive.
+	 * Accepts {@code @ClusterEvent} types. Also accepts an event whose generic payload
+	 * type cannot be resolved; the payload's actual class is then checked when the event
+	 * is delivered.
 	 */
 	@Override
 	public boolean supportsEventType(ResolvableType eventType) {
@@ -114,9 +117,10 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 		if (value instanceof Map<?, ?> map && map.isEmpty() && !payload.getClass().isRecord()) {
 			ReflectionUtils.doWithFields(payload.getClass(), (field) -> {
 				if (isSilentlyOmitted(field) && field.trySetAccessible() && field.get(payload) != null) {
-					throw new IllegalStateException("Jackson writes the @ClusterEvent " + payload.getClass().getName()
-							+ " as {}, so other instances would not receive its field '" + field.getName()
-							+ "'. Make it a record, or add public getters.");
+					throw new IllegalStateException(
+							"Jackson serializes the @ClusterEvent " + payload.getClass().getName()
+									+ " as an empty JSON object, so other instances would not receive its field '"
+									+ field.getName() + "'. Make it a record, or add public getters.");
 				}
 			});
 		}
@@ -151,16 +155,20 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	/**
-	 * Drops an event whose commit has an unknown outcome. Unlike a cache eviction, an
-	 * event is harmful if the change that it reports did not happen.
+	 * Drops an event because it is unknown whether its transaction committed. Sending the
+	 * event could make other instances act on a change that never happened.
 	 */
 	private void discard(ClusterEventName name) {
 		count(name, "refused");
 		logger.warn("An event was not sent to other instances, because the commit of its transaction failed."
-				+ " The database may still have committed the transaction: {}", name);
+				+ " If the database applied the commit despite the error, other instances have missed this change:"
+				+ " event={}", name);
 	}
 
-	/** Publishes after the commit, when a failure can only be logged. */
+	/**
+	 * Publishes an event after its transaction has committed. A failure is only logged,
+	 * because the transaction can no longer be rolled back.
+	 */
 	private void publishCommitted(Membership node, ClusterEventName name, Object value) {
 		try {
 			publish(node, name, value);

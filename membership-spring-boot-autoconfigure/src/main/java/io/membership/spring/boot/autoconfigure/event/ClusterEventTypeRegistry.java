@@ -52,7 +52,8 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 	private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
 
 	/**
-	 * The names of the scanned types, and of the types that were reported as not scanned.
+	 * The event name of each known type. This includes types outside the scanned
+	 * packages, so that the warning about such a type is logged only once.
 	 */
 	private final Map<Class<?>, ClusterEventName> names = new ConcurrentHashMap<>();
 
@@ -179,7 +180,10 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 		}
 	}
 
-	/** Filters the list, which in tests also contains the types of other contexts. */
+	/**
+	 * Returns whether a class is in a scanned package. The check is needed in AOT tests,
+	 * where all application contexts share one index file of event types.
+	 */
 	private boolean isScanned(String className) {
 		return this.scannedPackages.stream().anyMatch((name) -> className.startsWith(name + "."));
 	}

@@ -53,7 +53,10 @@ final class ClusterEventTypesAotProcessor implements BeanFactoryInitializationAo
 		};
 	}
 
-	/** Appends to the resource, because all test contexts share one file. */
+	/**
+	 * Adds the types to the index file and keeps its existing entries, because in AOT
+	 * tests all application contexts share that file.
+	 */
 	private static void appendToIndex(List<String> types, FileHandler file) throws IOException {
 		Set<String> all = new TreeSet<>(types);
 		InputStreamSource existing = file.getContent();

@@ -21,9 +21,10 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for {@link ClusterEvent}. If a
- * parent context has this configuration, it also sends and receives the events of its
- * child contexts.
+ * {@link EnableAutoConfiguration Auto-configuration} that sends {@link ClusterEvent}
+ * objects to other instances and receives theirs. It is skipped in a child application
+ * context if the parent context already has it. The parent's beans then handle the
+ * child's events too.
  */
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)

@@ -17,8 +17,9 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
  * set that entry itself. With this entry, a gRPC server needs neither a web server nor
  * {@code membership.discovery.port}.
  * <p>
- * The feature is opt-in because the entry takes space in the payload, and because callers
- * would prefer it to a mapped port set with {@code membership.discovery.port}.
+ * The feature is off by default for two reasons. The entry takes space in the member
+ * payload. Also, clients prefer the entry to {@code membership.discovery.port}, which is
+ * wrong if that property names an externally mapped port.
  */
 final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEvent> {
 

@@ -82,8 +82,10 @@ final class MembershipNameResolver extends NameResolver implements MembershipLis
 	}
 
 	/**
-	 * Updates the server of the event's member. When this node leaves, the other servers
-	 * are kept for the final calls, and stale servers are removed when it rejoins.
+	 * Updates the server address of the member that the event is about. When this node
+	 * leaves the cluster, it keeps the known addresses, so that calls during shutdown
+	 * still work. When this node rejoins, it removes the addresses of members that are
+	 * gone.
 	 */
 	@Override
 	public void onEvent(MembershipEvent event) {

@@ -7,8 +7,9 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
 /**
- * Publishes role changes as Spring Integration leader events, which start and stop the
- * endpoints that have the role.
+ * Publishes Spring Integration leader events when this instance gains or loses a leader
+ * election role. These events start and stop the Spring Integration endpoints that have
+ * the role.
  */
 final class IntegrationLeaderEventAdapter implements RoleObserver {
 

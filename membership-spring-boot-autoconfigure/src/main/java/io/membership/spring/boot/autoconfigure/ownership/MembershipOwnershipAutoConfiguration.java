@@ -40,7 +40,10 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
 @Import({ ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
 public final class MembershipOwnershipAutoConfiguration {
 
-	/** Applies the same property binding rules when there is no node. */
+	/**
+	 * Validates property values during binding if the application has no membership node.
+	 * With a node, the main auto-configuration provides the same validation.
+	 */
 	@Bean("membership.ownershipSpelling")
 	@ConditionalOnMissingBean(MembershipBinder.class)
 	static ConfigurationPropertiesBindHandlerAdvisor membershipOwnershipSpelling() {
@@ -57,7 +60,10 @@ public final class MembershipOwnershipAutoConfiguration {
 		return processor;
 	}
 
-	/** Eager, so that this instance registers for its jobs before the node starts. */
+	/**
+	 * Creates the job registry eagerly, so that this instance becomes a candidate to run
+	 * its jobs before the node starts.
+	 */
 	@Bean("membership.ownedWork")
 	@Lazy(false)
 	static OwnerOnlyJobRegistry membershipOwnedWork(AbstractApplicationContext context,

@@ -77,8 +77,8 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 					name);
 		}
 		if (startupGate.shouldWait()) {
-			// On another thread, the listener would run outside the transaction, even
-			// after a rollback
+			// Never postpone a listener inside a transaction. On the background thread it
+			// would run outside the transaction, and even after a rollback.
 			if (isListener(method) && !CurrentTransaction.exists()) {
 				if (startupGate
 					.postpone(this.tracing.propagateContext(() -> proceedInBackground(shouldRun, name, invocation)))) {
@@ -130,7 +130,10 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 	 */
 	private static final class ReactiveSupport {
 
-		/** A class name instead of a class literal, because Reactor is optional. */
+		/**
+		 * The name of Reactor's {@code Mono} class. A class literal cannot be used,
+		 * because Reactor is optional.
+		 */
 		private static final String MONO = "reactor.core.publisher.Mono";
 
 		private static final String OBSERVATION = "micrometer.observation";

@@ -29,14 +29,16 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * The registry of one application context's owner-only jobs and roles. Contexts that
- * share a node also share these entries, and the node remains a candidate as long as any
- * context uses the entry. Thread-safe.
+ * Holds the {@code @OwnerOnly} jobs and the leader election roles of one application
+ * context. For each job or role, the cluster chooses one owner among the nodes that
+ * registered as candidates. Contexts that share a node also share their jobs and roles,
+ * and the node remains a candidate as long as any context uses the job or role.
+ * Thread-safe.
  * <p>
- * The node is registered as a candidate after all singletons are created and before it
- * starts, so other members learn of the node and its jobs together. This bean is in the
- * last lifecycle phase, so roles are revoked before the node leaves and other instances
- * take over.
+ * The node registers as a candidate after all singletons are created and before it
+ * starts. Other members therefore learn of the node and its jobs together. At shutdown
+ * this bean stops first, so listeners give up their roles before the node leaves and
+ * other instances take over.
  */
 final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
 		ApplicationListener<ApplicationContextEvent> {
@@ -93,8 +95,8 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	}
 
 	/**
-	 * Returns the entry for a name, registering it on first use. Lazy beans can add names
-	 * at any time.
+	 * Returns the tracker of the named job or role, and creates it on first use. That can
+	 * happen at any time, because a bean with an {@code @OwnerOnly} method may be lazy.
 	 */
 	RoleOwnershipTracker role(String name) {
 		RoleOwnershipTracker known = this.roles.get(name);
@@ -142,8 +144,10 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	private void registerCandidate(RoleOwnershipTracker role) {
 		Membership node = node();
 		if (node != null && role.registerCandidate(node)) {
-			logger.info("Registered as an ownership candidate: name={} weight={} minimumMembers={}", role,
-					this.properties.getWeight(), this.properties.getMinimumMembers());
+			logger.info(
+					"This instance can now be chosen to run an @OwnerOnly job or to hold a leader role:"
+							+ " name={} weight={} minimumMembers={}",
+					role, this.properties.getWeight(), this.properties.getMinimumMembers());
 		}
 		if (this.root.running) {
 			role.start();
@@ -165,8 +169,9 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	}
 
 	/**
-	 * Checks ownership when no candidate is registered: during bean creation, without a
-	 * node, or with a mocked node.
+	 * Returns whether this instance owns a job for which it has not registered as a
+	 * candidate. This happens during bean creation, without a membership node, and with a
+	 * mocked node.
 	 */
 	private boolean isOwnedWithoutRegistration(RoleOwnershipTracker role) {
 		Membership node = node();

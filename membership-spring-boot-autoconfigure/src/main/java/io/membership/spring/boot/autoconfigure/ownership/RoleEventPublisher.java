@@ -10,7 +10,8 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * Publishes an event to the application's contexts when one role is granted or revoked.
+ * Publishes an event to the application's contexts when this instance gains or loses one
+ * leader election role.
  */
 final class RoleEventPublisher {
 

@@ -3,8 +3,9 @@ package io.membership.spring.boot.autoconfigure.ownership;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * A callback that translates this instance's role changes into the events of another
- * framework.
+ * A callback that is notified when this instance gains or loses a leader election role.
+ * Implementations translate the change into the events of another framework, such as
+ * Spring Integration.
  */
 interface RoleObserver {
 

@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * Tracks whether this instance owns one named job or role, and notifies listeners when it
- * gains or loses ownership. Each role has its own thread, so a slow listener does not
- * delay other roles. Thread-safe.
+ * Tracks whether this instance owns one {@code @OwnerOnly} job or leader election role,
+ * and notifies listeners when it gains or loses ownership. The cluster chooses the owner
+ * among the nodes that registered as candidates. Each tracker has its own thread, so a
+ * slow listener does not delay other roles. Thread-safe.
  */
 final class RoleOwnershipTracker implements OwnershipListener {
 
@@ -39,20 +40,23 @@ final class RoleOwnershipTracker implements OwnershipListener {
 
 	private final ReentrantLock lock = new ReentrantLock();
 
-	/** {@code null} if there is no node. */
+	/**
+	 * The cluster's choice of owner for this role, or {@code null} if no membership node
+	 * is registered.
+	 */
 	private volatile @Nullable Ownership ownership;
 
 	/**
-	 * {@code null} if only annotated methods use the name, so that no events are
-	 * published.
+	 * Publishes ownership changes as application events. It is {@code null} if only
+	 * {@code @OwnerOnly} methods use the name, because they need no events.
 	 */
 	private volatile @Nullable RoleEventPublisher eventPublisher;
 
 	private volatile boolean running;
 
 	/**
-	 * Whether this instance has yielded the role. It stays withdrawn while enough other
-	 * candidates exist.
+	 * Whether this instance has voluntarily given up the role. It becomes a candidate
+	 * again only if too few other candidates remain.
 	 */
 	private volatile boolean yielding;
 
@@ -162,8 +166,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	 */
 	void revokeIn(AbstractApplicationContext closing) {
 		if (!this.running) {
-			// Stopping already covered all contexts. Do not wait again for each one: a
-			// load balancer has one per service
+			// stop() has already revoked the role in all contexts. Waiting again for each
+			// closing context could take long, because Spring Cloud LoadBalancer creates
+			// one context per service.
 			return;
 		}
 		revoke(() -> {
@@ -174,8 +179,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	}
 
 	private void revoke(Runnable revocation) {
-		// The wait is bounded, because a listener may stop the application and then wait
-		// for this thread
+		// Wait with a timeout to avoid a deadlock: a listener that holds the lock may be
+		// stopping the application and waiting for this thread
 		if (this.granted && !tryRunLocked(revocation)) {
 			logger.warn(
 					"Timed out waiting for an ownership listener, so another instance may take over before this one has stopped. Check for listeners that block: name={}",

@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Delays {@code @OwnerOnly} calls that arrive at startup, before this instance knows the
- * owner of their job. A call waits until an owner is known or the startup timeout
- * expires. If a call is skipped anyway, a warning is logged once per method. Thread-safe.
+ * Delays {@code @OwnerOnly} calls that arrive at startup, before this instance knows
+ * which instance owns (runs) their job. A call waits until the owner is known or the
+ * startup timeout expires. If a call is skipped because the owner is still unknown, a
+ * warning is logged once per method. Thread-safe.
  */
 final class StartupCallGate {
 
@@ -119,8 +120,9 @@ final class StartupCallGate {
 	}
 
 	/**
-	 * Blocks until an owner is known or waiting is pointless. Sleeps on a
-	 * {@link Platform} future, so that the wait advances virtual time in tests.
+	 * Blocks until an owner is known, the startup timeout expires or the node stops.
+	 * Sleeps on a {@link Platform} future, so that the wait advances virtual time in
+	 * tests.
 	 */
 	void await() {
 		while (shouldWait()) {

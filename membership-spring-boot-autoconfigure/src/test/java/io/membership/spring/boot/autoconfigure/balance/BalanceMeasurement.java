@@ -61,8 +61,9 @@ class BalanceMeasurement {
 	}
 
 	/**
-	 * Runs for ten minutes of real time, or for {@code deployment.seconds}. Two clusters
-	 * receive each call at the same moment, so other load on the machine affects both
+	 * Measures a rolling deployment with and without warm-up, in two clusters. It runs
+	 * for ten minutes of real time, or for {@code deployment.seconds}. Both clusters
+	 * receive each call at the same moment, so other load on the machine affects them
 	 * equally. Latency is measured from the scheduled start of a call.
 	 */
 	@Test

@@ -100,8 +100,8 @@ class InstanceWarmUpTests {
 	}
 
 	/**
-	 * The first release publishes no time, and the second publishes only the process
-	 * start time.
+	 * Also covers instances on older releases of this library, which publish either no
+	 * time at all or only the process start time.
 	 */
 	@Test
 	void ageCountsFromTheReadyTimeOrElseFromTheProcessStart() {

@@ -27,10 +27,10 @@ class ZoneTrafficCalculatorTests {
 			// routing
 			"aaaabbbbccc, abc",
 			// kubernetes/kubernetes#114215: fewer than three instances in a zone disable
-			// it too
+			// zone routing
 			"abcc, abc",
-			// envoyproxy/envoy#28419: callers and instances have equally many zones, but
-			// not the same ones
+			// envoyproxy/envoy#28419: the callers are in as many zones as the instances,
+			// but not in the same zones
 			"ac, ab", "aaaaaab, aabbcc", "abc, a", "abc, aaaab", "a, bc" })
 	void loadIsEvenWithMinimalCrossZoneTraffic(String instances, String callers) {
 		this.fleet.addInZones(instances);
@@ -76,7 +76,10 @@ class ZoneTrafficCalculatorTests {
 		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 1, 1);
 	}
 
-	/** Callers that run earlier releases publish no entry and use round robin. */
+	/**
+	 * A caller on an older release of this library does not publish which services it
+	 * calls, and uses round robin.
+	 */
 	@Test
 	void otherApplicationsAndCallersThatDoNotBalanceLeaveTheLoadEven() {
 		this.fleet.addInZones("ab");

@@ -81,7 +81,8 @@ class CacheEvictionEdgeCaseTests {
 		runnerWith(manager(type)).run((context) -> {
 			Cache prices = cache(context, "prices");
 			Cache users = cache(context, "users");
-			// In a small hash table, the keys 1 and 17 share a lock
+			// In a small hash table, the keys 1 and 17 share a lock, so a hanging load of
+			// key 1 also blocks the eviction of key 17
 			List.of(2, 3, 17).forEach((key) -> prices.put(key, "old"));
 			users.put(7, "old");
 
@@ -119,7 +120,7 @@ class CacheEvictionEdgeCaseTests {
 		awaitCondition(() -> started.get() == NonBlockingCacheEvictor.MAX_OVERDUE + 1);
 		assertThat(evictor.findOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", 99))).isNotNull();
 		assertThat(evictor.findOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "another", 99))).isNull();
-		assertThat(output).contains("Give the load a timeout: cache=stuck");
+		assertThat(output).contains("Add a timeout to the code that loads the value: cache=stuck");
 		evictor.close();
 	}
 
@@ -143,8 +144,9 @@ class CacheEvictionEdgeCaseTests {
 	}
 
 	/**
-	 * Spring reports the first failure as an unknown outcome and the second as a
-	 * rollback.
+	 * Tests two exceptions from a commit. Spring reports a {@code
+	 * TransactionSystemException} as an unknown outcome and a {@code
+	 * DataAccessResourceFailureException} as a rollback.
 	 */
 	@Test
 	void commitWithALostResponseEvictsEverywhere() {
@@ -178,7 +180,10 @@ class CacheEvictionEdgeCaseTests {
 		assertThat(publishedKeys()).containsExactly("slist", "i5");
 	}
 
-	/** The resolver returns the same cache object for all calls. */
+	/**
+	 * The cache resolver in this test returns the same cache object for all calls, so
+	 * only the annotation shows whether a put replaces a value.
+	 */
 	@Test
 	void annotationDistinguishesALoadFromAReplacement() {
 		runnerWith(manager("async")).withUserConfiguration(Caching.class, FixedCacheConfigurer.class).run((context) -> {

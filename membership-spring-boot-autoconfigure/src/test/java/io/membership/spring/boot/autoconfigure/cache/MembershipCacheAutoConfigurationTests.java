@@ -123,8 +123,8 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	/**
-	 * The replacement must not be mistaken for the result of the earlier load, which
-	 * stored nothing.
+	 * The first call misses the cache and stores nothing. The put that follows is a
+	 * replacement and must not be mistaken for the late result of that first call.
 	 */
 	@Test
 	void replacementAfterAnUncachedLoadIsBroadcast() {
@@ -187,7 +187,10 @@ class MembershipCacheAutoConfigurationTests {
 		}));
 	}
 
-	/** Applications obtain such managers by name. */
+	/**
+	 * An application can still use a cache manager that is not an autowire candidate, by
+	 * looking it up by name.
+	 */
 	@Test
 	void managersThatAreNotAutowireCandidatesParticipate() {
 		ApplicationContextRunner runner = this.contextRunner.withBean(CaffeineCacheManager.class)

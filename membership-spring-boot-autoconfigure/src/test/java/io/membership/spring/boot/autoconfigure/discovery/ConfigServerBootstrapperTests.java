@@ -169,7 +169,7 @@ class ConfigServerBootstrapperTests {
 		}
 	}
 
-	/** Container environment files keep quotes as part of the value. */
+	/** Quotes in a container's environment file become part of the property value. */
 	@Test
 	void ignoresQuotesAroundSeeds() {
 		startConfigServer();

@@ -34,8 +34,8 @@ class MembershipServiceInstanceTests {
 	}
 
 	/**
-	 * Without a scheme, the load balancer keeps the scheme of the request, such as {@code
-	 * ws}.
+	 * If an instance reports no scheme, the load balancer keeps the scheme of the
+	 * request, such as {@code ws}.
 	 */
 	@Test
 	void leavesTheSchemeToTheCaller() {
@@ -50,7 +50,10 @@ class MembershipServiceInstanceTests {
 		assertThat(instance.getMetadata()).isEmpty();
 	}
 
-	/** Many applications have a controller that returns the discovered instances. */
+	/**
+	 * An instance must be serializable as JSON, because many applications have a
+	 * controller that returns the discovered instances.
+	 */
 	@Test
 	void canBeWrittenAsJson() {
 		JsonMapper mapper = JsonMapper.builder().enable(SerializationFeature.FAIL_ON_EMPTY_BEANS).build();

@@ -96,7 +96,10 @@ class MembershipServiceRegistryTests {
 		assertThat(this.registration).hasToString("orders at web.example.com:8080 (member web.example.com:3301)");
 	}
 
-	/** Applications commonly do this with the registrations of other registries. */
+	/**
+	 * Applications that use other registries commonly add metadata through {@code
+	 * getMetadata().put(...)}, so that must work here too.
+	 */
 	@Test
 	void addedMetadataIsPublishedOnRegistration() {
 		this.properties.setMetadata(Map.of("weight", "5"));

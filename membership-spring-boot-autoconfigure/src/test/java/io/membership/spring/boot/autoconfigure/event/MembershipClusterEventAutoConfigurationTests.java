@@ -242,7 +242,10 @@ class MembershipClusterEventAutoConfigurationTests {
 		});
 	}
 
-	/** This default of Jackson 3 allows a new property to be added to an event. */
+	/**
+	 * An instance on an older application version omits a newly added event property. By
+	 * default, Jackson 3 accepts the missing property only if its type is not primitive.
+	 */
 	@Test
 	void propertiesThatOlderInstancesOmitMustBeNullable() {
 		Membership old = this.cluster.join();
@@ -318,7 +321,7 @@ class MembershipClusterEventAutoConfigurationTests {
 			FailingCommitTransactionManager.run(new TransactionSystemException("lost"),
 					() -> context.publishEvent(new StockCounted(1)));
 			assertThat(this.cluster.events()).isEmpty();
-			assertThat(output).contains("may still have committed the transaction: shop/stock-counted");
+			assertThat(output).contains("other instances have missed this change: event=shop/stock-counted");
 		});
 	}
 
@@ -334,7 +337,7 @@ class MembershipClusterEventAutoConfigurationTests {
 	void rejectsAClassWhoseFieldsJacksonOmits() {
 		this.contextRunner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new NoGetters("EUR")))
-				.withMessageContainingAll("{}", "'currency'", "getters");
+				.withMessageContainingAll("as an empty JSON object", "'currency'", "getters");
 			context.publishEvent(new Signal());
 			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("signal");
 		});
@@ -349,7 +352,10 @@ class MembershipClusterEventAutoConfigurationTests {
 				.doesNotContain("Inventory.withFallback", "Inventory.everything"));
 	}
 
-	/** The test uses local types because scanning does not find them. */
+	/**
+	 * The event types are declared inside the test method, so that class path scanning
+	 * does not find them.
+	 */
 	@Test
 	void warnsOnceAboutATypeThatIsNotScanned(CapturedOutput output) {
 		@Profile("never")

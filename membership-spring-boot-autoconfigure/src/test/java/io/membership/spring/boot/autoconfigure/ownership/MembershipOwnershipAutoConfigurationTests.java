@@ -168,8 +168,9 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	/**
-	 * Waits until the handover delay of the existing jobs has passed, by registering
-	 * another job and waiting to own it.
+	 * Waits until the node could have taken over its existing jobs. A new candidate owns
+	 * a job only after a handover delay, so this method registers one more job and waits
+	 * until the node owns that job.
 	 */
 	private static void awaitHandOver(ApplicationContext context) {
 		Ownership later = context.getBean(Membership.class).ownership("later");

@@ -82,7 +82,10 @@ class OwnerOnlyJobRegistryTests {
 			});
 	}
 
-	/** The interrupt makes each wait time out immediately. */
+	/**
+	 * The test interrupts its own thread, so that each wait for the blocked listener ends
+	 * immediately.
+	 */
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void shutdownWaitsForListenerOnceNotPerChild(CapturedOutput output) {

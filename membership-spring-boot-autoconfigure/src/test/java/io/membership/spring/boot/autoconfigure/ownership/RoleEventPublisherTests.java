@@ -154,7 +154,8 @@ class RoleEventPublisherTests {
 					await().until(() -> roles.stream()
 						.allMatch((role) -> node.ownership(role).owners(Ownership.WHOLE, 3).size() == 3));
 					List<AbstractLeaderEvent> events = context.getBean(Endpoints.class).events;
-					// A role granted with two members may since have moved to the third
+					// Find a role that this instance still holds. A role that it gained
+					// in the two-member cluster may have moved to the third member.
 					AbstractLeaderEvent granted = await()
 						.until(() -> events.stream().filter((event) -> event.getContext().isLeader()).findFirst(),
 								Optional::isPresent)

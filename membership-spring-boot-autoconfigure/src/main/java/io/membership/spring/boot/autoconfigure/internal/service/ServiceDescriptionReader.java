@@ -93,8 +93,8 @@ public final class ServiceDescriptionReader {
 	}
 
 	/**
-	 * Compares numerically, because Lua has a single number type and may send an integer
-	 * as a double.
+	 * Compares numerically, because a Tarantool member, whose Lua code has a single
+	 * number type, may send an integer as a double.
 	 */
 	private static boolean equalsNumber(Object value, int expected) {
 		return value instanceof Number number && number.doubleValue() == expected;

@@ -26,14 +26,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Locates the instances of the Spring Cloud Config Server. Before the application context
- * exists, this class queries the seeds without joining the cluster. Afterwards, it reads
- * the local {@link ServiceIndex}. Whenever the index has no Config Server, this class
- * returns the instances that it found most recently.
+ * exists, this class queries the seed nodes without joining the cluster. Afterwards, it
+ * reads the local {@link ServiceIndex}. Whenever the index has no Config Server, this
+ * class returns the instances that it found most recently.
  */
 public final class ConfigServerLocator implements ConfigServerInstanceProvider.Function {
 
 	/**
-	 * How long to wait for the seeds. To wait longer, enable retries in Spring Cloud
+	 * How long to wait for the seed nodes. To wait longer, enable retries in Spring Cloud
 	 * Config.
 	 */
 	static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);

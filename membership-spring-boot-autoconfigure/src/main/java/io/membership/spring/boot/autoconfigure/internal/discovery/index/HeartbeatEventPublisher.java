@@ -18,31 +18,39 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.Ordered;
 
 /**
- * Publishes Spring Cloud's {@link HeartbeatEvent} when service instances change.
+ * Publishes Spring Cloud's {@link HeartbeatEvent} when service instances change. Despite
+ * its name, that event is not periodic here: it tells listeners, such as Spring Cloud
+ * Gateway, to reload the instances.
  * <p>
- * This listener runs after all other {@link ServiceChangeListener}s, so application
- * listeners never see stale caches. It publishes on a dedicated thread, so a slow
- * application listener delays only the next event. Changes that occur in the meantime are
- * merged into that event.
+ * This class runs after all other {@link ServiceChangeListener}s, which clear the load
+ * balancer's caches. A listener of the event therefore never reads stale instances. The
+ * event is published on a dedicated thread, so a slow listener delays only the next
+ * event. All changes that occur while a listener runs are reported by one further event.
  */
 public final class HeartbeatEventPublisher implements ServiceChangeListener, Ordered, DisposableBean {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.discovery.HeartbeatPublisher");
 
-	/** How long the listeners may run before a warning is logged. */
+	/** How long the listeners of one event may run before a warning is logged. */
 	static final Duration SLOW_LISTENER_THRESHOLD = Duration.ofSeconds(5);
 
 	private final ApplicationEventPublisher publisher;
 
 	private final CoalescingCallbackQueue thread;
 
-	/** A single task instance, so that it is queued at most once. */
+	/**
+	 * The task that publishes the event. The queue ignores a task object that it already
+	 * contains, so reusing this object merges several changes into one event.
+	 */
 	private final Runnable publishTask = this::publish;
 
 	private final Function<Duration, Executor> delayedExecutor;
 
-	/** The version of the latest change. */
+	/**
+	 * The sequence number of the latest change to the service instances. It becomes the
+	 * value of the event.
+	 */
 	private long version;
 
 	private long publishedVersion;
@@ -92,7 +100,8 @@ public final class HeartbeatEventPublisher implements ServiceChangeListener, Ord
 	}
 
 	/**
-	 * Starts a publication and returns its version, or 0 if there is nothing to publish.
+	 * Records that this thread is about to publish an event. Returns the sequence number
+	 * of the change to publish, or 0 if there is nothing to publish.
 	 */
 	private synchronized long beginPublication() {
 		if (this.closed || this.publishedVersion == this.version) {
@@ -109,8 +118,8 @@ public final class HeartbeatEventPublisher implements ServiceChangeListener, Ord
 	}
 
 	/**
-	 * Schedules a warning about a slow listener. The warning repeats with a doubled
-	 * delay.
+	 * Schedules a warning in case a listener is still running after the delay. The delay
+	 * doubles after each warning.
 	 */
 	private void scheduleSlowListenerWarning(long eventVersion, Duration delay) {
 		this.delayedExecutor.apply(delay).execute(() -> warnIfStillRunning(eventVersion, delay));
@@ -132,7 +141,10 @@ public final class HeartbeatEventPublisher implements ServiceChangeListener, Ord
 		return Ordered.LOWEST_PRECEDENCE;
 	}
 
-	/** Stops without waiting, because the caller may be one of the listeners. */
+	/**
+	 * Stops the publishing thread without waiting for it. A listener on that thread may
+	 * be the code that closes the context, and it would then wait for itself.
+	 */
 	@Override
 	public synchronized void destroy() {
 		this.closed = true;

@@ -92,7 +92,8 @@ public final class ServiceIndexUpdater extends NodeAdjacentLifecycle
 	@Override
 	public void onEvent(MembershipEvent event) {
 		MemberUri uri = event.member().uri();
-		// When this node leaves or rejoins, no events are published for the other members
+		// When this node leaves or rejoins, its whole member list changes without an
+		// event for each member, so rebuild the index
 		boolean isLocalMember = uri.equals(this.membership.myself().uri());
 		Change change;
 		synchronized (this) {

@@ -21,9 +21,10 @@ import org.springframework.context.ApplicationListener;
 
 /**
  * Looks up service instances for the discovery clients. Lookups normally read the
- * {@link ServiceIndex}, which is incomplete during startup. Before the node starts, a
- * lookup that finds nothing therefore queries the seeds. Shortly after the node starts,
- * it waits for the node to learn about the other members. Thread-safe.
+ * {@link ServiceIndex}, which is incomplete during startup. If a lookup finds nothing
+ * before the node has started, it queries the seed nodes directly. If it finds nothing
+ * shortly after the node has started, it waits for the node to learn about the other
+ * members. Thread-safe.
  */
 public final class ServiceLookup extends NodeAdjacentLifecycle
 		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
@@ -41,13 +42,14 @@ public final class ServiceLookup extends NodeAdjacentLifecycle
 	private final Supplier<BootstrapMemberLookup> seedLookupFactory;
 
 	/**
-	 * The instances that the seeds reported. Its lock allows one seed query at a time.
+	 * The instances that the seed nodes reported. This object is also the lock that
+	 * allows only one query at a time.
 	 */
 	private final ServiceIndex seedResults = new ServiceIndex();
 
 	/**
-	 * The time left for seed queries. All lookups share this budget, so many missing
-	 * services delay startup no longer than one.
+	 * The time left for queries to the seed nodes. All lookups share this budget, so the
+	 * startup delay does not grow with the number of missing services.
 	 */
 	private Duration remainingSeedTime = Duration.ofSeconds(3);
 

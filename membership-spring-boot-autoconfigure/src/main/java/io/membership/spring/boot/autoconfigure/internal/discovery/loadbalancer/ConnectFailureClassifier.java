@@ -39,8 +39,9 @@ final class ConnectFailureClassifier {
 	}
 
 	/**
-	 * Matches the message where the exception type is ambiguous. Clients use one type for
-	 * both connect and read timeouts, and the JDK uses one type for most socket errors.
+	 * Checks the exception message, for cases where the exception type is not specific
+	 * enough. HTTP clients use one type for both connect and read timeouts, and the JDK
+	 * uses one type for most socket errors.
 	 */
 	private static boolean startsWithIgnoreCase(@Nullable String message, String prefix) {
 		return message != null && message.toLowerCase(Locale.ROOT).startsWith(prefix);

@@ -38,7 +38,8 @@ public final class EjectedInstances {
 
 	/**
 	 * Creates a tracker with no ejected instances.
-	 * @param membership provides the boot ID and incarnation of each member
+	 * @param membership provides each member's incarnation and its boot ID, which changes
+	 * when the member restarts
 	 * @param memberResolver finds the member of an instance
 	 * @param nanoTime the monotonic clock
 	 */
@@ -73,9 +74,9 @@ public final class EjectedInstances {
 	}
 
 	/**
-	 * Records the start of a call. If it is the trial call after an ejection, this method
-	 * ejects the instance again, so that other calls avoid the instance until the trial
-	 * succeeds.
+	 * Records the start of a call. The first call after an ejection has expired is a
+	 * trial call. For a trial call, this method ejects the instance again, so that other
+	 * calls avoid the instance until the trial succeeds.
 	 * @param instance the instance that is being called
 	 * @return the duration of the new ejection, or {@code null} if this is not a trial
 	 * call
@@ -124,8 +125,10 @@ public final class EjectedInstances {
 
 		/**
 		 * Returns whether the member has neither restarted nor refuted a suspicion. A
-		 * payload change also raises the incarnation, so a new incarnation with a new
-		 * payload is accepted. The boot ID may arrive later than the other attributes.
+		 * restart changes the boot ID, and a refutation raises the incarnation. A payload
+		 * change raises the incarnation too, so a new incarnation does not count as a
+		 * refutation if the payload also changed. If the boot ID was not known yet, the
+		 * incarnation and the payload must both be unchanged.
 		 */
 		boolean isSameProcess(ProcessIdentity current) {
 			if (this.bootId == null) {

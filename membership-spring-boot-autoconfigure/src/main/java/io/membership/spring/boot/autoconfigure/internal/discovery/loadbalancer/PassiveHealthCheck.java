@@ -92,9 +92,10 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 	}
 
 	/**
-	 * Returns the indexed instances that match the called instance. Some clients wrap the
-	 * instance, and another registry may list it too, so unknown types are matched by
-	 * host and port.
+	 * Returns the cluster's service instances that correspond to the instance that was
+	 * called. The called instance may be a wrapper that an HTTP client created, or may
+	 * come from another registry that lists the same server. It is then matched by host
+	 * and port.
 	 */
 	private Stream<ServiceInstance> calledInstances(@Nullable Response<ServiceInstance> response) {
 		ServiceInstance called = (response != null) ? response.getServer() : null;

@@ -8,8 +8,9 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 
 /**
- * Finds the case variants of service IDs that the application has used with the load
- * balancer. The load balancer keeps a separate cache entry for each variant.
+ * Finds the spellings of a service ID, such as "orders" and "ORDERS", that the
+ * application has used with the load balancer. The load balancer keeps a separate cache
+ * entry for each spelling.
  */
 final class ServiceIdCaseVariants {
 

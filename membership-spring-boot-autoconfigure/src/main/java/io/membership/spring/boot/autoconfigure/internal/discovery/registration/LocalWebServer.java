@@ -70,7 +70,9 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 	}
 
 	/**
-	 * Checks for the actuator by its bean, because no property reveals it in a container.
+	 * Returns whether the application runs in an external servlet container and has the
+	 * actuator. The actuator is detected by its bean, because {@code
+	 * local.management.port} is not set in a container.
 	 */
 	public boolean isContainerWithActuator() {
 		return this.contextPath != null && this.context.containsBean("webEndpointDiscoverer");
@@ -81,7 +83,8 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 	}
 
 	/**
-	 * Nested so that it is loaded only if Spring Boot's web server classes are present.
+	 * Detects an embedded web server. This is a separate class so that the JVM loads it
+	 * only if Spring Boot's web server classes are present.
 	 */
 	private static final class EmbeddedServerDetector {
 
@@ -97,8 +100,9 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 	}
 
 	/**
-	 * Nested so that it is loaded only if the Servlet API is present. That API provides
-	 * the context path but no port, so this class reads Tomcat's connectors over JMX.
+	 * Detects an external servlet container. The Servlet API provides the context path
+	 * but no port, so the port is read from Tomcat's connectors over JMX. This is a
+	 * separate class so that the JVM loads it only if the Servlet API is present.
 	 */
 	private static final class ServletContainerDetector {
 

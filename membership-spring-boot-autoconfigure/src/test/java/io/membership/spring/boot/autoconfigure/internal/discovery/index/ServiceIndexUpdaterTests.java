@@ -109,7 +109,10 @@ class ServiceIndexUpdaterTests {
 		assertThat(this.notifications).hasSize(2);
 	}
 
-	/** Events may be delayed by a slow listener, or merged. */
+	/**
+	 * An event can be out of date, because a slow listener may delay it or several events
+	 * may be merged.
+	 */
 	@Test
 	void readsTheMemberListInsteadOfTheEvent() {
 		started(false);

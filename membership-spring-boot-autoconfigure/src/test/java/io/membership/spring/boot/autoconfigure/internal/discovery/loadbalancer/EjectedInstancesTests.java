@@ -125,8 +125,9 @@ class EjectedInstancesTests {
 	}
 
 	/**
-	 * A rumor may lack the boot ID, which then arrives with the probe after the failed
-	 * call.
+	 * The boot ID changes when a member restarts. Gossip may omit it, so this node may
+	 * first learn it from the probe that follows a failed call. That must not look like a
+	 * restart.
 	 */
 	@Test
 	void lateBootIdDoesNotEndTheEjection() {

@@ -68,7 +68,8 @@ class LocalActuatorMetadataTests {
 	}
 
 	/**
-	 * Shared configuration often sets the servlet property as well as the reactive one.
+	 * Configuration that several applications share often sets both the servlet path and
+	 * the WebFlux path. Only the path for the actual web stack applies.
 	 */
 	@Test
 	void reactiveServerIgnoresTheDispatcherServletPath() {
