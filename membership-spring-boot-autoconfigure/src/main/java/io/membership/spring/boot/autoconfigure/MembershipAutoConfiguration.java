@@ -69,7 +69,8 @@ public final class MembershipAutoConfiguration {
 	Membership membership(Platform platform, MembershipProperties properties,
 			MembershipConnectionDetails connectionDetails, ListableBeanFactory beans,
 			ConfigurableApplicationContext context) {
-		// isRunning() is true once all lifecycle beans have started, including after a
+		// The node binds its TCP port only when context.isRunning() is true, so that the
+		// application's servers can bind their ports first. This also works after a
 		// restart of the context
 		return new MembershipFactory(properties, connectionDetails, beans).create(platform, context::isRunning);
 	}

@@ -87,8 +87,10 @@ public final class MembershipLifecycle implements SmartLifecycle {
 			logStart(this.membership.state());
 		}
 		catch (RuntimeException ex) {
-			logger.info(
-					"Membership node started, but its state could not be read. This is expected if the node is a mock.");
+			// This happens if an application's test replaces the Membership bean with a
+			// mock
+			logger.info("Membership node started, but reading its address and settings for this log line failed."
+					+ " Startup continues. Enable DEBUG logging for this logger to see the exception.");
 			logger.debug("Failed to read the state of the membership node", ex);
 		}
 	}
@@ -158,9 +160,10 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Stops synchronously, on the thread that closes the context. If a membership
-	 * listener closes the context, the node recognizes the listener's thread and does not
-	 * wait for it, which would deadlock.
+	 * Stops the node synchronously, on the thread that closes the context. This matters
+	 * if a membership listener closes the context. On the listener's own thread, the node
+	 * knows that it must not wait for the listener. On another thread, the node and the
+	 * listener would wait for each other.
 	 */
 	@Override
 	public void stop(Runnable callback) {

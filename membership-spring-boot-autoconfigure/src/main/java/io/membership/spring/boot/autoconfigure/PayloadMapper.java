@@ -46,9 +46,12 @@ public final class PayloadMapper {
 	}
 
 	/**
-	 * Checks that a type needs no Kotlin module that the Jackson mapper lacks. Call this
-	 * method at startup to fail before the first conversion. It follows the declared
-	 * types of properties and elements; subtypes are checked when they are converted.
+	 * Checks that the Jackson mapper can convert a type without losing values. It cannot
+	 * if the type is or contains a Kotlin class and Jackson's Kotlin module is missing.
+	 * Call this method at startup to detect the problem early.
+	 * <p>
+	 * The check includes the declared types of properties and collection elements.
+	 * Subtypes are checked later, when a value is converted.
 	 * @param type the type of a payload entry or an event
 	 * @throws IllegalStateException if the type is or contains a Kotlin class, and the
 	 * mapper has no Kotlin module

@@ -45,8 +45,8 @@ public final class PublishedEventThread
 	}
 
 	/**
-	 * Stores the class loader that becomes the context class loader during delivery, so
-	 * that the listener can load application classes.
+	 * Stores the application's class loader. It becomes the thread's context class loader
+	 * while an event is delivered, so that the listener can load application classes.
 	 */
 	@Override
 	public void setBeanClassLoader(ClassLoader classLoader) {
@@ -82,8 +82,9 @@ public final class PublishedEventThread
 	}
 
 	/**
-	 * Removes the listener without waiting for a running delivery, because that delivery
-	 * may be the caller that is closing the application.
+	 * Unregisters the listener. This method does not wait for a running listener call to
+	 * end: the listener itself may be closing the application, and would then wait for
+	 * itself.
 	 */
 	@Override
 	public void destroy() {

@@ -58,7 +58,7 @@ public final class MembershipHistory implements MembershipListener {
 	 * @param services returns a member's service name, or {@code null} if it has none
 	 */
 	public MembershipHistory(int size, Clock clock, Function<Member, @Nullable String> services) {
-		Assert.isTrue(size >= 1, "size must be at least 1");
+		Assert.isTrue(size >= 1, "The size of the membership history must be at least 1");
 		this.size = size;
 		this.clock = clock;
 		this.services = services;
@@ -83,8 +83,8 @@ public final class MembershipHistory implements MembershipListener {
 	}
 
 	/**
-	 * Detects a duplicate: a restart that changes both status and payload produces two
-	 * events.
+	 * Returns whether a restart has just been recorded. A restart that changes both the
+	 * status and the payload produces two events, but must be recorded only once.
 	 */
 	private synchronized boolean isAlreadyRecorded(MembershipEvent event) {
 		MembershipChange last = this.changes.peekLast();

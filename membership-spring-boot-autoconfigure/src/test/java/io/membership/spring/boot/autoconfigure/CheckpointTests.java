@@ -24,8 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests that a stopped node holds no file descriptors. Spring stops its lifecycle beans
- * before a CRaC checkpoint, which fails if a descriptor is still open.
+ * Tests that a stopped node holds no file descriptors. A CRaC (Coordinated Restore at
+ * Checkpoint) checkpoint fails if a descriptor is open. Spring stops its lifecycle beans,
+ * including the node, before it takes a checkpoint.
  */
 @EnabledOnOs(OS.LINUX)
 class CheckpointTests {
@@ -34,8 +35,8 @@ class CheckpointTests {
 	@EnumSource(names = { "AUTO", "TCP" })
 	void stoppedContextHoldsNoSocketSelectorOrFile(MembershipTransport transport, @TempDir Path directory)
 			throws IOException {
-		// The JDK opens a permanent socket when it creates its first channel, so trigger
-		// that first
+		// The JDK opens an internal socket for its first channel and never closes it.
+		// Trigger that now, so that the socket is not attributed to the node
 		LoopbackCluster.builder().start().close();
 		Set<String> before = descriptors(directory);
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))

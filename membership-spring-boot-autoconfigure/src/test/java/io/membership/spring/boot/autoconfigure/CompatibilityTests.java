@@ -47,8 +47,9 @@ import static org.mockito.Mockito.mock;
 
 /**
  * Tests that the property names, auto-configuration names, meters and JSON fields of
- * earlier versions still exist. The files in {@code compatibility} list them. Run with
- * {@code -Dmembership.compatibility.update=true} to regenerate these files.
+ * older releases of this library still exist. The files in the {@code compatibility}
+ * directory list these names. Run with {@code -Dmembership.compatibility.update=true} to
+ * regenerate the files.
  */
 class CompatibilityTests {
 
@@ -79,7 +80,10 @@ class CompatibilityTests {
 		}
 	}
 
-	/** Returns one line per tag, so that adding a tag does not fail the test. */
+	/**
+	 * Describes a meter with one line for its name and one line for each tag. A new tag
+	 * then only adds a line, which the test allows.
+	 */
 	private static Stream<String> describe(Meter meter) {
 		Meter.Id id = meter.getId();
 		String name = id.getName() + " " + id.getType();

@@ -61,8 +61,9 @@ class ConfigurationMetadataTests {
 	}
 
 	/**
-	 * The annotation processor cannot see these defaults, because they come from a
-	 * preset.
+	 * The defaults of the protocol options come from a preset, so Spring Boot's
+	 * annotation processor cannot find them. They are written into the metadata by hand
+	 * and could become outdated.
 	 */
 	@Test
 	void documentedOptionDefaultsMatchTheLanPreset() throws IOException {
@@ -93,7 +94,8 @@ class ConfigurationMetadataTests {
 	}
 
 	/**
-	 * The annotation processor misses a default that is a constant of another class.
+	 * Spring Boot's annotation processor omits a default from the metadata if the field
+	 * is initialized with a constant of another class. This test detects such omissions.
 	 */
 	@Test
 	void everyInitialValueIsTheDocumentedDefault() throws IOException {

@@ -25,9 +25,10 @@ import org.springframework.util.unit.DataSize;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Generates the tables of docs/configuration.md. The page assigns properties to features:
- * the comment that begins a table lists their names or patterns, in the order of the
- * rows. A property appears in the first table that matches it.
+ * Generates the property tables in docs/configuration.md. In that file, each table starts
+ * with an HTML comment that lists property names or patterns. The table gets the matching
+ * properties, in the listed order. A property that matches several tables appears only in
+ * the first.
  */
 final class ConfigurationPage {
 
@@ -37,7 +38,10 @@ final class ConfigurationPage {
 	private static final Pattern PRESET_TABLE = Pattern
 		.compile("(?s)(<!-- begin: presets -->).*?(<!-- end: presets -->)");
 
-	/** Matches the sentence of a description that states a computed default. */
+	/**
+	 * Matches the sentence in a property description that explains a default without a
+	 * fixed value, such as "Defaults to the bound port."
+	 */
 	private static final Pattern COMPUTED_DEFAULT = Pattern.compile(" Defaults to (.+?)\\.(?= |$)");
 
 	private ConfigurationPage() {

@@ -119,8 +119,9 @@ class ContextRefreshTests {
 	}
 
 	/**
-	 * A node announces that its member list is restricted, because other members can then
-	 * no longer compare digests with it.
+	 * With {@code allowed-members}, a node keeps only some members in its list. It must
+	 * announce this, because other members can no longer compare a hash of their member
+	 * list with this node's hash.
 	 */
 	@Test
 	void restrictedMemberListIsAnnouncedWithoutAStatusChange() throws IOException {

@@ -68,8 +68,8 @@ class EveryPropertyTests {
 			List.of("10.0.0.0/8", "10.1.0.0/16"), "membership.encryption.accept", List.of("none", "aes-256-cbc"));
 
 	/**
-	 * The lists that are used verbatim, because a running cluster may depend on any exact
-	 * value.
+	 * The list properties whose elements are not normalized, because a running cluster
+	 * may depend on the exact text, even if it has stray quotes or spaces.
 	 */
 	private static final Set<String> VERBATIM = Set.of("membership.accept-cluster-names", "membership.encryption.keys");
 

@@ -16,8 +16,8 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /**
- * Checks the layers of service discovery and of exclusive jobs, and that the Spring
- * packages have no cycles.
+ * Checks the package structure: service discovery and exclusive jobs must each be
+ * layered, and the Spring packages must have no dependency cycles.
  */
 @AnalyzeClasses(packages = "io.membership.spring", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayerTests {
@@ -25,9 +25,11 @@ class LayerTests {
 	private static final String ROOT = "io.membership.spring.boot.autoconfigure";
 
 	/**
-	 * The types with which an application configures the node. Internal packages read
-	 * them, and the auto-configurations use those packages. Both groups are API, so
-	 * neither can leave the package that they share.
+	 * The public configuration types (properties classes, customizers and connection
+	 * details), which are an exception in the cycle check. They share a package with the
+	 * auto-configurations. The auto-configurations use internal packages, and those read
+	 * the configuration types, which forms a package cycle. Neither group can be moved,
+	 * because both are public API.
 	 */
 	private static final DescribedPredicate<JavaClass> SETTINGS = resideInAPackage(ROOT)
 		.and(DescribedPredicate.describe("are settings", (type) -> type.getName()

@@ -18,8 +18,8 @@ import org.awaitility.Awaitility;
 public final class LoopbackCluster implements AutoCloseable {
 
 	/**
-	 * A raw key, which avoids the second or two that deriving a key from a passphrase
-	 * takes.
+	 * An encryption key given as raw bytes. Deriving a key from a passphrase would take
+	 * one or two seconds.
 	 */
 	public static final String KEY = "base64:dGhlIGtleSBvZiBhIG1lc2ggaW4gb3VyIHRlc3RzISE=";
 
@@ -31,8 +31,8 @@ public final class LoopbackCluster implements AutoCloseable {
 		.build();
 
 	static {
-		// Most conditions on loopback hold well before Awaitility's default first poll at
-		// 100 ms
+		// Poll sooner than Awaitility's default of 100 ms, because most conditions become
+		// true much faster on loopback
 		Awaitility.setDefaultPollDelay(Duration.ofMillis(10));
 		Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
 	}

@@ -233,7 +233,10 @@ class StartupFailureTests {
 		});
 	}
 
-	/** With several profiles, the origin shows which file to correct. */
+	/**
+	 * The report must say where a value was defined. With several profiles, the user
+	 * could otherwise not tell which file to correct.
+	 */
 	@Test
 	void listElementReportsTheOriginOfItsList() {
 		this.contextRunner.withSystemProperties("membership.seeds=good:3301,bad").run((context) -> {
@@ -275,8 +278,8 @@ class StartupFailureTests {
 	}
 
 	/**
-	 * The placeholder text would otherwise become the key, and that text appears in the
-	 * documentation.
+	 * Startup must fail, or the literal placeholder text would become the encryption key.
+	 * That text is easy to guess, because the documentation uses it in examples.
 	 */
 	@Test
 	void encryptionKeyWithAnUnresolvedPlaceholder() {
@@ -298,8 +301,9 @@ class StartupFailureTests {
 	}
 
 	/**
-	 * The snapshot would otherwise be written to a directory named after the placeholder,
-	 * and would be missing when it is needed.
+	 * Startup must fail, or the node would save its member list in a directory named
+	 * after the placeholder. The file would then be missing when the node needs it to
+	 * rejoin.
 	 */
 	@Test
 	void snapshotFileWithAnUnresolvedPlaceholder() {

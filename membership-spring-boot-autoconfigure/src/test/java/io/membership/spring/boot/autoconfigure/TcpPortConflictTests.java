@@ -49,8 +49,8 @@ class TcpPortConflictTests {
 	void grpcServerThatStartsSlowlyGetsThePort() throws IOException {
 		int port = freePort();
 		withGrpc(this.runner.withPropertyValues("membership.port=" + port), (context) -> {
-			// Wait longer than the one second by which a node always delays binding its
-			// TCP port
+			// A node always waits one second before it binds its TCP port. Wait longer
+			// than that
 			await().during(Duration.ofMillis(1500))
 				.until(() -> context.getBean(Membership.class).boundTcpPort().isEmpty());
 			return port;

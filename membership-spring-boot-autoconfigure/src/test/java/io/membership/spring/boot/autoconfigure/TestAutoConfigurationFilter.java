@@ -10,9 +10,10 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
 /**
- * Restricts a test application to the groups of auto-configurations that the property
- * {@code test.needs} lists, because the test class path contains far more than any single
- * test needs. Without the property, all auto-configurations apply.
+ * Limits a test application to the auto-configurations that it needs, because the test
+ * class path contains far more than any single test uses. The property {@code test.needs}
+ * lists the groups of auto-configurations to keep. Without the property, all
+ * auto-configurations apply.
  */
 public class TestAutoConfigurationFilter implements AutoConfigurationImportFilter, EnvironmentAware {
 

@@ -13,26 +13,33 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Withdraws the application under test as an ownership candidate, and restores it, by
- * editing the ownership entry of its payload. Jobs that a lazily created bean registers
- * outlive the test method, as the bean does. Thread-safe, because any thread may create a
- * bean.
+ * Lets a test stop the application from owning any job, and undo that. A member lists the
+ * jobs that it can own, each with a weight, in an entry of its payload. This class
+ * removes and restores that entry.
+ * <p>
+ * Jobs that a test method registers are forgotten after the method. Jobs that a lazily
+ * created bean registers are kept, because the bean also outlives the method.
+ * Thread-safe, because any thread may create a bean.
  */
 final class OwnershipCandidacySwitch implements BeanPostProcessor {
 
 	/**
-	 * The format version of the payload entry. An ID and a weight follow for each job.
+	 * The format version, which is the first element of the payload entry. The ID and the
+	 * weight of each job follow it.
 	 */
 	private static final Long VERSION = 1L;
 
 	private final Membership application;
 
-	/** The weights, by job ID, that carry over to the next test method. */
+	/**
+	 * The weight of each job that stays registered after the current test method, by job
+	 * ID.
+	 */
 	private final Map<Object, Object> persistentWeights = new LinkedHashMap<>();
 
 	/**
-	 * The weights that carry over, plus those that the current test method has
-	 * registered.
+	 * The weight of each job that is registered now, by job ID. This includes jobs that
+	 * last only for the current test method.
 	 */
 	private final Map<Object, Object> currentWeights = new LinkedHashMap<>();
 
@@ -80,7 +87,10 @@ final class OwnershipCandidacySwitch implements BeanPostProcessor {
 		this.application.setPayload(Ownership.PAYLOAD_KEY, entry(this.currentWeights));
 	}
 
-	/** Ends the test method, and returns the payload entry for the next one. */
+	/**
+	 * Ends the test method, and returns the payload entry with which the next test method
+	 * starts.
+	 */
 	synchronized @Nullable List<Object> endTestMethod() {
 		this.inTestMethod = false;
 		return entry(this.persistentWeights);

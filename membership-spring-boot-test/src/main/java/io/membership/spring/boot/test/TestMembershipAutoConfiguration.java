@@ -43,8 +43,8 @@ public final class TestMembershipAutoConfiguration {
 	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership, MembershipProperties properties,
 			ConfigurableBeanFactory beans) {
 		OwnershipCandidacySwitch candidacy = new OwnershipCandidacySwitch(membership);
-		// Registered manually: as a bean, it would create the node before the other
-		// post-processors exist
+		// This post-processor is not a bean. Spring creates post-processor beans first,
+		// and this one needs the node, which would then miss the other post-processors
 		beans.addBeanPostProcessor(candidacy);
 		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(ExclusiveWorkSwitch.class),
 				properties.getClusterName());

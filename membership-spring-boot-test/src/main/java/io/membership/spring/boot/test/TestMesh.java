@@ -50,12 +50,15 @@ public final class TestMesh {
 
 	private static final int TIMEOUT_PERIODS = 100;
 
-	/** How long a node that finds no other member waits before it takes ownership. */
+	/**
+	 * How long a node that finds no other member waits before it makes itself the owner
+	 * of its jobs.
+	 */
 	private static final Duration HANDOVER_DELAY = Duration.ofSeconds(10);
 
 	/**
-	 * The increment of virtual time between listener runs, for cases in which listeners
-	 * can affect the outcome.
+	 * The step by which virtual time advances. The listeners run after each step, because
+	 * their actions can affect what happens next.
 	 */
 	private static final Duration STEP = Duration.ofMillis(100);
 
@@ -209,7 +212,7 @@ public final class TestMesh {
 
 	/**
 	 * Makes the application eligible for all of its jobs and locks again, as at the start
-	 * of each test method. Peers that are candidates for the same job keep their share.
+	 * of each test method. If peers can also own a job, they still own their part of it.
 	 * @see Ownership
 	 */
 	public void ownAll() {
@@ -233,8 +236,8 @@ public final class TestMesh {
 	}
 
 	/**
-	 * Advances time until all keys are handed over and the application has stopped
-	 * waiting for seeds.
+	 * Advances virtual time until job ownership has settled: each job has moved to its
+	 * new owner, and the application no longer waits for seed nodes to respond.
 	 */
 	private void awaitHandOver() {
 		if (this.application.myself().payload().containsKey(Ownership.PAYLOAD_KEY)) {

@@ -12,8 +12,9 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 final class TestMeshTestExecutionListener extends AbstractTestExecutionListener {
 
 	/**
-	 * Ordered before dependency injection, so that the reset runs last after a test
-	 * method, when transactions have ended.
+	 * The order of this listener, which is lower than that of Spring's dependency
+	 * injection listener. After a test method, listeners run in reverse order, so the
+	 * cluster is reset after the test's transaction has ended.
 	 */
 	private static final int ORDER = 1900;
 

@@ -16,16 +16,23 @@ import org.springframework.test.context.TestContextAnnotationUtils;
  */
 final class TestPropertiesContextCustomizerFactory implements ContextCustomizerFactory {
 
-	/** Disables the discovery mechanisms that could find a real cluster. */
+	/**
+	 * The overrides for every test. They disable the discovery mechanisms that could find
+	 * a real cluster.
+	 */
 	private static final Map<String, Object> COMMON_OVERRIDES = Map.of("membership.broadcast.enabled", "false",
 			"membership.jdbc.enabled", "false", "membership.snapshot-file", "");
 
-	/** Uses a random port and clears the seeds, which would refer to real nodes. */
+	/**
+	 * The overrides for tests on real sockets. They select a random port and clear the
+	 * seed addresses, which would refer to real nodes.
+	 */
 	private static final Map<String, Object> SOCKET_OVERRIDES = Map.of("membership.port", "0", "membership.seeds", "");
 
 	/**
-	 * Uses a fixed port instead of 0, because a seed without a port defaults to the
-	 * node's own port.
+	 * The overrides for tests in an in-memory cluster. The port is fixed instead of 0,
+	 * because a seed address without a port uses the node's own port, and 0 would be
+	 * invalid there.
 	 */
 	private static final Map<String, Object> IN_MEMORY_OVERRIDES = Map.of("membership.port", "3301",
 			"membership.port-auto-increment", "true", "membership.address", "", "membership.advertise.host", "",

@@ -30,8 +30,9 @@ import org.springframework.core.env.MapPropertySource;
 final class UnresolvedPropertyReplacer implements BeanFactoryPostProcessor {
 
 	/**
-	 * The fallback key. Encryption stays on because the bus requires it, and the key is
-	 * random because a test may use real sockets.
+	 * The encryption key to use if the configured key is missing. Encryption is not
+	 * simply turned off, because the Spring Cloud Bus integration requires it. The key is
+	 * random, because a test may use real sockets.
 	 */
 	private static final String KEY = randomKey();
 

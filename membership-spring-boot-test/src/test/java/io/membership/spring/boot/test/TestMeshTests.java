@@ -89,8 +89,8 @@ class TestMeshTests {
 	}
 
 	/**
-	 * A Linux host rate-limits ICMP port unreachable messages, which must not affect
-	 * later tests.
+	 * The simulated host limits the rate of ICMP port unreachable messages, as Linux
+	 * does. Kills in earlier tests must not use up that limit.
 	 */
 	@Test
 	void killIsIndependentOfKillsInEarlierTests() {

@@ -143,7 +143,10 @@ class TestPropertiesTests {
 		assertThat(encryption.getKeys()).isEmpty();
 	}
 
-	/** Has no auto-configuration, so all beans come from the annotation. */
+	/**
+	 * An application class without auto-configuration, so all beans come from
+	 * {@code @AutoConfigureTestMembership}.
+	 */
 	static class NoApplication {
 
 	}

@@ -45,8 +45,8 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 public class MembershipEndpoint {
 
 	/**
-	 * The maximum wait for a probe. It is far longer than an ack timeout, to allow for
-	 * slow DNS lookups.
+	 * How long a request waits for the result of a probe. The probe may first need a slow
+	 * DNS lookup, so this timeout is much longer than the ack timeout.
 	 */
 	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -176,7 +176,7 @@ public class MembershipEndpoint {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			return new ProbeResult.NotSent("Interrupted");
+			return new ProbeResult.NotSent("The thread was interrupted while it waited for the result of the probe");
 		}
 	}
 

@@ -21,10 +21,10 @@ import org.springframework.core.NestedRuntimeException;
 import org.springframework.util.StringUtils;
 
 /**
- * {@link Endpoint @Endpoint} that shows the locks, jobs and recent runs of
- * {@link ExclusiveWork}. With {@code
- * management.endpoint.membershipexclusive.access=unrestricted} it can also request a run
- * of a scheduled job. <pre class="code">
+ * {@link Endpoint @Endpoint} that shows the cluster-wide locks of {@link ExclusiveWork},
+ * the jobs that each lock protects, and their recent runs. With {@code
+ * management.endpoint.membershipexclusive.access=unrestricted}, a client can also request
+ * a run of a scheduled job. <pre class="code">
  * GET  /actuator/membershipexclusive
  * GET  /actuator/membershipexclusive/payouts
  * POST /actuator/membershipexclusive/payouts  {"job": "payouts.pay"}
@@ -39,14 +39,15 @@ public class MembershipExclusiveEndpoint {
 
 	/**
 	 * Creates the endpoint.
-	 * @param work the exclusive work of the application
+	 * @param work the bean that manages the application's locks and jobs
 	 */
 	public MembershipExclusiveEndpoint(ExclusiveWork work) {
 		this.exclusiveWork = work;
 	}
 
 	/**
-	 * Describes the holder and the jobs of each lock, without a database query.
+	 * Describes each lock: which instance holds it, and which jobs it protects. This
+	 * method does not query the database.
 	 * @return the locks
 	 */
 	@ReadOperation
@@ -55,7 +56,7 @@ public class MembershipExclusiveEndpoint {
 	}
 
 	/**
-	 * Reads the recent runs under a lock from the database.
+	 * Reads from the database the recent runs of the jobs that a lock protects.
 	 * @param work the name of the lock
 	 * @return the runs, or {@code null} if the lock is unknown and has no runs
 	 * @throws InvalidEndpointRequestException if the name is not valid
@@ -98,8 +99,8 @@ public class MembershipExclusiveEndpoint {
 			throw new InvalidEndpointRequestException(message, message, ex);
 		}
 		catch (NestedRuntimeException ex) {
-			// This is the supertype of DataAccessException and TransactionException,
-			// whose module is optional
+			// Catches DataAccessException and TransactionException through their
+			// supertype, because spring-tx may not be on the class path
 			logger.warn("The endpoint membershipexclusive could not use the database. "
 					+ "Check that the database is reachable and that the pool has a free connection.", ex);
 			throw new DatabaseUnavailableException();
@@ -107,7 +108,7 @@ public class MembershipExclusiveEndpoint {
 	}
 
 	/**
-	 * All locks.
+	 * The response that lists all locks.
 	 *
 	 * @param works the locks, sorted by name
 	 */
@@ -115,7 +116,7 @@ public class MembershipExclusiveEndpoint {
 	}
 
 	/**
-	 * The recent runs under one lock.
+	 * The response that lists the recent runs of the jobs that one lock protects.
 	 *
 	 * @param work the name of the lock
 	 * @param runs the runs on all instances, the latest first
@@ -133,8 +134,9 @@ public class MembershipExclusiveEndpoint {
 	}
 
 	/**
-	 * Reports a database failure to a client. It has no cause, because a driver's message
-	 * may contain the JDBC URL, credentials or SQL.
+	 * Reports a database failure to an HTTP or JMX client. The original exception is not
+	 * attached as the cause, because a driver's message may contain the JDBC URL,
+	 * credentials or SQL.
 	 */
 	static final class DatabaseUnavailableException extends IllegalStateException {
 

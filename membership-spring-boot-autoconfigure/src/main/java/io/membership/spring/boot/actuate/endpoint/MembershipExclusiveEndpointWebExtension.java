@@ -42,7 +42,8 @@ public class MembershipExclusiveEndpointWebExtension {
 	}
 
 	/**
-	 * Describes all locks, or lists the recent runs under the lock that the query names.
+	 * Describes all locks. If the query parameter {@code work} names a lock, lists the
+	 * recent job runs for that lock instead.
 	 * @param work the name of a lock, or {@code null} for all locks
 	 * @return the locks, or the response of {@link #runs}
 	 */
@@ -52,7 +53,7 @@ public class MembershipExclusiveEndpointWebExtension {
 	}
 
 	/**
-	 * Lists the recent runs under a lock.
+	 * Lists the recent runs of the jobs that a lock protects.
 	 * @param work the name of the lock
 	 * @return the runs; 404 if the lock is unknown and has no runs; 503 if the database
 	 * is unavailable
@@ -67,7 +68,8 @@ public class MembershipExclusiveEndpointWebExtension {
 	}
 
 	/**
-	 * Requests a run under the lock that the path names.
+	 * Requests a run of a scheduled job. The URL path contains the name of the job's
+	 * lock.
 	 * @param work the name of the lock
 	 * @param job the name of the job, or {@code null} if the lock has only one scheduled
 	 * job
@@ -80,8 +82,9 @@ public class MembershipExclusiveEndpointWebExtension {
 	}
 
 	/**
-	 * Requests a run under the lock that the request body names.
-	 * @param work the name of the lock, without which the response is 400
+	 * Requests a run of a scheduled job. The request body contains the name of the job's
+	 * lock.
+	 * @param work the name of the lock; if it is missing, the response is 400
 	 * @param job the name of the job, or {@code null} if the lock has only one scheduled
 	 * job
 	 * @return the response of {@link #requestRun}

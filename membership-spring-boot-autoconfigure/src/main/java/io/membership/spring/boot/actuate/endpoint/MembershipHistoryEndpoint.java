@@ -48,8 +48,9 @@ public class MembershipHistoryEndpoint {
 	@ReadOperation
 	public HistoryDescriptor history(@Nullable String uri, @Nullable String since) {
 		Predicate<MembershipChange> filter = memberFilter(uri).and(sinceFilter(since));
-		// Read the id before the changes, so that a client that polls with it cannot miss
-		// a concurrent change
+		// Clients send lastId as 'since' in their next request. Read it first: if it were
+		// read last, it could cover a change that this response lacks, and the client
+		// would miss that change
 		long lastId = this.history.lastId();
 		List<ChangeDescriptor> changes = this.history.changes(filter).stream().map(ChangeDescriptor::of).toList();
 		return new HistoryDescriptor(this.history.size(), lastId, changes);

@@ -15,8 +15,9 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
- * {@link Endpoint @Endpoint} that shows which member owns each job, or each key of a job
- * that is partitioned by key. <pre class="code">
+ * {@link Endpoint @Endpoint} that shows which member is responsible for (owns) each job.
+ * A job can also be split by key, such as a customer ID, and each key then has its own
+ * owner. <pre class="code">
  * GET /actuator/membershipownership
  * GET /actuator/membershipownership/reports?key=tenant-7
  * </pre>

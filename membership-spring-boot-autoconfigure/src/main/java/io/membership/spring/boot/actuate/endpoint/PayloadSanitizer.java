@@ -18,8 +18,8 @@ import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 
 /**
  * Prepares member metadata (the payload) for an endpoint response. It hides secrets at
- * any nesting depth, converts values to JSON types, and replaces control characters, with
- * which a remote member could mislead the reader.
+ * any nesting depth and converts values to JSON types. It also replaces control
+ * characters, because a remote member could use them to falsify what an operator sees.
  */
 final class PayloadSanitizer {
 

@@ -27,7 +27,8 @@ abstract class DashboardClient {
 	}
 
 	/**
-	 * Writes the {@link #next} frames until none is left or the connection would block.
+	 * Writes the frames (encoded events) that {@link #next} returns, until none is left
+	 * or the connection would block.
 	 */
 	abstract void write() throws IOException;
 
@@ -39,7 +40,8 @@ abstract class DashboardClient {
 	}
 
 	/**
-	 * Writes pending frames, or closes the connection if the client has missed frames.
+	 * Writes the frames that the client has not received yet. Closes the connection
+	 * instead if some of those frames have already been evicted from the shared buffer.
 	 */
 	final synchronized void writePending() {
 		if (this.closed) {

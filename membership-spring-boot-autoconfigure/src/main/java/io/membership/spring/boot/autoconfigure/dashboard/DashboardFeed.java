@@ -35,18 +35,21 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Streams membership changes to dashboard clients as server-sent events. The listener
- * only records which members changed, and a dedicated thread publishes their current
- * state in batches. Writes never block, so a slow client cannot delay other clients or
- * the node's listeners.
+ * Streams membership changes to dashboard clients (browser tabs) as server-sent events
+ * (SSE). A frame is one encoded SSE event.
+ * <p>
+ * {@link #onEvent} only records which members changed. A dedicated thread publishes the
+ * current state of those members in batches. Writes never block, so a slow client cannot
+ * delay other clients or the node's listeners.
  */
 final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(DashboardFeed.class);
 
 	/**
-	 * Stops the feed after the node has left the cluster and before the web server's
-	 * graceful shutdown waits for open requests.
+	 * The lifecycle phase. This bean stops after the node has left the cluster, so
+	 * clients see the leave. It stops before the web server's graceful shutdown, which
+	 * would wait for the open streams.
 	 */
 	static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
 
@@ -54,15 +57,15 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
 	/**
-	 * How often round-trip times and routes are polled. They change without a membership
-	 * event.
+	 * How often each member's round-trip time and relaying member are polled. Polling is
+	 * needed because no membership event reports changes to these values.
 	 */
 	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
 
 	/**
-	 * The delay between this node's leave and the publication of the full state. If the
-	 * node left because of a shutdown, the feed stops first and clients keep the last
-	 * member list.
+	 * How long to wait, after this node has left the cluster, before its cleared member
+	 * list is sent to clients. During a shutdown, this bean stops within the delay, so
+	 * browsers keep showing the last member list.
 	 */
 	private static final Duration LEAVE_REFRESH_DELAY = Duration.ofSeconds(3);
 
@@ -91,8 +94,9 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	private final Clock clock = Clock.systemUTC();
 
 	/**
-	 * A random prefix of event IDs, renewed at each start, so that a client cannot resume
-	 * with an ID from another process or an earlier run.
+	 * A random prefix for SSE event IDs, renewed at each start. A reconnecting client
+	 * sends the last ID that it received. If that ID has another prefix, it predates a
+	 * restart, and the client gets the full state.
 	 */
 	private volatile String epoch = "";
 
@@ -121,8 +125,8 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Returns {@code true}, so that slow application listeners cannot delay the
-	 * dashboard.
+	 * Returns {@code true}, so that this listener is called on a separate thread from the
+	 * application's listeners, which therefore cannot delay the dashboard.
 	 */
 	@Override
 	public boolean isPrompt() {
@@ -184,8 +188,9 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 			return new FrameCursor(this.log, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
 		}
 		long last = this.log.lastNumber();
-		// The new client gets a newer outlook than the others, so force the next frame to
-		// include one
+		// The new client is about to receive newer diagnostics than the other clients
+		// have. Forget the last published diagnostics, so that the next frame sends the
+		// current ones to all clients
 		this.outlook = null;
 		return new FrameCursor(this.log, last, frame(RETRY_FIELD, "state", last, state()));
 	}
@@ -236,8 +241,9 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Serializes the current state of the given members. Their state at the time of the
-	 * event could overwrite newer data on a client that has just connected.
+	 * Serializes the current state of the given members, not their state at the time of
+	 * the membership event. A client that has just connected already has the current
+	 * state, and older data would overwrite it.
 	 */
 	private String change(List<MemberUri> uris, @Nullable NodeDiagnostics changedOutlook) {
 		List<Member> members = new ArrayList<>();
@@ -283,8 +289,8 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Sends a heartbeat, which lets both the server and the browser detect a dead
-	 * connection, and disconnects stalled clients.
+	 * Sends an SSE keep-alive event, which lets both the server and the browser detect a
+	 * dead connection. Also disconnects clients that have stopped reading.
 	 */
 	private void sendHeartbeat() {
 		if (this.clients.isEmpty()) {

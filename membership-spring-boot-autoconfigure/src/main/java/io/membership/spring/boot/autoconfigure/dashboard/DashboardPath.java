@@ -32,7 +32,8 @@ record DashboardPath(String value) {
 		path = (path.isEmpty() || path.startsWith("/")) ? path : "/" + path;
 		if (!PLAIN.matcher(path).matches()) {
 			throw new InvalidMembershipPropertyException(PROPERTY, configured,
-					"It is not a plain path within the application", "Use one such as /mesh or /ops/mesh.");
+					"The value must be a URL path without a host, query, wildcard or '..' segment",
+					"Use a path such as /cluster or /ops/cluster.");
 		}
 		return new DashboardPath(path);
 	}
@@ -48,11 +49,13 @@ record DashboardPath(String value) {
 	}
 
 	/**
-	 * Returns the static files, keyed by path. A browser resolves the relative link
-	 * {@code membership/dashboard.js} differently from {@code /membership} and from
-	 * {@code /membership/}. Each asset is served at both locations, because filters and
-	 * proxies may add or remove the trailing slash, so the server cannot know the
-	 * browser's URL.
+	 * Returns the static files, keyed by path. The script and the style sheet are each
+	 * served at two paths.
+	 * <p>
+	 * The page refers to {@code membership/dashboard.js}. A browser resolves this
+	 * relative link to one path if the page URL is {@code /membership}, and to another if
+	 * it is {@code /membership/}. The server cannot know which URL the browser uses,
+	 * because filters and proxies may add or remove the trailing slash.
 	 */
 	Map<String, DashboardAsset> files() {
 		String folder = this.value.isEmpty() ? "" : this.value.substring(this.value.lastIndexOf('/') + 1) + "/";

@@ -18,8 +18,9 @@ import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the dashboard's read-only queries (locks, member list differences, owners and
- * call shares) and returns the results as JSON.
+ * Answers the dashboard's read-only queries with JSON. The queries cover the cluster-wide
+ * locks, the differences between two member lists, the member that owns a job, and how
+ * the load balancer distributes calls.
  */
 final class DashboardQueryHandler {
 
@@ -40,8 +41,8 @@ final class DashboardQueryHandler {
 
 	/**
 	 * Describes each lock and its jobs, without a database query. The page polls this
-	 * instead of receiving runs from the feed, so the traffic does not depend on how
-	 * often jobs run.
+	 * query. Pushing each job run to the browser instead would cause much traffic for
+	 * jobs that run often.
 	 */
 	String exclusive() {
 		JsonWriter json = new JsonWriter();
@@ -124,7 +125,8 @@ final class DashboardQueryHandler {
 	}
 
 	/**
-	 * Looks up the current owner of a job or key.
+	 * Looks up the member that is currently responsible for a job, or for one key of a
+	 * job that is split by key.
 	 * @param work the job name
 	 * @param key the key, or {@code null} for the owner of the whole job
 	 */

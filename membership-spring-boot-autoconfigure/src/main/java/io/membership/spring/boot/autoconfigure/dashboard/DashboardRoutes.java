@@ -31,7 +31,10 @@ final class DashboardRoutes {
 	private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
 			+ " img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-	/** The {@code Retry-After} value for a rejected client, in seconds. */
+	/**
+	 * The {@code Retry-After} value, in seconds, for a client that is rejected because
+	 * too many event streams are open.
+	 */
 	static final String RETRY_AFTER = "10";
 
 	private final DashboardFeed feed;
@@ -120,8 +123,10 @@ final class DashboardRoutes {
 		}
 
 		/**
-		 * Returns the ID to resume from. Browsers send the header only on automatic
-		 * reconnects, so the dashboard's script uses a query parameter.
+		 * Returns the ID of the last server-sent event that the client received. A
+		 * browser sends the {@code Last-Event-ID} header only when it reconnects
+		 * automatically. When the dashboard's script reconnects, it passes the ID as a
+		 * query parameter instead.
 		 */
 		@Nullable String lastEventId() {
 			String header = this.headers.getFirst("Last-Event-ID");

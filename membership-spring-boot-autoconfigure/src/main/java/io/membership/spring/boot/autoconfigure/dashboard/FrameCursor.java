@@ -3,7 +3,8 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read position of one dashboard client: returns the client's initial frame, then the
+ * Tracks which frames (encoded server-sent events) one dashboard client has read. The
+ * cursor first returns an initial frame that is specific to the client, and then the
  * frames of the shared {@link SseFrameBuffer}. Not thread-safe.
  */
 final class FrameCursor {
@@ -38,7 +39,9 @@ final class FrameCursor {
 		return next;
 	}
 
-	/** Returns whether the log has evicted frames that the client has not read. */
+	/**
+	 * Returns whether the shared buffer has evicted frames that the client has not read.
+	 */
 	boolean hasMissedFrames() {
 		return !this.log.canResumeFrom(this.number);
 	}

@@ -46,8 +46,9 @@ final class NettyConnectionCloser {
 		}
 
 		/**
-		 * Leaves the connection open if the response has ended, because keep-alive may
-		 * have reused it for another request.
+		 * Closes the connection if the response is still unfinished. After a finished
+		 * response, the connection must stay open, because HTTP keep-alive may have
+		 * reused it for another request.
 		 */
 		private static void closeUnlessEnded(Connection connection) {
 			if (!connection.isDisposed()) {

@@ -67,15 +67,16 @@ final class PathConflictDetector implements SmartInitializingSingleton {
 		if (!conflicts.isEmpty()) {
 			logger.warn(
 					"{}={}: the dashboard cannot be served at this path, because the application's handler {} is mapped to {}."
-							+ " Set another path, such as /mesh.",
+							+ " Set another path, such as /cluster.",
 					DashboardPath.PROPERTY, this.path.value(), String.join(", ", new TreeSet<>(conflicts.values())),
 					String.join(", ", conflicts.keySet()));
 		}
 	}
 
 	/**
-	 * Matches both Ant-style and {@code PathPattern} syntax, which differ only in the
-	 * trailing wildcard.
+	 * Returns whether a handler's pattern matches a path. The pattern may use Ant-style
+	 * or {@code PathPattern} syntax. The two differ only in the trailing wildcard, which
+	 * is converted to Ant style first.
 	 */
 	private static boolean matches(String pattern, String path) {
 		return MATCHER.match(TRAILING_WILDCARD.matcher(pattern).replaceFirst("**"), path);

@@ -23,8 +23,8 @@ final class ReactiveDashboardClient extends DashboardClient {
 	}
 
 	/**
-	 * Writes the feed to the response. Frames are wrapped, not copied, so all clients
-	 * share the same bytes.
+	 * Streams the dashboard's server-sent events to the response. The bytes of each event
+	 * are wrapped instead of copied, so all clients share them.
 	 */
 	static Mono<Void> open(DashboardFeed feed, @Nullable String lastEventId, ServerHttpResponse response) {
 		Flux<byte[]> frames = Flux

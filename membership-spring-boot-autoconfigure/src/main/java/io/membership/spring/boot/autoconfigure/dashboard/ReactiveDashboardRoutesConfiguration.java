@@ -25,8 +25,8 @@ import org.springframework.web.reactive.result.method.RequestMappingInfoHandlerM
 class ReactiveDashboardRoutesConfiguration {
 
 	/**
-	 * Detects conflicts with handlers of this context only, because a parent context
-	 * serves another port.
+	 * Creates the detector for dashboard paths that are already mapped. It ignores the
+	 * handlers of a parent context, because they serve another port and cannot conflict.
 	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)

@@ -21,9 +21,10 @@ import org.springframework.http.HttpStatus;
  * thread writes until the connection would block, and a container thread continues when
  * the connection is writable again. Thread-safe.
  * <p>
- * Spring's {@code SseEmitter} would block one thread for each slow client, and delay a
- * graceful shutdown. It also completes with an async dispatch, which application filters
- * may reject or log as an error for each closed tab.
+ * Spring's {@code SseEmitter} is not used, for two reasons. It would block one thread for
+ * each slow client, and so delay a graceful shutdown. It also ends each response with an
+ * async dispatch. Application filters may reject that dispatch, or log an error whenever
+ * a browser tab is closed.
  */
 final class ServletDashboardClient extends DashboardClient implements WriteListener, AsyncListener {
 
@@ -46,8 +47,8 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	}
 
 	/**
-	 * Streams the feed to the response, or responds with 503 if another client has just
-	 * taken the last slot.
+	 * Streams the dashboard's server-sent events to the response. Responds with 503 if
+	 * the connection limit has been reached since the request was accepted.
 	 */
 	static void open(DashboardFeed feed, @Nullable String lastEventId, HttpServletRequest request,
 			HttpServletResponse response) throws IOException {
@@ -60,8 +61,9 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	}
 
 	/**
-	 * Unwraps the container's response. The wrappers of logging or ETag filters may
-	 * buffer the body until it ends, and an event stream does not end.
+	 * Returns the container's own response, without the wrappers that filters added. A
+	 * logging or ETag filter may buffer the body until the response ends. An event stream
+	 * does not end, so the browser would receive nothing.
 	 */
 	private static ServletResponse unwrap(ServletResponse response) {
 		return (response instanceof ServletResponseWrapper wrapper) ? unwrap(wrapper.getResponse()) : response;
@@ -84,8 +86,8 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	}
 
 	/**
-	 * Flushes each wrapper in the chain, so that every filter runs its commit logic, such
-	 * as adding headers, even if an outer wrapper suppresses the flush.
+	 * Flushes every response wrapper in the chain. Some filters add their headers only
+	 * when their wrapper is flushed, and an outer wrapper may not pass the flush on.
 	 */
 	private static void flush(ServletResponse response) throws IOException {
 		response.flushBuffer();

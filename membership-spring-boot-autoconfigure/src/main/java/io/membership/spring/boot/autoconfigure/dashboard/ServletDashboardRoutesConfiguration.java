@@ -28,8 +28,8 @@ class ServletDashboardRoutesConfiguration {
 	private static final long RESPONSE_TIMEOUT_SECONDS = 10;
 
 	/**
-	 * Detects conflicts with handlers of this context only, because a parent context
-	 * serves another port.
+	 * Creates the detector for dashboard paths that are already mapped. It ignores the
+	 * handlers of a parent context, because they serve another port and cannot conflict.
 	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)

@@ -30,14 +30,14 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 public class MembershipHealthIndicator extends AbstractHealthIndicator {
 
 	/**
-	 * The number of protocol periods by which the next period may be late before the
-	 * protocol counts as stalled.
+	 * The protocol counts as stalled when its next period is overdue by more than this
+	 * number of periods.
 	 */
 	private static final int MAX_LATE_PERIODS = 2;
 
 	/**
-	 * The minimum stall threshold. With a period of a few milliseconds, a normal JVM
-	 * pause would otherwise be reported as a stall.
+	 * The shortest delay that counts as a stall. If the protocol period is only a few
+	 * milliseconds, a normal JVM pause would otherwise be reported as a stall.
 	 */
 	private static final Duration MIN_STALL_THRESHOLD = Duration.ofMillis(500);
 

@@ -45,9 +45,9 @@ public final class MembershipReadinessAutoConfiguration {
 	}
 
 	/**
-	 * Adds the indicator to the readiness group. Spring Boot's post-processor, which
-	 * creates that group, runs first because it has the same order and is registered
-	 * earlier.
+	 * Adds the indicator to the readiness group. The group already exists at this point:
+	 * Spring Boot's post-processor that creates it has the same order as this one, but is
+	 * registered earlier.
 	 */
 	@Bean
 	HealthEndpointGroupsPostProcessor membershipReadinessGroupsPostProcessor() {

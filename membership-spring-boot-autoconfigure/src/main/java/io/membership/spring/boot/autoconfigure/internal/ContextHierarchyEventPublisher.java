@@ -53,8 +53,9 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	private final Map<AbstractApplicationContext, ContextMulticaster> multicasters = new LinkedHashMap<>();
 
 	/**
-	 * The events to replay to contexts that start later, keyed by member URI or by event
-	 * class.
+	 * The events that describe the current state. They are replayed to contexts that
+	 * start later. The key is the member URI for a membership event, and the event class
+	 * for any other event.
 	 */
 	private final Map<Object, Object> replayEvents = Collections.synchronizedMap(new LinkedHashMap<>());
 
@@ -150,10 +151,10 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	}
 
 	/**
-	 * Detaches a descendant context that is closing, and returns a publisher for its
-	 * final events.
+	 * Stops publishing to a descendant context that is closing.
 	 * @param closing the descendant context
-	 * @return a publisher that reaches only the listeners that no remaining context has
+	 * @return a publisher for the final events of the closing context; it skips listeners
+	 * that are also registered in a context that stays open
 	 */
 	public synchronized ApplicationEventPublisher detach(AbstractApplicationContext closing) {
 		this.multicasters.remove(closing);
@@ -221,10 +222,10 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	}
 
 	/**
-	 * Delivers events to the listeners of one context. The context's own multicaster
-	 * stops at the first exception, and giving it an error handler would affect every
-	 * application event. The same listeners are therefore registered with this second
-	 * multicaster.
+	 * Delivers events to the listeners of one context, and continues if a listener
+	 * throws. The context's own multicaster would stop at the first exception. Giving it
+	 * an error handler would change how all of the application's events are handled. The
+	 * context's listeners are therefore also registered with this separate multicaster.
 	 */
 	private final class ContextMulticaster extends SimpleApplicationEventMulticaster {
 
@@ -239,8 +240,8 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 
 		/**
 		 * Delivers an event to the listeners of this context.
-		 * @param notified the listeners that have already received the event, because one
-		 * listener may be registered in several contexts
+		 * @param notified the listeners to skip, because they are also registered in
+		 * another context and have received the event there
 		 */
 		void deliver(Object event, Set<Object> notified) {
 			try {
@@ -260,8 +261,8 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 		private void multicast(ApplicationEvent event, Set<Object> notified) {
 			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
 			if (this.owner.containsBeanDefinition(name) && !canBypass(this.owner.getBean(name), event)) {
-				// The default multicaster has no bean definition, so the application
-				// defined this multicaster
+				// The application defines its own multicaster bean (the default one has
+				// no bean definition), so that bean delivers the event
 				this.owner.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
 				return;
 			}
@@ -276,9 +277,11 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 		}
 
 		/**
-		 * Returns whether the application's multicaster can be bypassed. Spring
-		 * Modulith's multicaster accepts no error handler, and it differs from the
-		 * default multicaster only if a listener is transactional.
+		 * Returns whether this class may call the listeners directly although the
+		 * application has its own multicaster. That is allowed only for Spring Modulith's
+		 * multicaster, which cannot be given an error handler. It behaves like the
+		 * default multicaster unless a listener is transactional, so bypassing it then
+		 * changes nothing else.
 		 */
 		private boolean canBypass(Object multicaster, ApplicationEvent event) {
 			return multicaster.getClass().getSimpleName().equals("PersistentApplicationEventMulticaster")

@@ -118,8 +118,8 @@ public final class ContextHierarchyTracker implements ApplicationListener<Applic
 	}
 
 	/**
-	 * Runs first, because other listeners of the same event may query
-	 * {@link #contexts()}.
+	 * Returns the highest precedence. Other listeners of a context event may call
+	 * {@link #contexts()}, which must be up to date by then.
 	 */
 	@Override
 	public int getOrder() {

@@ -30,8 +30,8 @@ public record CounterDefinition(String name, String description, List<String> ta
 
 	/**
 	 * Increments the counter.
-	 * @param beans the caller's bean factory; do not pass the application context, which
-	 * rejects lookups once it is closed
+	 * @param beans the caller's bean factory; do not pass the application context,
+	 * because a closed context rejects bean lookups
 	 * @param tagValues one value for each tag key
 	 */
 	public void increment(BeanFactory beans, String... tagValues) {

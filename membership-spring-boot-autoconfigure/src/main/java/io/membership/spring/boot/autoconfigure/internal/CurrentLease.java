@@ -3,9 +3,12 @@ package io.membership.spring.boot.autoconfigure.internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thread-local holder for the lease of the exclusive job that the current thread is
- * running. The caller names the type: {@code Lease.current()} reads this holder, so a
- * reference to {@code Lease} from here would be a package cycle.
+ * Stores, in a thread-local variable, the lease (time-limited lock) under which the
+ * current thread runs an exclusive job.
+ * <p>
+ * The lease is stored as an {@code Object}, and callers pass the type that they expect.
+ * {@code Lease.current()} calls this class, so importing {@code Lease} here would create
+ * a package cycle.
  */
 public final class CurrentLease {
 

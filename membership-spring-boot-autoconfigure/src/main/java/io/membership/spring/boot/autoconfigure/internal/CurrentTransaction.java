@@ -51,8 +51,8 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Runs a task if the commit fails. The database may still have committed, with only
-	 * its response lost.
+	 * Runs a task if the commit of the current transaction fails. The outcome is then
+	 * unknown: the database may have committed, and only its response was lost.
 	 */
 	public static void ifOutcomeUnknown(Runnable task) {
 		if (exists()) {
@@ -61,9 +61,10 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Detects a commit with an unknown outcome. Spring reacts to most commit failures
-	 * with a rollback, which can succeed on a new connection without undoing anything. A
-	 * reported rollback is therefore reliable only if no commit was attempted.
+	 * Detects a commit with an unknown outcome. After most commit failures, Spring tries
+	 * a rollback and reports the transaction as rolled back. That rollback may run on a
+	 * new connection and undo nothing. This class therefore trusts a reported rollback
+	 * only if no commit was attempted.
 	 */
 	private static final class UnknownOutcomeSynchronization implements TransactionSynchronization {
 
@@ -87,8 +88,10 @@ public final class CurrentTransaction {
 		}
 
 		/**
-		 * Spring does not call this method if the synchronization was registered during
-		 * the commit, for example by a JPA flush. The outcome then counts as unknown.
+		 * Records whether the transaction is rolling back without a commit attempt.
+		 * Spring skips this method if this synchronization was registered during the
+		 * commit, for example by a JPA flush. A reported rollback then counts as an
+		 * unknown outcome.
 		 */
 		@Override
 		public void beforeCompletion() {

@@ -33,7 +33,8 @@ public final class DataSourceResolver {
 		if (unique != null || names.isEmpty()) {
 			return Optional.ofNullable(unique);
 		}
-		// Without a primary bean, Spring injects the bean with the conventional name
+		// If there are several beans and none is primary, use the bean named
+		// "dataSource", as Spring's injection would
 		String bean = StringUtils.hasText(name) ? name : "dataSource";
 		if (!beans.containsBean(bean) || !beans.isTypeMatch(bean, DataSource.class)) {
 			throw new InvalidMembershipPropertyException(property, name,

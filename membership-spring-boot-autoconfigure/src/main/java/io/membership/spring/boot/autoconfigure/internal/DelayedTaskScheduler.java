@@ -40,9 +40,9 @@ public final class DelayedTaskScheduler implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a factory for delaying executors. {@code CompletableFuture.delayedExecutor}
-	 * is not used, because its timer thread keeps the class loader of its first caller
-	 * indefinitely.
+	 * Returns a factory for executors that run tasks after a delay. {@code
+	 * CompletableFuture.delayedExecutor} is avoided because it can leak a class loader:
+	 * its JVM-wide timer thread keeps the class loader of its first caller.
 	 * @param name the thread name
 	 * @return a function that returns an executor for a given delay
 	 */

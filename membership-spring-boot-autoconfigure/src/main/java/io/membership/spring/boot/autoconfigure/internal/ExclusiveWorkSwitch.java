@@ -8,7 +8,8 @@ public interface ExclusiveWorkSwitch {
 
 	/**
 	 * Allows or forbids this instance to hold locks, and returns once the change is
-	 * stored in the database. When locks are forbidden, running jobs lose their leases.
+	 * stored in the database. When locks are forbidden, running jobs lose their locks
+	 * too.
 	 */
 	void setAllowed(boolean allowed);
 

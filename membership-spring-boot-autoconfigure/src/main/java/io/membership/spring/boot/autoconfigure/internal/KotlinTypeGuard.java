@@ -19,13 +19,14 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes a {@link JsonMapper} that lacks Jackson's Kotlin module refuse Kotlin classes.
- * Such a mapper applies the JavaBeans conventions, and so loses values without an error:
- * it writes {@code val isEnabled} as {@code enabled}, but reads it as {@code isEnabled}.
+ * Makes a {@link JsonMapper} reject Kotlin classes if it lacks Jackson's Kotlin module.
+ * Without the module, the mapper applies the JavaBeans conventions and silently loses
+ * values. For example, it writes {@code val isEnabled} as {@code enabled}, but reads it
+ * as {@code isEnabled}.
  * <p>
- * The check runs whenever Jackson is about to map a class by its properties. It therefore
- * covers classes at any depth, and spares enums, collections and classes that have their
- * own serializer and deserializer.
+ * The check runs whenever Jackson is about to map a class by its properties, so it covers
+ * nested classes at any depth. It does not apply to enums, collections, or classes that
+ * have their own serializer and deserializer.
  */
 public final class KotlinTypeGuard {
 
@@ -39,8 +40,8 @@ public final class KotlinTypeGuard {
 	}
 
 	/**
-	 * Returns a copy of a mapper that refuses Kotlin classes, or the mapper itself if it
-	 * has the Kotlin module or the application has no Kotlin.
+	 * Returns a copy of the mapper that rejects Kotlin classes. Returns the mapper itself
+	 * if it has the Kotlin module, or if Kotlin is not on the class path.
 	 */
 	public static JsonMapper guard(JsonMapper mapper) {
 		if (!ClassUtils.isPresent(METADATA, null) || mapper.registeredModules()
@@ -127,7 +128,10 @@ public final class KotlinTypeGuard {
 
 	}
 
-	/** Carries the message through Jackson, which may wrap this exception. */
+	/**
+	 * Thrown inside Jackson when it encounters a Kotlin class. The separate type lets
+	 * this class recognize the exception after Jackson has wrapped it.
+	 */
 	private static final class Refusal extends RuntimeException {
 
 		private static final long serialVersionUID = 1;

@@ -3,9 +3,9 @@ package io.membership.spring.boot.autoconfigure.internal;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Base class for lifecycle beans that start and stop in the phase directly before or
- * after the node's phase. Like the node, such a bean keeps running while Spring's test
- * framework pauses its context.
+ * Base class for lifecycle beans that start directly before or directly after the
+ * membership node, and stop in the reverse order. Like the node, such a bean keeps
+ * running while Spring's test framework pauses its context.
  */
 public abstract class NodeAdjacentLifecycle implements SmartLifecycle {
 

@@ -33,8 +33,9 @@ public abstract class PublishedEventReceiver
 	}
 
 	/**
-	 * Returns whether this receiver handles the event. Accept only names that the
-	 * application knows, because the name becomes an observation tag.
+	 * Returns whether this receiver handles the event. Accept only event names that the
+	 * application knows. The name becomes a Micrometer tag, and arbitrary names would
+	 * create unlimited tag values.
 	 */
 	protected abstract boolean accepts(PublishedEvent event);
 
@@ -42,8 +43,8 @@ public abstract class PublishedEventReceiver
 	protected abstract void receive(PublishedEvent event);
 
 	/**
-	 * Stores the class loader that becomes the context class loader during delivery, so
-	 * that listeners can load application classes.
+	 * Stores the application's class loader. It becomes the thread's context class loader
+	 * while an event is delivered, so that listeners can load application classes.
 	 */
 	@Override
 	public void setBeanClassLoader(ClassLoader classLoader) {
@@ -76,8 +77,8 @@ public abstract class PublishedEventReceiver
 	}
 
 	/**
-	 * Removes the receiver without waiting for a running delivery, because that delivery
-	 * may be the caller that is closing the application.
+	 * Unregisters this receiver. This method does not wait for a running delivery to end:
+	 * a listener may itself be closing the application, and would then wait for itself.
 	 */
 	@Override
 	public void destroy() {

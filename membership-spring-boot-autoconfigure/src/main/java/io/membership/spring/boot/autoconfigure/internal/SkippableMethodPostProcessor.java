@@ -101,8 +101,9 @@ public abstract class SkippableMethodPostProcessor<A extends Annotation>
 	}
 
 	/**
-	 * Rejects a method that the proxy cannot intercept, which would run on every
-	 * instance, and a method whose calls cannot be skipped.
+	 * Rejects a method on which the annotation cannot work. If the proxy cannot intercept
+	 * the method, it would run on every instance. If the method returns a primitive, a
+	 * skipped call would have no value to return.
 	 */
 	private void validate(Method method) {
 		String reason = Modifier.isFinal(method.getModifiers()) ? "is final" : Modifier.isPrivate(method

@@ -38,7 +38,10 @@ public final class SpringBootVersionVerifier
 		return isSupported(SpringBootVersion.getVersion());
 	}
 
-	/** Accepts an unknown version, because repackaging can remove version information. */
+	/**
+	 * Returns whether a version is supported. An unknown version is accepted, because
+	 * repackaging a jar can remove its version information.
+	 */
 	private static boolean isSupported(@Nullable String version) {
 		return version == null || !version.matches("[123]\\..*");
 	}
@@ -57,7 +60,10 @@ public final class SpringBootVersionVerifier
 		}
 	}
 
-	/** Includes the action in its message, because test reports show only exceptions. */
+	/**
+	 * Thrown if Spring Boot is too old. The message includes the suggested fix, because
+	 * test reports show only the exception and not the failure analyzer's output.
+	 */
 	static final class UnsupportedVersionException extends IllegalStateException {
 
 		private static final long serialVersionUID = 1L;

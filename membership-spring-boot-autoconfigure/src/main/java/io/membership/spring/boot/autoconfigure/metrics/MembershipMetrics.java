@@ -59,7 +59,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
 	private final String mesh;
 
-	/** One binder for each counter and timer. */
+	/**
+	 * The actions that register the counters and timers in a registry, one action for
+	 * each meter.
+	 */
 	private final List<MeterBinder> binders = new ArrayList<>();
 
 	private final Function<MessageType, IntConsumer> sent = perConstant(MessageType.class,
@@ -114,8 +117,9 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
 	/**
 	 * Creates metrics for a node with the default cluster name.
-	 * @param membership supplies the node; first called when a registry is bound, because
-	 * this observer must exist before the node
+	 * @param membership supplies the node. It is a supplier because this object must be
+	 * created before the node that it observes. It is first called when a registry is
+	 * bound.
 	 */
 	public MembershipMetrics(Supplier<Membership> membership) {
 		this(membership, MembershipBuilder.DEFAULT_CLUSTER_NAME);
@@ -123,8 +127,9 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
 	/**
 	 * Creates metrics for a node in the given cluster.
-	 * @param membership supplies the node; first called when a registry is bound, because
-	 * this observer must exist before the node
+	 * @param membership supplies the node. It is a supplier because this object must be
+	 * created before the node that it observes. It is first called when a registry is
+	 * bound.
 	 * @param mesh the cluster name
 	 */
 	public MembershipMetrics(Supplier<Membership> membership, String mesh) {
@@ -135,8 +140,8 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		MembershipGauges.register(registry, this.membership.get());
-		// Reset the multiplier on leave: a node rejoins with a multiplier of 1 and
-		// reports only changes
+		// Reset the local health multiplier when the node leaves. The node rejoins with a
+		// multiplier of 1 but does not report that, so the gauge would keep the old value
 		PerMemberGauges.register(registry, this.membership.get(), this.mesh, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
 			.description("Local health multiplier that scales this node's timeouts; 1 is healthy")

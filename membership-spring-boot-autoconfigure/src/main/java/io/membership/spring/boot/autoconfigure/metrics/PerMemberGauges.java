@@ -23,15 +23,16 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 
 /**
- * Maintains the gauges that have a {@code member} tag. This node is always reported, but
- * other members only while they are down or flapping. If every node reported every
- * member, a cluster of 1,000 would produce a million time series. Thread-safe.
+ * Maintains the gauges that have a {@code member} tag. This node always has such gauges.
+ * Another member has them only while it is down or repeatedly rejoining (flapping). If
+ * every node reported every member, a cluster of 1,000 would produce a million time
+ * series. Thread-safe.
  */
 final class PerMemberGauges implements MembershipListener {
 
 	/**
-	 * The maximum number of members that one gauge reports. The members that were
-	 * affected first take precedence.
+	 * The maximum number of members that one gauge reports. If more members are down or
+	 * flapping, the gauge reports those whose problem started first.
 	 */
 	static final int MAX_REPORTED_MEMBERS = 50;
 
@@ -96,7 +97,10 @@ final class PerMemberGauges implements MembershipListener {
 		}
 	}
 
-	/** Returns {@code true}, so that slow application listeners cannot delay alerts. */
+	/**
+	 * Returns {@code true}, so that this listener is called on a separate thread from the
+	 * application's listeners, which therefore cannot delay the gauges.
+	 */
 	@Override
 	public boolean isPrompt() {
 		return true;
@@ -108,7 +112,8 @@ final class PerMemberGauges implements MembershipListener {
 			updateRejoinGauge();
 		}
 		MemberUri uri = event.member().uri();
-		// When this node leaves or rejoins, the other members change without events
+		// When this node leaves or rejoins, its whole member list changes without an
+		// event for each member, so rebuild all gauges
 		if (uri.equals(this.membership.myself().uri())) {
 			refreshAll();
 		}

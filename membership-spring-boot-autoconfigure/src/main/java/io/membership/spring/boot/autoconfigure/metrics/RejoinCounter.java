@@ -27,7 +27,10 @@ final class RejoinCounter {
 	 */
 	static final Duration WINDOW = Duration.ofMinutes(30);
 
-	/** A single rejoin is an ordinary restart and is not reported. */
+	/**
+	 * A member counts as flapping from this number of rejoins. A single rejoin is an
+	 * ordinary restart.
+	 */
 	private static final int MIN_REPORTED_REJOINS = 2;
 
 	private final Clock clock;

@@ -188,7 +188,11 @@ abstract class AbstractMembershipExclusiveEndpointHttpTests {
 			.json("{\"work\": \"payouts\", \"job\": \"payouts.pay\"}");
 	}
 
-	/** The manual exempts the endpoint from CSRF protection, which relies on this. */
+	/**
+	 * The manual tells users to exempt this endpoint from CSRF protection. That is safe
+	 * only because the endpoint rejects the content types that a cross-site form can
+	 * send.
+	 */
 	@Test
 	void aRequestThatIsNotDeclaredAsJsonIsRefused() {
 		for (String uri : List.of(ROOT + "/payouts", ROOT + "?work=payouts")) {
@@ -278,7 +282,10 @@ abstract class AbstractMembershipExclusiveEndpointHttpTests {
 			return new MembershipExclusiveEndpoint(work);
 		}
 
-		/** Closing an application must not stop threads that other tests share. */
+		/**
+		 * Gives each application its own Reactor threads. Closing an application would
+		 * otherwise stop the global threads, which other tests share.
+		 */
 		@Bean
 		ReactorResourceFactory reactorResources() {
 			ReactorResourceFactory resources = new ReactorResourceFactory();

@@ -276,8 +276,8 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	/**
-	 * Publishes large updates until the condition is true, no faster than the reading
-	 * client consumes them.
+	 * Publishes large updates until the condition is true. The updates are paced, so that
+	 * the client that is reading them can keep up.
 	 */
 	private static void publishUntil(StubCluster mesh, SseTestClient reader, BooleanSupplier condition) {
 		String zone = "x".repeat(64);

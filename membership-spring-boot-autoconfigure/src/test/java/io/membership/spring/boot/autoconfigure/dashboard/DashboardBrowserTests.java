@@ -317,8 +317,8 @@ class DashboardBrowserTests {
 	}
 
 	/**
-	 * Checks WCAG 2.2 criterion 1.4.3 with tiles of every status, both matching and not
-	 * matching a search.
+	 * Checks the text contrast (WCAG 2.2, criterion 1.4.3) of the member tiles. It covers
+	 * every status, and both tiles that match a search and tiles that do not.
 	 */
 	@Test
 	void allTextHasContrastInBothThemes() {
@@ -550,7 +550,10 @@ class DashboardBrowserTests {
 			.run();
 	}
 
-	/** Waits only as long as a user would accept. */
+	/**
+	 * Returns a wait with a short timeout, which is about as long as a user would wait
+	 * for the page to react.
+	 */
 	private static ConditionFactory soon() {
 		return await().atMost(Duration.ofSeconds(3)).ignoreExceptions();
 	}

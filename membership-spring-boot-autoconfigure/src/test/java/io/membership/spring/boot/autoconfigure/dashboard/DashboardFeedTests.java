@@ -35,7 +35,10 @@ class DashboardFeedTests {
 		this.mesh.close();
 	}
 
-	/** An application can leave the cluster and keep running. */
+	/**
+	 * An application can leave the cluster and keep running. Its dashboard must then stop
+	 * showing the other members.
+	 */
 	@Test
 	void clearsOtherMembersWhenThisNodeLeaves() {
 		this.mesh.grow(3);

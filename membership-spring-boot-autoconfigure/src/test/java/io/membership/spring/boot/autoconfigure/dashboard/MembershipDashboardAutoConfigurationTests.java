@@ -70,7 +70,7 @@ class MembershipDashboardAutoConfigurationTests {
 			.run((context) -> assertThat(context).hasFailed()
 				.getFailure()
 				.hasStackTraceContaining("membership.dashboard.path")
-				.hasStackTraceContaining("such as /mesh"));
+				.hasStackTraceContaining("such as /cluster"));
 	}
 
 	@Test

@@ -154,7 +154,7 @@ class ServletDashboardIntegrationTests {
 		String exposed = "management.endpoints.web.exposure.include=membership";
 		try (ConfigurableApplicationContext application = start("test.needs=actuator,json", property, exposed)) {
 			assertThat(output).contains("membership.dashboard.path=/membership", "Actuator web endpoint 'membership'",
-					"Set another path, such as /mesh");
+					"Set another path, such as /cluster");
 			assertThat(get(DashboardApplication.url(application) + "/membership").body()).startsWith("{");
 		}
 		int outputLength = output.getOut().length();

@@ -107,8 +107,8 @@ final class StubCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a service description in the discovery format. Every seventh instance has a
-	 * newer version.
+	 * Returns the metadata with which a member registers for service discovery. Every
+	 * seventh instance gets a newer application version.
 	 */
 	private static Map<String, @Nullable Object> service(int number) {
 		return Map.of("s", SERVICES.get(number % SERVICES.size()), "p", 8080L, "v",

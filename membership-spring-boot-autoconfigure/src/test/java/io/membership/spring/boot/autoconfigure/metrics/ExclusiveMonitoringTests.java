@@ -31,14 +31,17 @@ import org.springframework.scheduling.annotation.Scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Compares the manual, the alert rules and the Grafana dashboard with the meters that a
- * lock has before its first run.
+ * Checks that the manual, the alert rules and the Grafana dashboard match the meters of a
+ * cluster-wide lock. The meters must already exist before any job has run under the lock.
  */
 class ExclusiveMonitoringTests {
 
 	private static final Path DOCS = Path.of("..", "docs");
 
-	/** Matches the name of a series and, if it follows, a matcher for the outcome. */
+	/**
+	 * Matches the name of a Prometheus time series and, optionally, a filter on its
+	 * {@code outcome} label.
+	 */
 	private static final Pattern SELECTOR = Pattern
 		.compile("(membership_exclusive_\\w+)(?:\\{[^}]*(outcome=\"\\w+\"))?");
 

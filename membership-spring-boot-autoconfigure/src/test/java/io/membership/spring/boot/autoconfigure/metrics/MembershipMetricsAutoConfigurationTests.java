@@ -111,7 +111,10 @@ class MembershipMetricsAutoConfigurationTests {
 		peer.crash();
 	}
 
-	/** Returns the row of a meter without its last column. */
+	/**
+	 * Returns the row that the manual's table should have for a meter, without the last
+	 * column.
+	 */
 	private static String row(Meter meter) {
 		String tags = meter.getId()
 			.getTags()
@@ -287,7 +290,8 @@ class MembershipMetricsAutoConfigurationTests {
 		try (ConfigurableApplicationContext application = TestApplication.run(
 				"management.endpoints.web.exposure.include=prometheus",
 				"logging.level.org.springframework.context=warn")) {
-			// The event of this node itself may still be on its way to listeners
+			// The event for this node's own start may still be queued for listeners, so
+			// wait until the queue is empty
 			String text = await().until(() -> scrape(application),
 					(scraped) -> scraped.contains("membership_events_backlog 0.0"));
 			assertThat(text).contains("membership_members{status=\"alive\"} 1.0",

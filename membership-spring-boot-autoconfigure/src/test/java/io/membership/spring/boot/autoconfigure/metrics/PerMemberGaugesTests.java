@@ -162,7 +162,10 @@ class PerMemberGaugesTests {
 		assertThat(gauges("membership.member.down")).isEmpty();
 	}
 
-	/** A node that has left would never learn that those members have recovered. */
+	/**
+	 * After this node has left, it would never learn that a dead member has recovered. It
+	 * must therefore stop reporting members as down.
+	 */
 	@Test
 	void clearsDownMembersWhenThisNodeLeaves() {
 		change(SELF, MemberStatus.ALIVE);
@@ -172,7 +175,8 @@ class PerMemberGaugesTests {
 	}
 
 	/**
-	 * A node rejoins with a multiplier of 1, but does not report that value to observers.
+	 * The local health multiplier is 1 when a node rejoins, but the node does not report
+	 * that to observers. The gauge must therefore be reset when the node leaves.
 	 */
 	@Test
 	void resetsHealthMultiplierWhenThisNodeLeaves() {

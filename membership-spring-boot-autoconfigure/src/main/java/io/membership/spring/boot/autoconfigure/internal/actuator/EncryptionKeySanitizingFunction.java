@@ -24,28 +24,35 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Hides encryption keys from actuator endpoints that show property values. It sanitizes
- * every {@code membership.encryption.*} property, and every other value that contains a
- * key. The second rule is needed because a key usually comes from another source, such as
- * an environment variable, and the command line is exposed as a property too.
+ * every {@code membership.encryption.*} property.
+ * <p>
+ * It also sanitizes any other value that contains an encryption key. The key usually
+ * comes from an environment variable or the command line, and the endpoints show those
+ * values under other names.
  */
 public final class EncryptionKeySanitizingFunction implements SanitizingFunction {
 
 	private static final String PREFIX = "membership.encryption.";
 
-	/** Matches a special character as JSON, a URL or a shell escapes it. */
+	/**
+	 * Matches one character in escaped form: a JSON Unicode escape, URL percent-encoding,
+	 * or a backslash escape.
+	 */
 	private static final String ESCAPED_CHARACTER = "\\\\u[0-9a-fA-F]{4}|(?:%[0-9a-fA-F]{2})+|\\\\.";
 
 	private static final String ALPHANUMERIC = "[A-Za-z0-9]";
 
 	/**
-	 * The minimum length of a key that is matched inside a word. A shorter key must match
-	 * a whole word, because it could occur in unrelated text.
+	 * An encryption key of at least this length is searched for anywhere in a value. A
+	 * shorter key is matched only as a whole word, because it could be part of unrelated
+	 * text by chance.
 	 */
 	private static final int MIN_SUBSTRING_KEY_LENGTH = 12;
 
 	/**
-	 * The minimum interval between reads of the keys. An endpoint sanitizes hundreds of
-	 * values per request.
+	 * The minimum interval between two reads of the configured encryption keys. Reading
+	 * them for each value would be slow, because an endpoint sanitizes hundreds of values
+	 * per request.
 	 */
 	private static final long REREAD_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 

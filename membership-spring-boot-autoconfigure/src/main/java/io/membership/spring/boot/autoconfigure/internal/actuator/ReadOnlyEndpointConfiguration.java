@@ -41,10 +41,11 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.util.ServletRequestPathUtils;
 
 /**
- * {@link ManagementContextConfiguration @ManagementContextConfiguration} that names the
- * property to set when a client sends a write request to a read-only
- * {@link MembershipEndpoint} or {@link MembershipExclusiveEndpoint}. Spring Boot omits
- * the write operations in that case, so they cannot respond themselves.
+ * {@link ManagementContextConfiguration @ManagementContextConfiguration} that adds a
+ * helpful error response for write requests to a read-only {@link MembershipEndpoint} or
+ * {@link MembershipExclusiveEndpoint}. The response names the property that allows
+ * writes. The endpoints cannot send this response themselves, because Spring Boot does
+ * not register the write operations of a read-only endpoint.
  */
 @ManagementContextConfiguration(proxyBeanMethods = false)
 @Conditional(ReadOnlyEndpointConfiguration.OnWritableEndpointCondition.class)

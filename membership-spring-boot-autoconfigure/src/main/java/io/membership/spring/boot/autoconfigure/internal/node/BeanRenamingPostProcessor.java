@@ -5,10 +5,11 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 
 /**
- * Renames this library's beans after their factory methods, for example from {@code
- * membership.node} to {@code membership}, unless the application already uses that name.
- * The beans are first registered under names with a dot, so that they cannot clash with
- * the application's bean names.
+ * Gives this library's beans their usual names where possible. Each bean is first
+ * registered under a name with a dot, such as {@code membership.node}, which cannot clash
+ * with the application's beans. This class then renames the bean to the name of its
+ * {@code @Bean} method, such as {@code membership}, unless the application already uses
+ * that name.
  */
 public final class BeanRenamingPostProcessor implements BeanDefinitionRegistryPostProcessor {
 

@@ -94,15 +94,17 @@ public final class BootstrapMemberLookup {
 	}
 
 	/**
-	 * Applies an optional property, which may refer to values that are imported later.
+	 * Passes the value of a property to a setter, if the property is set and valid. At
+	 * this early stage, the value may still refer to configuration that has not been
+	 * imported.
 	 */
 	private <T> void applyIfKnown(String name, Class<T> type, Consumer<T> setter) {
 		try {
 			MembershipBinder.bind(this.binder, name, Bindable.of(type)).ifBound(setter);
 		}
 		catch (BindException | IllegalArgumentException ex) {
-			// The lookup keeps the default, and the node reports an invalid value at
-			// startup
+			// Continue with the default. If the value is really invalid, creating the
+			// node reports that later
 		}
 	}
 

@@ -11,10 +11,13 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Records which TCP port the node held when it stopped, for {@code
- * TcpPortConflictFailureAnalyzer}. Spring analyzes a failed startup after it has stopped
- * the node and destroyed the beans, so the port must be stored in the environment. This
- * property source defines no properties.
+ * Remembers which TCP port the node had bound when it stopped. {@code
+ * TcpPortConflictFailureAnalyzer} needs the port to explain why a server of the
+ * application could not bind it.
+ * <p>
+ * Spring runs failure analyzers after it has stopped the node and destroyed all beans.
+ * Only the environment still exists then. This class is a property source only so that it
+ * can be stored in the environment; it defines no properties.
  */
 public final class HeldTcpPortPropertySource extends PropertySource<Integer> {
 
@@ -52,7 +55,8 @@ public final class HeldTcpPortPropertySource extends PropertySource<Integer> {
 			return node.boundTcpPort();
 		}
 		catch (RuntimeException ex) {
-			// A mock may throw here, which must not prevent the node from stopping
+			// Tests may replace the node with a mock that throws here. Shutdown must
+			// continue in that case
 			return OptionalInt.empty();
 		}
 	}

@@ -33,7 +33,7 @@ public final class LocalMembershipPortPropertySource extends EnumerablePropertyS
 			return null;
 		}
 		MembershipState state = this.source.state();
-		// A mock returns null as its state
+		// The state is null if a test has replaced the node with a mock
 		InetSocketAddress address = (state != null) ? state.boundAddress() : null;
 		return (address != null) ? address.getPort() : null;
 	}

@@ -38,7 +38,6 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
  */
 public final class MembershipFactory {
 
-	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.MembershipFactory");
 
@@ -99,9 +98,10 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Logs a hint if no source of seeds is configured. The level is INFO, because this
-	 * configuration is correct for a node that is the seed of all others. Seed providers
-	 * are not instantiated here, because they may depend on the node.
+	 * Logs a hint if this node has no way to find other members. The hint is not a
+	 * warning, because a seed node that all other members contact needs no seeds itself.
+	 * Seed provider beans are only counted and not created, because they may depend on
+	 * the node that is being built.
 	 */
 	private void logIfNoSeedSource() {
 		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
@@ -123,8 +123,9 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Returns the configured transport, or UDP if {@code auto} would take a TCP port that
-	 * is configured for one of the application's servers.
+	 * Returns the transport to use. With {@code auto}, the node also binds its port
+	 * number for TCP. If one of the application's servers is configured for that TCP
+	 * port, this method returns UDP instead.
 	 */
 	private MembershipTransport transport() {
 		Environment environment = this.beans.getBeanProvider(Environment.class).getIfUnique();

@@ -8,15 +8,16 @@ import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptio
 import org.springframework.core.env.Environment;
 
 /**
- * Applies changed properties to the running node. If any property is invalid, the node
- * remains unchanged, because the options depend on each other.
+ * Applies changed properties to the running node. If any property is invalid, none is
+ * applied, because the options depend on each other.
  * <p>
- * Only changed values are applied, so that changes that application code or operators
- * made at runtime are preserved. All properties are read again, because the change event
- * does not list properties that refer to a changed property.
+ * All properties are read again. Spring Cloud's list of changed keys is incomplete: it
+ * omits a property whose placeholder refers to a changed property. Only values that
+ * differ from the previous read are applied. This preserves changes that application code
+ * or operators made at runtime.
  * <p>
- * Seeds are not refreshed, because a node that has joined learns about members through
- * gossip. Settings that all members would have to change simultaneously are not
+ * Seed addresses are not refreshed, because a node that has joined learns about members
+ * through gossip. Settings that all members would have to change simultaneously are not
  * refreshable either.
  */
 public final class MembershipRefresher {
@@ -41,8 +42,8 @@ public final class MembershipRefresher {
 	}
 
 	/**
-	 * Returns the refresh participant for the node. It keeps the logger name that
-	 * existing logging configurations use.
+	 * Returns the callback through which {@link PropertyRefreshListener} triggers this
+	 * refresher.
 	 */
 	public PropertyRefreshListener.Participant participant() {
 		return new PropertyRefreshListener.Participant("The node",

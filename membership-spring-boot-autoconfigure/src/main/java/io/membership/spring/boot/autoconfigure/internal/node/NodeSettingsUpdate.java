@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeSettingsUpdate {
 
-	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.SettingsChange");
 
@@ -133,9 +132,11 @@ final class NodeSettingsUpdate {
 	}
 
 	/**
-	 * Applies the steps in an order in which the payload fits in a packet after each
-	 * step. Such an order exists because the final result fits: the steps that free space
-	 * can go first.
+	 * Applies the update steps (payload, options, encryption). The node rejects a step
+	 * after which the payload would not fit in a packet, so a rejected step is retried
+	 * after the others. For example, a larger payload succeeds once the packet size has
+	 * been raised. All steps succeed eventually, because the caller has checked that the
+	 * final result fits.
 	 */
 	private static void applyInValidOrder(List<Runnable> steps) {
 		while (!steps.isEmpty()) {

@@ -21,7 +21,6 @@ import org.springframework.core.env.Environment;
  */
 final class NonRefreshablePropertyMonitor {
 
-	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.RestartProperties");
 

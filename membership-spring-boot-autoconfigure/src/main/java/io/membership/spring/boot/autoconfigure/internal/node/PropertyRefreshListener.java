@@ -44,8 +44,9 @@ public final class PropertyRefreshListener implements ApplicationListener<Enviro
 	}
 
 	/**
-	 * Runs before Spring Cloud rebinds the properties beans, because a binding failure
-	 * there aborts the delivery of the event.
+	 * Returns the highest precedence, so that this listener runs before Spring Cloud
+	 * rebinds the {@code @ConfigurationProperties} beans. If that rebinding fails, later
+	 * listeners do not receive the event.
 	 */
 	@Override
 	public int getOrder() {

@@ -26,7 +26,10 @@ final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 	 */
 	private static final Pattern IN_USE = Pattern.compile("(?i)already in use");
 
-	/** Matches "Port 9090", "port: 9090" and "0.0.0.0:9090", but not inside "[::1]". */
+	/**
+	 * Finds a port number in an exception message, such as "Port 9090", "port: 9090" or
+	 * "0.0.0.0:9090". It does not match the digits of an IPv6 address such as "[::1]".
+	 */
 	private static final Pattern PORT = Pattern.compile("(?i)(?:\\bport[ :=]*|[\\w\\]]:)(\\d{1,5})\\b(?!:\\d|])");
 
 	private static final String REMEDY = "'membership.transport=udp' to keep the TCP port free, or set"

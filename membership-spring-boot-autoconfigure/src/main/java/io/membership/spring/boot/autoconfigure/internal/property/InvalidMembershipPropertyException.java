@@ -68,7 +68,8 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 	 */
 	public static int requireInRange(String property, @Nullable Integer value, int max, String remedy) {
 		if (value == null || value < 1 || value > max) {
-			throw new InvalidMembershipPropertyException(property, value, "The value is out of range", remedy);
+			throw new InvalidMembershipPropertyException(property, value, (max == Integer.MAX_VALUE)
+					? "The value must be 1 or more" : "The value must be between 1 and " + max, remedy);
 		}
 		return value;
 	}
@@ -82,8 +83,9 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 	}
 
 	/**
-	 * Includes the value, the reason and the fix, because no failure analyzer runs in
-	 * tests or during a refresh.
+	 * Returns a message with the value, the reason and the fix. The message must be
+	 * complete, because Spring Boot's failure analyzers do not run in tests or during a
+	 * refresh.
 	 */
 	@Override
 	public String getMessage() {

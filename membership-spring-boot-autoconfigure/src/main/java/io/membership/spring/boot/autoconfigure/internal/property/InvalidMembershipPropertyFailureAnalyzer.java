@@ -36,14 +36,15 @@ final class InvalidMembershipPropertyFailureAnalyzer
 		}
 		Origin origin = origin(cause.getName());
 		if (origin == null) {
-			// The whole list may have been given as one comma-separated value
+			// A list element has no origin of its own if the list was written as one
+			// comma-separated value, so use the origin of the list
 			origin = origin(cause.getName().replaceFirst("\\[\\d+]$", ""));
 		}
 		if (origin != null) {
 			description.append(String.format("    Origin: %s%n", origin));
 		}
-		// An unresolved placeholder or a wrong encoding is the root cause of any other
-		// problem with the value
+		// If the value has an unresolved placeholder or a wrong encoding, report that
+		// instead, because it explains why the value is invalid
 		PropertyValueInspector.Problem corruption = (value != null) ? PropertyValueInspector.findCorruption(value)
 				: null;
 		description.append("    Reason: ").append((corruption != null) ? corruption.reason() : cause.getReason());

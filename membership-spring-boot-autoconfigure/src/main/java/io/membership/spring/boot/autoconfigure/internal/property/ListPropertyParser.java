@@ -63,7 +63,8 @@ public final class ListPropertyParser {
 	}
 
 	/**
-	 * Returns this node's advertised port, which is the default port of other members.
+	 * Returns this node's advertised port. It is used for seeds and allowed members that
+	 * are written without a port.
 	 */
 	private static int ownPort(MembershipProperties properties) {
 		return Objects.requireNonNullElse(properties.getAdvertise().getPort(), properties.getPort());

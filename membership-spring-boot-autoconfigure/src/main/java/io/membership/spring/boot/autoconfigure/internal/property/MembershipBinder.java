@@ -15,10 +15,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * Binds all {@code membership.*} properties with the same normalization and validation
- * (see {@link ValueCheckingBindHandler}). As a bean, it applies to the binding of
- * properties beans. Its static methods return the same values to code that runs before
- * beans exist, such as conditions.
+ * Ensures that {@code membership.*} configuration properties are always normalized and
+ * validated in the same way (see {@link ValueCheckingBindHandler}).
+ * <p>
+ * As a bean, this class hooks into Spring Boot's binding of
+ * {@code @ConfigurationProperties} classes. Code that runs before beans exist, such as a
+ * condition, calls the static methods to get the same values.
  */
 public final class MembershipBinder implements ConfigurationPropertiesBindHandlerAdvisor {
 
@@ -58,11 +60,13 @@ public final class MembershipBinder implements ConfigurationPropertiesBindHandle
 	}
 
 	/**
-	 * Binds the current values of a properties class for a refresh. A map entry that
-	 * differs between two reads is random, such as {@code ${random.uuid}}, and keeps its
-	 * previous value.
-	 * @param entries returns the map property of the bound object
-	 * @param previousEntries the previous content of that map
+	 * Reads a properties class again for a configuration refresh.
+	 * <p>
+	 * A map entry such as {@code ${random.uuid}} has a new value on each read, which must
+	 * not count as a change. This method therefore reads the properties twice. An entry
+	 * that differs between the two reads keeps its value from before the refresh.
+	 * @param entries returns the map to check from the bound properties object
+	 * @param previousEntries the content of that map before the refresh
 	 */
 	public static <T> T rebind(Environment environment, String prefix, Class<T> type,
 			Function<T, Map<String, String>> entries, Map<String, String> previousEntries) {

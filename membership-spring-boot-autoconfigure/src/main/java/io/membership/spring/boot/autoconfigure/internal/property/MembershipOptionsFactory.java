@@ -41,9 +41,11 @@ public final class MembershipOptionsFactory {
 			+ " The default unit is milliseconds.";
 
 	/**
-	 * If a duration is shorter than its default by more than this factor, the user
-	 * probably meant seconds instead of milliseconds. The factor is the square root of
-	 * 1000, halfway between the two units on a logarithmic scale.
+	 * The threshold for suspecting a missing unit. A number without a unit means
+	 * milliseconds, so "3" is 1,000 times shorter than the intended "3s". A duration is
+	 * suspicious if it is more than 32 times shorter than its default. 32 is about the
+	 * square root of 1,000, so it lies halfway between the two units on a logarithmic
+	 * scale.
 	 */
 	private static final int IMPLAUSIBLE_FACTOR = 32;
 

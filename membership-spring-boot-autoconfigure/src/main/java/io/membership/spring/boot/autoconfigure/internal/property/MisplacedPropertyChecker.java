@@ -21,13 +21,18 @@ final class MisplacedPropertyChecker {
 	private static final Logger logger = LoggerFactory.getLogger(MisplacedPropertyChecker.class);
 
 	/**
-	 * Matches the start of a misplaced property or environment variable. The match ends
-	 * before a value that a syntax error has made part of the name.
+	 * Matches the name of a misplaced property or environment variable. After a syntax
+	 * error, the name may also contain the value. The match excludes that value, so that
+	 * it is not logged.
 	 */
 	private static final Pattern MISPLACED = Pattern
 		.compile("(?i)\ufeff?(spring[._](?:cloud[._])?(membership(?:[._][\\w.\\[\\]/-]+|(?![\\w-]))))");
 
-	/** Matches the variables that Kubernetes injects for a service of that name. */
+	/**
+	 * Matches the environment variables that Kubernetes injects for each service. A
+	 * service named {@code spring-membership} produces variables that look like misplaced
+	 * properties.
+	 */
 	private static final Pattern KUBERNETES_VARIABLE = Pattern.compile(
 			"[A-Z0-9_]+_(?:SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+)=.*|[A-Z0-9_]+_PORT=(?:tcp|udp|sctp)://.*");
 

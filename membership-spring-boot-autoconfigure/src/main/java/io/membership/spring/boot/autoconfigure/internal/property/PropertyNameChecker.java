@@ -40,15 +40,15 @@ public final class PropertyNameChecker {
 
 	static final String GROUP_REASON = "It is a group of properties and cannot have a value";
 
-	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.PropertyNames");
 
 	private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
 	/**
-	 * Extracts a property from the metadata file. A JSON parser would take many times
-	 * longer on every startup.
+	 * Matches one property in Spring Boot's configuration metadata file. A regular
+	 * expression is used because a JSON parser would be many times slower, and this runs
+	 * at every startup.
 	 */
 	private static final Pattern PROPERTY = Pattern.compile("\"name\": \"(" + PREFIX
 			+ "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"" + "(,\\s+\"description\": \".* Refreshable\\.\")?");
@@ -60,7 +60,8 @@ public final class PropertyNameChecker {
 		.compile(".*_(?:service_host|service_port.*|port|port_\\d+_.*)");
 
 	/**
-	 * The name length from which an edit distance of 2, instead of 1, counts as a typo.
+	 * A name of at least this length counts as a typo of a known name if it differs by up
+	 * to two edits. A shorter name may differ by only one edit.
 	 */
 	private static final int LONG_NAME_LENGTH = PREFIX.length() + 8;
 
@@ -70,14 +71,15 @@ public final class PropertyNameChecker {
 	private static final Pattern IGNORED_CHARACTERS = Pattern.compile("[^a-z0-9.\\[]");
 
 	/**
-	 * Matches a key and its separator at the start of a string. YAML parses a key and its
-	 * value as one string unless a colon and a regular space separate them.
+	 * Matches a string that starts like "key:" or "key=". Such a string results from a
+	 * YAML mistake: if the key is not followed by a colon and a regular space, YAML reads
+	 * the key and its value as one string.
 	 */
 	private static final Pattern UNPARSED_YAML_ENTRY = Pattern.compile("\\h*([\\w.-]+)\\h*[:=\uff1a]");
 
 	/**
-	 * Matches a value that has become part of a property name. It is removed from
-	 * warnings, because it may be secret.
+	 * Matches a value that a syntax error has made part of a property name. The value is
+	 * removed from warnings, because it may be secret.
 	 */
 	private static final Pattern EMBEDDED_VALUE = Pattern.compile("(?s)(?<=\\H)[\\h:=].*");
 
@@ -129,8 +131,8 @@ public final class PropertyNameChecker {
 	}
 
 	/**
-	 * Returns the properties that are read only at startup, each with a target that binds
-	 * its value as text.
+	 * Returns the properties that are read only at startup. Each name maps to a {@code
+	 * Bindable} that reads the value as a string, or as a list or map of strings.
 	 */
 	public Map<String, Bindable<?>> nonRefreshableProperties() {
 		return this.known.stream()
@@ -190,7 +192,8 @@ public final class PropertyNameChecker {
 						: GROUP_REASON + ". " + remedyForGroup(group.name());
 			}
 		}
-		// In a YAML flow mapping ({...}), the value becomes part of the name
+		// Inside YAML braces, a missing space as in {port:3301} makes the value part of
+		// the property name
 		rejectUnparsedEntry("", name);
 		String suggestion = findSimilarProperty(lowerCase, isVariable);
 		if (suggestion != null) {
@@ -208,9 +211,9 @@ public final class PropertyNameChecker {
 	}
 
 	/**
-	 * Throws if a string starts with the name of a property, which means that YAML did
-	 * not recognize the key. The exception omits the string, because it includes the
-	 * following lines of the file and may contain an encryption key.
+	 * Throws if the text starts with the name of a known property. That happens when YAML
+	 * reads a key and its value as one string. The exception omits the text, because the
+	 * text includes the following lines of the file, which may contain an encryption key.
 	 */
 	private void rejectUnparsedEntry(String prefix, @Nullable Object text) {
 		Matcher entry = UNPARSED_YAML_ENTRY.matcher(String.valueOf(text));
@@ -227,8 +230,9 @@ public final class PropertyNameChecker {
 	}
 
 	/**
-	 * Returns the suggested fix for a value that was assigned to a group. The fix names
-	 * the property that enables the feature, if the group has such a property.
+	 * Returns the suggested fix for a value that was assigned to a group of properties,
+	 * as in {@code membership.dashboard=true}. If the group has a property that enables
+	 * the feature, the fix names that property.
 	 */
 	String remedyForGroup(String group) {
 		List<String> names = namesIn(group);

@@ -37,8 +37,8 @@ public final class PropertyValueInspector {
 	private static final Pattern BASE64_OF_32_BYTES = Pattern.compile("[A-Za-z0-9+/]{43}=?|[A-Za-z0-9_-]{43}=?");
 
 	/**
-	 * Matches the remains of another list syntax, such as JSON or YAML, after the value
-	 * has been split at commas.
+	 * Matches brackets, separators or comments in a list element. They remain when a list
+	 * in another syntax, such as the JSON {@code ["a","b"]}, is split at commas.
 	 */
 	private static final Pattern FOREIGN_LIST_SYNTAX = Pattern
 		.compile("^(?:[\\[{(]|- )|[;,|\\n\\r\\t\uff0c\uff1b]|\\s#");
@@ -101,8 +101,8 @@ public final class PropertyValueInspector {
 	static @Nullable Problem findNameProblem(String name) {
 		Problem problem = findProblem(name);
 		problem = (problem != null) ? problem : findListElementProblem(name);
-		return (problem == null && ANY_WHITESPACE.matcher(name).find())
-				? new Problem("It is read as a single name that contains whitespace", LIST_REMEDY) : problem;
+		return (problem == null && ANY_WHITESPACE.matcher(name).find()) ? new Problem(
+				"The value is read as one name that contains whitespace, not as several names", LIST_REMEDY) : problem;
 	}
 
 	/**

@@ -43,7 +43,6 @@ import org.springframework.util.ClassUtils;
  */
 public final class ValueCheckingBindHandler extends AbstractBindHandler {
 
-	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.PropertySpellingHandler");
 
@@ -63,8 +62,9 @@ public final class ValueCheckingBindHandler extends AbstractBindHandler {
 			ROOT.append("jdbc.data-source"));
 
 	/**
-	 * This list is not normalized, because it must be able to match any existing cluster
-	 * name, even a mistyped name.
+	 * The list of accepted cluster names. Quotes and whitespace are not stripped from its
+	 * elements, because a running cluster may have such characters in its name by
+	 * mistake, and the list must still match that name.
 	 */
 	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
 
@@ -99,8 +99,9 @@ public final class ValueCheckingBindHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * Returns a handler that logs no warnings. Use it for properties that a bean also
-	 * binds, so that each warning appears only once.
+	 * Returns a handler that logs no warnings. Use it to read properties that are also
+	 * bound to a properties bean. Binding the bean logs the warnings, and they should not
+	 * appear twice.
 	 */
 	public static ValueCheckingBindHandler withoutWarnings(BindHandler parent) {
 		ValueCheckingBindHandler handler = new ValueCheckingBindHandler(parent, (warning) -> {
@@ -158,8 +159,9 @@ public final class ValueCheckingBindHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * Normalizes and checks a list of names. Later validation cannot detect mistakes in
-	 * such a list, because any string is a valid name.
+	 * Normalizes a list of names, such as cache names, and checks it for syntax mistakes.
+	 * Only this method can detect such mistakes, because the code that uses the list
+	 * accepts any string as a name.
 	 */
 	private List<String> normalizeNames(ConfigurationPropertyName list, List<?> elements, BindContext context) {
 		boolean isCommaSeparated = sourceIndex(list, context) <= sourceIndex(list.append("[0]"), context);
@@ -178,8 +180,10 @@ public final class ValueCheckingBindHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * Validates one name in a list. List syntax inside the name is rejected only for a
-	 * comma-separated value, so that the indexed form can express any name.
+	 * Validates one name in a list. In a comma-separated list, a name with brackets or
+	 * separators is rejected as a probable mistake. In the indexed form ({@code
+	 * list[0]=...}) these characters are accepted, so that any name can still be
+	 * configured.
 	 */
 	private static String name(ConfigurationPropertyName property, String name, boolean isCommaSeparated) {
 		if (UnresolvedPlaceholderDetector.containsPlaceholder(name)) {
@@ -305,8 +309,8 @@ public final class ValueCheckingBindHandler extends AbstractBindHandler {
 		if (isOwnedByLibrary(name) && error instanceof ConverterNotFoundException && type != null
 				&& type.getName().startsWith(PACKAGE)) {
 			if (context.getDepth() == 0) {
-				// Ignore a value on the prefix itself, as Spring Boot does. The check of
-				// property names has already logged a warning
+				// The prefix "membership" itself has a value. Ignore the value, as Spring
+				// Boot does. The property name check has already logged a warning
 				return null;
 			}
 			throw new InvalidMembershipPropertyException(name.toString(), null, PropertyNameChecker.GROUP_REASON,

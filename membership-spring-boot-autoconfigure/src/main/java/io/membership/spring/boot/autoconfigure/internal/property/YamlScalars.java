@@ -37,11 +37,15 @@ final class YamlScalars {
 
 	private final List<Property> properties = new ArrayList<>();
 
-	/** Parses all documents of a file. A file that cannot be read has no changes. */
+	/**
+	 * Parses all documents of a YAML file. If the file cannot be read, no changes are
+	 * reported for it.
+	 */
 	YamlScalars(Resource file) {
 		List<Node> documents = new ArrayList<>();
 		try {
-			// A pipe has already been consumed, and opening it again would block
+			// Skip streams and named pipes. Spring Boot has already read them, and
+			// opening a pipe again would block
 			if (file.isOpen() || (file.isFile() && !file.getFile().isFile())) {
 				return;
 			}
@@ -57,7 +61,8 @@ final class YamlScalars {
 	}
 
 	private static Yaml createParser() {
-		// Spring Boot lifts the same limits
+		// Remove the parser's size limits, as Spring Boot does, so that every file that
+		// Spring Boot has loaded can be parsed
 		LoaderOptions options = new LoaderOptions();
 		options.setMaxAliasesForCollections(Integer.MAX_VALUE);
 		options.setCodePointLimit(Integer.MAX_VALUE);
@@ -65,8 +70,10 @@ final class YamlScalars {
 	}
 
 	/**
-	 * Returns the changes to a property's keys and value. The position distinguishes the
-	 * documents of a file, and the name distinguishes the aliases of a value.
+	 * Returns how YAML's implicit typing changed the keys and the value of a property.
+	 * The lookup needs the position, because several documents in one file may define the
+	 * same name. It also needs the name, because YAML aliases let several properties
+	 * share the value at one position.
 	 */
 	List<Change> changes(ConfigurationPropertyName name, Location location) {
 		return this.properties.stream()
@@ -110,7 +117,10 @@ final class YamlScalars {
 		}
 	}
 
-	/** Returns the text of a scalar's typed value, or {@code null} for a string. */
+	/**
+	 * Returns the text that a scalar has after YAML has converted it to a number, a
+	 * boolean or null. Returns {@code null} if the scalar is a string.
+	 */
 	private @Nullable String typedText(ScalarNode scalar) {
 		return TYPED.contains(scalar.getTag()) ? Objects.toString(this.yaml.load(scalar.getValue()), "") : null;
 	}

@@ -30,10 +30,13 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns if YAML's implicit typing changed the text of one of this library's text
- * properties, or of a property that it refers to. As a {@link BindHandler}, it sees only
- * the values that take effect. It does not restore the written text, because a running
- * cluster may depend on the changed name or key.
+ * Warns if YAML's implicit typing changed the value of one of this library's string
+ * properties. For example, YAML reads {@code 1.10} as the number 1.1. Properties that
+ * such a value refers to through placeholders are checked too.
+ * <p>
+ * This class is a {@link BindHandler}, so it checks only the values that take effect. It
+ * does not restore the original text, because a running cluster may already use the
+ * changed text as its name or encryption key.
  */
 final class YamlTypingBindHandler extends AbstractBindHandler {
 
@@ -48,10 +51,16 @@ final class YamlTypingBindHandler extends AbstractBindHandler {
 
 	private final Map<Resource, YamlScalars> files = new HashMap<>();
 
-	/** A list and its last element are reported with the same property. */
+	/**
+	 * The warnings that have been logged. The set prevents duplicates: the binder reports
+	 * the last element of a list twice, once for the element and once for the list.
+	 */
 	private final Set<String> warnings = new HashSet<>();
 
-	/** An application may have its own properties under the same prefix. */
+	/**
+	 * Whether the bound class belongs to this library. An application may have its own
+	 * properties under the same prefix, and those are not checked.
+	 */
 	private boolean isOwnedByLibrary;
 
 	YamlTypingBindHandler(BindHandler parent) {
@@ -112,7 +121,9 @@ final class YamlTypingBindHandler extends AbstractBindHandler {
 	}
 
 	private void warnAboutChanges(ConfigurationProperty property, boolean isSecret) {
-		// A typed key appears in brackets, and a null value as an empty string
+		// Skip ordinary strings, which YAML did not change. Still check empty strings,
+		// which may come from a YAML null, and names with brackets, which may come from a
+		// numeric or boolean key
 		if (property.getValue() instanceof CharSequence text && !text.isEmpty()
 				&& !property.getName().toString().contains("[")) {
 			return;

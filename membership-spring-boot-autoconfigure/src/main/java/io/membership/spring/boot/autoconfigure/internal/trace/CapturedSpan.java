@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * A captured Micrometer span and its observation, which is {@code null} if the span was
- * created directly with the tracer. This is the only class that depends on Micrometer
- * Tracing.
+ * A Micrometer span that was captured so that tasks can later run within it. The
+ * observation is {@code null} if the span was created directly with the tracer. This is
+ * the only class that depends on Micrometer Tracing.
  */
 record CapturedSpan(Tracer tracer, Span span, @Nullable Observation observation) implements CapturedTraceContext {
 

@@ -23,8 +23,9 @@ public interface CapturedTraceContext extends Executor {
 	}
 
 	/**
-	 * Merges two lists of contexts, limited to the number of traces that one event can
-	 * carry. Sampled contexts are preferred.
+	 * Merges two lists of trace contexts for one published cluster event. An event can
+	 * carry only a limited number of traces. If there are more, the contexts that are
+	 * sampled for export are kept first.
 	 */
 	static List<CapturedTraceContext> merge(List<CapturedTraceContext> earlier, List<CapturedTraceContext> later) {
 		return Stream.concat(earlier.stream(), later.stream())

@@ -54,8 +54,9 @@ public final class ClusterTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Looks up the tracer only after all singletons exist. If a post-processor requested
-	 * the observation registry earlier, the registry would never get its handlers.
+	 * Looks up the tracer and the observation registry. This must wait until all
+	 * singletons exist. A registry that is created while bean post-processors are still
+	 * being set up is not post-processed, and so never gets its handlers.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
@@ -96,9 +97,10 @@ public final class ClusterTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Publishes an event as {@link Membership#publish} does, within several traces.
-	 * @param traceContexts the trace contexts; each gets a span, and they are attached to
-	 * the event in order while they fit in the packet
+	 * Publishes an event as {@link Membership#publish} does, on behalf of several traces.
+	 * @param traceContexts the traces that caused the event. A span is created in each
+	 * trace. The contexts are attached to the event in order, as many as fit in the
+	 * packet.
 	 */
 	public void publish(Membership node, String name, Object value, List<CapturedTraceContext> traceContexts) {
 		if (!isEnabled()) {
@@ -121,8 +123,9 @@ public final class ClusterTracing implements SmartInitializingSingleton {
 
 	private static @Nullable Object withTraces(Membership node, String name, Object value,
 			List<Map<String, String>> traces) {
-		// All versions tolerate trace context in this library's own events. Application
-		// events carry it only if every member supports it
+		// Every release of this library tolerates trace headers in the library's own
+		// events. An application's event gets the headers only if all members have
+		// announced that they remove them on receipt
 		boolean canAttachTraces = name.startsWith("membership.")
 				|| (value instanceof Map && TraceSupportAnnouncer.isSupportedByAllMembers(node));
 		for (int count = canAttachTraces ? traces.size() : 0; count > 0; count--) {
@@ -139,10 +142,10 @@ public final class ClusterTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Removes the trace context from a received event, and passes the event to the
-	 * receiver within that context.
-	 * @param event the event, whose name must be known to this application because it
-	 * becomes a tag
+	 * Removes the trace headers from a received event, and calls the receiver within the
+	 * publisher's trace.
+	 * @param event the event. Its name becomes a Micrometer tag, so the caller must pass
+	 * only events with known names, to limit the number of tag values.
 	 */
 	public void process(PublishedEvent event, Consumer<PublishedEvent> receiver) {
 		TracedEventValue received = TracedEventValue.decode(event.value());
@@ -195,8 +198,9 @@ public final class ClusterTracing implements SmartInitializingSingleton {
 
 	private Observation start(String observation, String name, Observation.Context context) {
 		String operation = StringUtils.unqualify(observation);
-		// Omit the service prefix. Other members may spell it in many ways, which would
-		// increase the tag's cardinality
+		// An event name may start with a target service, as in "service/name". Omit the
+		// service from the tag: senders can spell it in many ways, and each spelling
+		// would be another tag value
 		String destination = name.substring(name.lastIndexOf('/') + 1);
 		try {
 			return Observation.createNotStarted(observation, () -> context, this.registry)

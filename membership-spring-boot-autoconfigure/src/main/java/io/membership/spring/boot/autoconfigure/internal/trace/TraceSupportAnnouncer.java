@@ -15,14 +15,15 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.event.EventListener;
 
 /**
- * Announces in this node's payload that it removes trace context from received events,
- * and checks whether all other members do the same. A member without this support would
- * see the trace context as an unknown property, and a strict JSON mapper would drop the
+ * Announces in this node's metadata (payload) that the node understands trace headers in
+ * published events, and checks whether all other members have announced this too. An
+ * older release of this library does not remove the headers from a received event. They
+ * would look like an unknown JSON property, and a strict JSON mapper would reject the
  * event.
  * <p>
- * A member with a tracer announces its support at startup. A member without a tracer
- * announces it only after it has seen a tracing member, so payloads are unchanged in a
- * cluster without tracing.
+ * A node with a tracer makes the announcement at startup. A node without a tracer makes
+ * it only after it has seen a member with a tracer. In a cluster without tracing, the
+ * metadata therefore stays unchanged.
  */
 public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 
@@ -92,8 +93,9 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Returns whether a member receives events. Tarantool members do not, and are
-	 * recognized by their missing boot id.
+	 * Returns whether a member receives published events. Tarantool members do not. They
+	 * are recognized because they report no boot id (a number that identifies one start
+	 * of a process).
 	 */
 	private static boolean receivesEvents(Member member) {
 		return member.bootId() != null

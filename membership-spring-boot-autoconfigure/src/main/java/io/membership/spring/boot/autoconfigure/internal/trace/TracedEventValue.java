@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a published event together with its trace headers. Events have no headers
- * of their own, so the trace headers are embedded in the value at a position that earlier
- * versions ignore (see "Traces" in docs/wire-protocol.md).
+ * The value of a published event together with its trace headers. Events have no header
+ * section, so the trace headers are embedded in the value. They are placed where older
+ * releases of this library ignore them (see "Traces" in docs/wire-protocol.md).
  *
  * @param value the value without trace headers
  * @param traces the headers of each trace

@@ -298,8 +298,8 @@ class ClusterTracingTests {
 	}
 
 	/**
-	 * Runs without a node, because a node would give up ownership whenever the test
-	 * machine stalls.
+	 * This test uses no real node. If the test machine stalled, a real node would give up
+	 * ownership of the jobs, and the calls would be skipped.
 	 */
 	@Test
 	void eachCallAndEachSubscriptionHasASpan() {
