@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests how real nodes bind the TCP port with the number of their UDP port.
+ * Tests how real nodes bind the TCP port that has the same number as their UDP port.
  */
 class TcpPortBinderTests {
 
@@ -117,8 +117,8 @@ class TcpPortBinderTests {
 	}
 
 	/**
-	 * Declares the node's own port as the origin, because all members usually use the
-	 * same port.
+	 * Sends an invalid packet over TCP. The packet names the receiving node's own port as
+	 * the sender's port, because all members of a cluster usually use the same port.
 	 */
 	private static void sendJunk(int port, String origin) throws Exception {
 		try (Socket proxy = new Socket(InetAddress.getLoopbackAddress(), port)) {

@@ -29,8 +29,9 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the byte accounting of {@link AddressValidation} and its queue of waiting
- * messages.
+ * Tests how {@link AddressValidation} counts the credit of an unverified address, which
+ * is the number of bytes that may still be sent to it. Also tests the queue of messages
+ * that wait for credit.
  */
 class AddressValidationCreditTests {
 
@@ -231,19 +232,23 @@ class AddressValidationCreditTests {
 		this.addresses.send(PEER, gossip(500));
 	}
 
-	/** Adds the peer as a member without credit. */
+	/** Adds the peer as a member, without allowing any bytes to be sent to it yet. */
 	private void addMember() {
 		this.context.table().apply(SwimTestData.alive(1), SwimTestData.EVIDENCE);
 		this.context.table().apply(SwimTestData.alive(2), SwimTestData.EVIDENCE);
 	}
 
-	/** Gives the peer an exact credit, by granting more and spending the difference. */
+	/**
+	 * Sets the number of bytes that may still be sent to the peer. It first grants a
+	 * larger allowance and then uses up the difference.
+	 */
 	private void setCredit(int bytes, boolean isMember) {
 		this.addresses.onPacketReceived(PEER, 200);
 		Message ack = new Message.Ack(SELF, ProbeData.of(PEER, SELF, 1), List.of());
 		this.addresses.send(PEER, gossip(600 - bytes - (isMember ? 3 * size(ack) : 0)));
 		for (int i = 0; isMember && i < 3; i++) {
-			// Only probes and their answers may spend a member's reserve
+			// Part of a member's allowance is reserved for probes and their answers, so
+			// use ACKs to spend that part
 			this.addresses.send(PEER, ack);
 		}
 	}

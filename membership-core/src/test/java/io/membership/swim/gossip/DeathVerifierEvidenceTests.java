@@ -27,8 +27,9 @@ import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how the evidence in a DEAD rumor determines the check that {@link DeathVerifier}
- * requests.
+ * Tests which check {@link DeathVerifier} requests for a DEAD rumor, depending on the
+ * evidence in the rumor. A witness is a member that the rumor lists as having failed to
+ * reach the target.
  */
 class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
@@ -94,7 +95,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 				RumorSupplement.ofSuspicion(List.of(uri(2, 1)), List.of(uri(2, 1))),
 				// Two witnesses on one host
 				RumorSupplement.ofSuspicion(List.of(), List.of(uri(3), uri(3, 1))),
-				// No refusal
+				// No witness has received ICMP port unreachable
 				RumorSupplement.ofSuspicion(List.of(uri(3), uri(4)), List.of()));
 	}
 
@@ -349,7 +350,10 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		this.verifier.verify(rumor, () -> log(rumor, Step.ACCEPTED));
 	}
 
-	/** Returns the reports that are accepted if they all arrive during a final ping. */
+	/**
+	 * Returns which of the given rumors are accepted if they all arrive while the node
+	 * waits for the answer to its last ping of the target.
+	 */
 	private List<Rumor> acceptedOf(Rumor... reports) {
 		List<Rumor> accepted = new ArrayList<>();
 		for (Rumor report : reports) {

@@ -259,7 +259,10 @@ class DeathVerifierTests {
 			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.SUSPECT);
 		}
 
-		/** Such a rumor can be as old as its sender's last push-pull exchange. */
+		/**
+		 * An outdated DEAD rumor is realistic: its sender may not have heard of the
+		 * refutation since its last push-pull exchange.
+		 */
 
 		@Test
 		void deadRumorFromBeforeTheLastRefutationIsIgnored() {

@@ -170,8 +170,8 @@ class DisseminationTests {
 		}
 
 		/**
-		 * After a rolling restart, the payloads of all replaced members would fill the
-		 * packets.
+		 * If these payloads were gossiped, the payloads of all replaced members would
+		 * fill the packets after a rolling restart.
 		 */
 		@ParameterizedTest
 		@CsvSource({ "ALIVE, true", "SUSPECT, true", "DEAD, false", "NON_DECRYPTABLE, false", "LEFT, false" })

@@ -126,8 +126,8 @@ class GossipHandlerTests {
 	class AboutThisNode {
 
 		/**
-		 * The process may have been restored from a snapshot, so other nodes would drop
-		 * its packets as replays.
+		 * The process may have been restored from a VM snapshot and reuse old packet
+		 * counters. Other nodes would then drop its refutation as a replay.
 		 */
 		@Test
 		void refutationIsNotMistakenForAReplay() {

@@ -109,7 +109,8 @@ class PiggybackSenderTests {
 		}
 
 		/**
-		 * Otherwise a member could not refute a suspicion that is not being gossiped.
+		 * The recipient must get its current status. Otherwise, it could not refute a
+		 * suspicion that is no longer being gossiped.
 		 */
 		@Test
 		void isNotAPendingRumorThatIsOutdated() {
@@ -119,8 +120,8 @@ class PiggybackSenderTests {
 		}
 
 		/**
-		 * The recipient knows its own payload, which would leave no room for other
-		 * rumors.
+		 * The recipient already knows its own payload, and sending it could leave no room
+		 * for other rumors.
 		 */
 		@Test
 		void hasNoPayloadEvenIfThePendingRumorHasOne() {

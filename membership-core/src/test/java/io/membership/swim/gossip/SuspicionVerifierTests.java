@@ -34,7 +34,7 @@ class SuspicionVerifierTests {
 
 	private final List<MemberUri> pinged = new ArrayList<>();
 
-	/** The callback for an answer to the last ping, by member. */
+	/** For each member, the callback to run when the member answers its latest ping. */
 	private final Map<MemberUri, Runnable> answers = new HashMap<>();
 
 	private final SuspicionVerifier verifier = new SuspicionVerifier(() -> OPTIONS, this.fixture.context.clock(),

@@ -28,8 +28,8 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how a node joins a cluster through configured seeds, discovered seeds and
- * broadcast.
+ * Tests how a node joins a cluster through configured seed nodes, discovered seed nodes
+ * and broadcast.
  */
 class ClusterJoinerTests {
 
@@ -156,7 +156,8 @@ class ClusterJoinerTests {
 	}
 
 	/**
-	 * Seed discovery fails, for example, while the database that lists the seeds is down.
+	 * The discovery of seed nodes can fail, for example while the database that lists
+	 * them is down.
 	 */
 	@Test
 	void nodeIsIsolatedWhileSeedDiscoveryFails() {

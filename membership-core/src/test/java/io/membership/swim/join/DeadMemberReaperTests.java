@@ -35,7 +35,10 @@ class DeadMemberReaperTests {
 
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
-	/** The maximum delay between the end of the retention time and the reaping. */
+	/**
+	 * The maximum delay between the moment a dead member becomes due for reaping and its
+	 * actual removal.
+	 */
 	private static final Duration DELAY = Duration.ofMinutes(1);
 
 	private static final MembershipOptions FORGETTING = MembershipOptions.REFERENCE.toBuilder()

@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests when {@link FailureDetector} skips or shortens a suspicion, with seed 40. */
+/**
+ * Tests when {@link FailureDetector} skips or shortens a suspicion, with random seed 40.
+ */
 class FailureDetectorCrashTests {
 
 	private static final MembershipOptions OPTIONS = ScriptedCluster.OPTIONS;
@@ -38,7 +40,10 @@ class FailureDetectorCrashTests {
 
 	private final FakePeer proberOnOwnHost = this.cluster.add(uri(1, 1));
 
-	/** A member that has just joined would get the full timeout for its final ping. */
+	/**
+	 * Lets some time pass after the members have joined. For a member that has just
+	 * joined, the last ping before it is declared dead would wait the full ACK timeout.
+	 */
 	@BeforeEach
 	void waitAfterJoining() {
 		this.cluster.advance(OPTIONS.ackTimeout());

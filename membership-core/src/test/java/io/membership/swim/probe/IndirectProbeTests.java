@@ -23,7 +23,7 @@ class IndirectProbeTests {
 	@CsvSource({
 			// No prober supports NACKs
 			"0, 0, 0, 1", "0, 3, 0, 1",
-			// Each missing NACK adds one to the penalty
+			// Each missing NACK worsens the local health score by one
 			"3, 0, 0, 3", "3, 0, 1, 2", "3, 0, 2, 1", "3, 0, 3, 0", "1, 2, 0, 1", "1, 2, 1, 0" })
 	void missingNacksWorsenLocalHealth(int capable, int others, int nacks, int penalty) {
 		ask(capable, others);

@@ -172,8 +172,8 @@ class InflightProbesTests {
 	}
 
 	/**
-	 * Otherwise one dead member in five would fail a fifth of all probes for as long as
-	 * it is listed.
+	 * Probes of dead members always fail. If they were counted, one dead member among
+	 * five would show as a failure rate of 20% for as long as it is listed.
 	 */
 	@Test
 	void onlyFailedProbesOfLiveMembersAreCounted() {

@@ -16,8 +16,8 @@ import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the final ping's timeout and the choice of a witness in {@link ProbeRouting},
- * with seed 1.
+ * Tests how {@link ProbeRouting} chooses the timeout of the last ping before a member is
+ * declared dead, and the member that is asked to confirm a crash. The random seed is 1.
  */
 class ProbeRoutingTests {
 

@@ -17,14 +17,17 @@ import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that {@link ProbeSchedule} rarely probes a closed port on a running host, with
- * seed 1.
+ * Tests that {@link ProbeSchedule} rarely probes a dead member whose host answers with
+ * ICMP port unreachable. The random seed is 1.
  */
 class ProbeScheduleRefusalTests {
 
 	private static final int PROBES = 600;
 
-	/** A dead member normally gets every fifth probe. */
+	/**
+	 * The number of probes that a dead member gets during a test at the normal rate,
+	 * which is every fifth probe.
+	 */
 	private static final int USUAL = 100;
 
 	private static final int RARE = 15;

@@ -183,7 +183,10 @@ class ReplayProtectionTests {
 		assertThat(this.challenges).hasSize(1);
 	}
 
-	/** The member was absent for 5 s, and may have paused 10 s before that. */
+	/**
+	 * The member was paused for 5 s. Its pause may really have begun up to 10 s earlier,
+	 * which gives the limit of 15 s.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "1000, 14999, UNPROVEN", "999, 14999, FRESH", "1000, 15000, FRESH" })
 	void absenceMattersIfItEndedAfterTheEventAndExceedsTheMargin(long age, long margin, Verdict verdict) {

@@ -18,7 +18,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DepartedMembersTests {
 
-	/** A start value that makes the clock overflow during the tests. */
+	/**
+	 * The start time of the clock, chosen so that the clock overflows during the tests.
+	 */
 	private static final long BEGIN = Long.MAX_VALUE - 5;
 
 	private static final Duration RETENTION = Duration.ofNanos(80);

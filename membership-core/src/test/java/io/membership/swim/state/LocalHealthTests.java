@@ -80,7 +80,10 @@ class LocalHealthTests {
 		assertThat(node.environment().counts().probed()).hasSizeBetween(10, 30);
 	}
 
-	/** The peers use another key, but their packets show that this node can receive. */
+	/**
+	 * The peers use another encryption key. Their packets cannot be decrypted, but they
+	 * still prove that this node can receive.
+	 */
 	@Test
 	void nonDecryptablePacketsDoNotWorsenLocalHealth() {
 		List<FakePeer> peers = List.of(this.cluster.peer(2), this.cluster.peer(3), this.cluster.peer(4));

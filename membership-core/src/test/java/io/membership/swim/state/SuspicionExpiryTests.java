@@ -20,7 +20,8 @@ import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests when a {@link Suspicion} expires: its final ping and its independent witnesses.
+ * Tests when a {@link Suspicion} expires. This depends on the last ping to the suspect,
+ * and on how many independent members have failed to reach the suspect.
  */
 class SuspicionExpiryTests extends NoOpListeners {
 

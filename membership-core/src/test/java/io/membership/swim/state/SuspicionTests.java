@@ -229,7 +229,10 @@ class SuspicionTests extends NoOpListeners {
 	@Nested
 	class Timeout {
 
-		/** The values of memberlist's {@code TestSuspicion_remainingSuspicionTime}. */
+		/**
+		 * The expected values come from the test {@code
+		 * TestSuspicion_remainingSuspicionTime} of HashiCorp's memberlist.
+		 */
 		@ParameterizedTest
 		@CsvSource({ "0, 2000, 30000, 30000", "1, 2000, 30000, 16000", "2, 2000, 30000, 7810", "3, 2000, 30000, 2000",
 				"4, 2000, 30000, 2000", "0, 3000, 18000, 18000", "1, 3000, 18000, 10500", "3, 3000, 18000, 3000",

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how a node treats its member list after a pause that outlasts the time for which
- * other nodes keep departed members.
+ * Tests how a node treats its member list after a very long pause, during which other
+ * nodes have already reaped dead and left members.
  */
 class PauseRecoveryTests {
 
@@ -34,10 +34,13 @@ class PauseRecoveryTests {
 		.forgetAfter(FORGET_AFTER)
 		.build();
 
-	/** Long enough for a period to begin and for queued packets to be read. */
+	/**
+	 * The time that the node needs to resume: long enough for a protocol period to begin
+	 * and for queued packets to be read.
+	 */
 	private static final Duration RESUME_TIME = Duration.ofMillis(1200);
 
-	/** Long enough for the node to probe every peer. */
+	/** The time that the node needs to probe every peer. */
 	private static final Duration ROUND = Duration.ofSeconds(4);
 
 	private final VirtualSwimCluster cluster = new VirtualSwimCluster(31);
@@ -124,7 +127,7 @@ class PauseRecoveryTests {
 		assertThat(gossipedMembers()).contains(this.peer.uri());
 	}
 
-	/** The node cannot distinguish a clock jump from a suspension. */
+	/** To the node, a jump of the wall clock looks the same as a suspended machine. */
 	@Test
 	void clockJumpDoesNotReapMembers() {
 		FakePeer dead = this.cluster.peer(4);

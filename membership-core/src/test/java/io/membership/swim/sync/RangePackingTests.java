@@ -23,7 +23,8 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how {@link PushPullExchange} splits a hash range of members into packets.
+ * Tests how {@link PushPullExchange} splits the members of one hash range across several
+ * packets.
  */
 class RangePackingTests {
 

@@ -27,21 +27,23 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 class CostRegressionTests {
 
 	/**
-	 * Larger than the effect of different random targets, and smaller than the effect of
-	 * one more rumor per packet.
+	 * The allowed deviation from the recorded traffic. It is large enough for a different
+	 * random choice of probe targets to pass, and small enough to catch one additional
+	 * rumor per packet.
 	 */
 	private static final Percentage TRAFFIC_TOLERANCE = withinPercentage(5);
 
 	/**
-	 * The ciphers of JDK 17 and JDK 25 allocate different amounts. The recorded values
-	 * lie between the two, and each deviates by almost this tolerance.
+	 * The allowed deviation from the recorded allocations. The ciphers of JDK 17 and JDK
+	 * 25 allocate different amounts, and the recorded values lie between the two. Each
+	 * JDK therefore already uses up most of this tolerance.
 	 */
 	private static final Percentage ALLOCATION_TOLERANCE = withinPercentage(10);
 
 	/**
-	 * Disables the optimizing compiler, whose escape analysis removes different
-	 * allocations in each run. A small heap fixes the size of object references. Every
-	 * run then allocates the same number of bytes.
+	 * JVM options that make every run allocate the same number of bytes. They disable the
+	 * optimizing compiler, whose escape analysis removes different allocations in each
+	 * run. They also set a small heap, which fixes the size of object references.
 	 */
 	private static final List<String> DETERMINISTIC_JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
 			"-Xmx256m");

@@ -84,7 +84,10 @@ enum CostWorkload {
 		return Encryption.NONE;
 	}
 
-	/** Returns the cost per member and protocol period, averaged over several seeds. */
+	/**
+	 * Returns the cost per member and protocol period, averaged over several random
+	 * seeds.
+	 */
 	ResourceCost cost() {
 		// Warm up, because the first run also pays for class loading
 		cost(0);

@@ -26,12 +26,14 @@ import io.membership.test.Traffic;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Measures the effect of flipped bits on a cluster, because the UDP checksum is optional.
+ * Measures the effect of flipped bits on a cluster. Corrupted packets can reach a node
+ * because the UDP checksum is optional.
  * <p>
  * No member crashes, leaves or changes its payload. Packet loss can explain suspicions
  * and deaths, but every other change results from a corrupted packet that was accepted.
- * <em>Loss instead</em> is the control: a network that drops the same share of packets.
- * <em>Phantoms</em> are members that do not exist.
+ * As a control, the experiment also runs on a network that drops the same share of
+ * packets instead of corrupting them. A phantom is a member that does not exist and was
+ * created by a corrupted URI.
  */
 final class CorruptionExperiment implements SimulationExperiment {
 
@@ -41,7 +43,10 @@ final class CorruptionExperiment implements SimulationExperiment {
 
 	private static final Duration RECOVERY_TIME = Duration.ofMinutes(5);
 
-	/** Real refutations cannot raise an incarnation by more than this during a run. */
+	/**
+	 * The largest incarnation increase that real refutations can cause during a run. A
+	 * larger increase must come from a corrupted packet.
+	 */
 	private static final long MAX_NORMAL_REFUTATIONS = 1000;
 
 	private static final String KEY = "name";

@@ -15,7 +15,10 @@ import static io.membership.MemberStatus.DEAD;
  */
 final class CrashDetectionMeasurement {
 
-	/** Few enough that the cluster size barely changes. */
+	/**
+	 * The number of crashes per run. It is small, so that the cluster size barely
+	 * changes.
+	 */
 	private static final int CRASHES = 5;
 
 	private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -11,14 +11,14 @@ import io.membership.test.report.LinePlot.Point;
 /**
  * Measures how long an update takes to reach all members, and how much traffic it causes.
  * <p>
- * The cluster starts converged. A new member has three random seeds, and has joined when
- * it knows all members and all members know it. A stopped member is removed from all
- * member lists before the next change. An update that has not reached all members after
- * 60 s counts as <em>never</em>.
+ * The cluster starts converged. A new member has three random seed nodes. It counts as
+ * joined when it knows all members and all members know it. A stopped member is removed
+ * from all member lists before the next change. An update that has not reached all
+ * members after 60 s counts as never delivered.
  * <p>
- * Times are medians in seconds, with the 99th percentile in parentheses (the maximum, if
- * there are fewer than 100 samples). <em>Changes</em> is the number of measured payload
- * changes. Bytes and packets are per member and second, including IP and UDP headers.
+ * The report gives times as medians in seconds, with the 99th percentile in parentheses
+ * (the maximum, if there are fewer than 100 samples). It gives bytes and packets per
+ * member and second, including IP and UDP headers.
  */
 final class DisseminationExperiment implements SimulationExperiment {
 
@@ -95,8 +95,8 @@ final class DisseminationExperiment implements SimulationExperiment {
 	}
 
 	/**
-	 * Adds runs, because a 99th percentile needs 100 samples. The slow configuration
-	 * without extensions gets fewer.
+	 * Adds more runs, because a 99th percentile needs 100 samples. The configuration
+	 * without protocol extensions gets fewer runs, because it is slow to simulate.
 	 */
 	private static void addExtraSamples(List<SimulationJob> jobs, EngineConfiguration setting, int size) {
 		for (long seed : setting.equals(EngineConfiguration.OFF) ? List.of(3L) : List.of(3L, 4L, 5L, 6L)) {

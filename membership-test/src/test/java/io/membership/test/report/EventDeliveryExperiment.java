@@ -16,9 +16,9 @@ import io.membership.test.Traffic;
  * Measures the delivery of published events: latency, delivery rate, duplicates and
  * traffic.
  * <p>
- * The cost is the traffic per member for one event of 100 characters in an otherwise idle
- * cluster, including IP and UDP headers. Most of it consists of the digests with which
- * members detect a missed event.
+ * The traffic is measured per member for one event of 100 characters in an otherwise idle
+ * cluster, including IP and UDP headers. Most of this traffic consists of the event
+ * summaries that members exchange to detect a missed event.
  */
 final class EventDeliveryExperiment implements SimulationExperiment {
 
@@ -42,7 +42,10 @@ final class EventDeliveryExperiment implements SimulationExperiment {
 
 	private static final String PACKETS = "datagrams";
 
-	/** Slightly longer than the 30 s for which members keep and forward an event. */
+	/**
+	 * How long the experiment watches an event. This is slightly longer than the 30 s for
+	 * which members keep and forward an event.
+	 */
 	private static final Duration RETENTION = Duration.ofSeconds(35);
 
 	private static final Duration PAUSE = Duration.ofSeconds(1);

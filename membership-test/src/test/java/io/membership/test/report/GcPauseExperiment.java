@@ -15,13 +15,14 @@ import io.membership.test.SimulatedMesh;
 import static io.membership.MemberStatus.DEAD;
 
 /**
- * Measures the effect of random pauses at every member, such as garbage collection
- * causes.
+ * Measures the effect of random pauses at every member, like those caused by garbage
+ * collection.
  * <p>
- * A death is unexplained if the member was not paused in the preceding 10 s. The recovery
- * time is 0 if no member noticed the pause. Observers that are paused themselves within
- * the next 20 s are ignored, as are pauses that are soon followed by another pause of the
- * same member.
+ * A death counts as unexplained if the member was not paused in the preceding 10 s. The
+ * recovery time is the time from the end of a pause until all members see the member
+ * alive again, or 0 if no member noticed the pause. It ignores members that are paused
+ * themselves within the next 20 s. A pause is not evaluated if the same member pauses
+ * again soon afterwards.
  */
 final class GcPauseExperiment implements SimulationExperiment {
 

@@ -16,10 +16,11 @@ import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 
 /**
- * Measures how long a key has no owner or two owners when members join, leave or fail.
+ * Measures how long an application key has no owning member, or two, when members join,
+ * leave or fail.
  * <p>
- * Keys that keep the same single owner throughout are not counted. The table file gives
- * the median, with the maximum in parentheses.
+ * Keys that keep the same single owner throughout are not counted. The results are
+ * reported as the median, with the maximum in parentheses.
  */
 final class KeyFailoverExperiment implements SimulationExperiment {
 
@@ -328,7 +329,7 @@ final class KeyFailoverExperiment implements SimulationExperiment {
 			this.minimum = minimum;
 		}
 
-		/** Returns the names of all members. The first three are the seeds. */
+		/** Returns the names of all members. The first three are the seed nodes. */
 		List<String> names() {
 			return IntStream.range(0, this.size).mapToObj((number) -> "n" + number).toList();
 		}

@@ -25,9 +25,8 @@ import static io.membership.MemberStatus.DEAD;
  * most of their inbound packets.
  * <p>
  * With one-way loss, a faulty member alternates between receiving nothing for 20 s and
- * everything for 20 s. With ingress loss, it constantly loses four of five packets.
- * <em>Concerned</em> counts the healthy members that any healthy member ever declared
- * dead.
+ * everything for 20 s. With ingress loss, it constantly loses four of five packets. The
+ * experiment also counts the healthy members that any other healthy member declared dead.
  */
 final class LossyMembersExperiment implements SimulationExperiment {
 

@@ -16,7 +16,7 @@ import io.membership.test.report.LinePlot.Point;
  * Measures how quickly a cluster converges after a network partition and after a restart
  * of all members.
  * <p>
- * Member 1 is the seed of all members. In a mass restart, all members are killed and
+ * Member 1 is the seed node of all members. In a mass restart, all members are killed and
  * restarted within five seconds.
  */
 final class PartitionRecoveryExperiment implements SimulationExperiment {
@@ -25,7 +25,10 @@ final class PartitionRecoveryExperiment implements SimulationExperiment {
 
 	private static final Duration LIMIT = Duration.ofMinutes(5);
 
-	/** Shorter than the default, so that a partition can outlast it. */
+	/**
+	 * The time after which dead members are reaped. It is shorter than the default, so
+	 * that a partition can outlast it.
+	 */
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(5);
 
 	private static final Duration LONGER_THAN_REAPING = Duration.ofMinutes(15);
@@ -38,7 +41,8 @@ final class PartitionRecoveryExperiment implements SimulationExperiment {
 	private static final String RESTART = "mass restart";
 
 	/**
-	 * The ways to partition the cluster. The seed always stays in the main partition.
+	 * The ways to partition the cluster. The seed node always stays in the main
+	 * partition.
 	 */
 	private enum Shape {
 

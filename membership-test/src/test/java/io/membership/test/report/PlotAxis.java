@@ -15,7 +15,10 @@ record PlotAxis(double from, double to, boolean logarithmic) {
 
 	private static final int MAX_STEPS = 8;
 
-	/** An axis that spans fewer decades than this also gets ticks within each decade. */
+	/**
+	 * A logarithmic axis that spans fewer powers of ten than this also gets ticks between
+	 * the powers of ten.
+	 */
 	private static final double FEW_DECADES = 2.5;
 
 	/** Returns a linear axis from 0 to at least the given value. */

@@ -18,14 +18,16 @@ import static io.membership.MemberStatus.DEAD;
  * Repeats the experiment of the Lifeguard paper (arXiv:1707.00788 §V), which counts the
  * healthy members that are declared dead while other members are intermittently slow.
  * <p>
- * Of the 100 members, c members alternate between being slow for a time d and healthy for
- * 1 ms to 1 s (log-uniformly distributed). <em>Messages wait</em> means that a slow
- * member's inbound and outbound messages are held until the end of d, while its timers
- * keep running. A paused process, in contrast, reads its buffered packets before it runs
- * its timers. As in the paper, a false positive is counted at each member that sees it.
+ * Some of the 100 members alternate between a slow phase of fixed length and a healthy
+ * phase of 1 ms to 1 s (log-uniformly distributed). There are two kinds of slowness. In
+ * the first, the member's inbound and outbound messages are held until the slow phase
+ * ends, while its timers keep running. In the second, the whole process is paused, and
+ * afterwards reads its buffered packets before it runs its timers. As in the paper, a
+ * false positive is counted at each member that sees it.
  * <p>
- * The tables give means per run over all c and d. Detection time is measured separately,
- * by crashing a host in a cluster without slow members.
+ * The tables give means per run, over all numbers of slow members and all phase lengths.
+ * Detection time is measured separately, by crashing a host in a cluster without slow
+ * members.
  */
 final class SlowMembersExperiment implements SimulationExperiment {
 

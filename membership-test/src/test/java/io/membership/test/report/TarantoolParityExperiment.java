@@ -19,15 +19,18 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.LEFT;
 
 /**
- * Compares the timings of the engine without extensions with timings that were measured
- * on Tarantool.
+ * Compares the timings of this library, without protocol extensions, with timings that
+ * were measured on real Tarantool nodes.
  * <p>
- * Tarantool's timings come from 16 to 20 kills for each N, and from 5 to 10 runs of each
- * other change. Two timings agree if their medians differ by no more than 20% or 0.5 s,
- * which is about the sampling error of so few runs. A join agrees if it takes up to 1 s
- * longer, because Tarantool's join times were measured in whole seconds. A join may be
- * faster, because this engine schedules the next push-pull sooner after one that brought
- * updates. The detail table gives minimum, mean and maximum in seconds.
+ * Tarantool's timings come from 16 to 20 kills for each cluster size, and from 5 to 10
+ * runs of each other change. Two timings agree if their medians differ by no more than
+ * 20% or 0.5 s, which is about the sampling error of so few runs.
+ * <p>
+ * Joins have a wider tolerance. A join may take up to 1 s longer, because Tarantool's
+ * join times were measured in whole seconds. A join may also be faster, because this
+ * library repeats a push-pull exchange sooner if the previous exchange brought updates.
+ * <p>
+ * The detail table gives minimum, mean and maximum in seconds.
  */
 final class TarantoolParityExperiment implements SimulationExperiment {
 

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that an event above the path MTU causes a warning, even if the peer runs a
- * release that neither warns nor backs off.
+ * Tests that a published event that exceeds the path MTU causes a warning. The warning
+ * must appear even if the peer runs an older release of this library, which neither warns
+ * nor backs off.
  */
 class PathMtuWarningTests {
 
@@ -37,7 +38,8 @@ class PathMtuWarningTests {
 		log.start();
 		logger.addAppender(log);
 		this.network.links(Link.LAN.withMtu(1280));
-		// This test needs release 3414fb0f, which .ci/baseline later moves to engines/
+		// This test needs the jar of release 3414fb0f. Once .ci/baseline has moved that
+		// jar to engines/, update this path
 		try (ReleasedEngineClassLoader release = new ReleasedEngineClassLoader(
 				Path.of("..", "compatibility", "membership-core.jar"))) {
 			VersionIndependentNode older = release.start(this.network.host("older"), "default", "older:3301",

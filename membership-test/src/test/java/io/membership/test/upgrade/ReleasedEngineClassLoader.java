@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a released engine from its jar, so that it can run next to the current engine on
- * the same virtual network. Objects that pass between the two versions are wrapped in
- * proxies that implement the receiving version's interface of the same name.
+ * Loads an older release of membership-core (the engine) from its jar, so that it can run
+ * next to the current code on the same virtual network. The two versions cannot share
+ * classes. An object that passes between them is therefore wrapped in a proxy, which
+ * implements the receiving version's interface of the same name.
  */
 final class ReleasedEngineClassLoader extends URLClassLoader {
 
