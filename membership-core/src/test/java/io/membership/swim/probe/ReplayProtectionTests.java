@@ -184,8 +184,8 @@ class ReplayProtectionTests {
 	}
 
 	/**
-	 * The member was paused for 5 s. Its pause may really have begun up to 10 s earlier,
-	 * which gives the limit of 15 s.
+	 * The member was listed as dead for 5 s, and may have paused up to 10 s before that.
+	 * Its total absence therefore counts as 15 s.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "1000, 14999, UNPROVEN", "999, 14999, FRESH", "1000, 15000, FRESH" })
