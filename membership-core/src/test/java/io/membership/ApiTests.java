@@ -25,8 +25,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Checks the extent of the public API that the build compares with the released jar in
- * {@code compatibility}.
+ * Checks which types belong to the public API. The build compares those types with the
+ * released jar in the directory {@code compatibility}, to detect breaking changes.
  */
 @AnalyzeClasses(packages = "io.membership", importOptions = ImportOption.DoNotIncludeTests.class)
 class ApiTests {

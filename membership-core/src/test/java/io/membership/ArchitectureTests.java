@@ -135,8 +135,7 @@ class ArchitectureTests {
 	}
 
 	/**
-	 * Matches classes outside the named top-level classes: a class nested in one of them
-	 * counts as part of it.
+	 * Matches every class except the named top-level classes and their nested classes.
 	 */
 	private static DescribedPredicate<JavaClass> notPartOf(String... topLevelClasses) {
 		return new DescribedPredicate<>("not part of " + String.join(", ", topLevelClasses)) {
@@ -163,7 +162,9 @@ class ArchitectureTests {
 	}
 
 	/**
-	 * A graceful leave is exempt, because it cannot wait for an address to be validated.
+	 * Messages must be sent through the class that checks that the recipient's address is
+	 * not forged. The announcement of a graceful leave is exempt, because a node that is
+	 * shutting down cannot wait for that check.
 	 */
 	@ArchTest
 	static final ArchRule allMessagesPassAddressValidation = noClasses().that()

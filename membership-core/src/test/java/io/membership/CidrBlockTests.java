@@ -58,7 +58,8 @@ class CidrBlockTests {
 	}
 
 	/**
-	 * The text is ambiguous, because the user may mean the network or the single address.
+	 * A text such as {@code 10.1.2.3/8} is ambiguous: the user may mean the whole network
+	 * or the single address.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "10.1.2.3/8, 10.0.0.0/8, 10.1.2.3/32", "10.0.0.1/31, 10.0.0.0/31, 10.0.0.1/32",

@@ -15,13 +15,17 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /**
- * Checks the layers of {@code swim} and {@code node}. A lower layer never names a class
- * of a higher one, so it can call upward only through a listener that it declares.
+ * Checks the dependencies between the subpackages of {@code swim} and {@code node}, which
+ * form layers. A class must not refer to a class in a higher layer. To call a higher
+ * layer, it must declare a listener interface that the higher layer implements.
  */
 @AnalyzeClasses(packages = "io.membership", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayerTests {
 
-	/** These two interfaces are API, so they cannot move to the lowest layer. */
+	/**
+	 * The interfaces that every layer may use. They belong in the lowest layer, but
+	 * cannot be moved there because they are public API.
+	 */
 	private static final DescribedPredicate<JavaClass> SHARED_INTERFACES = belongToAnyOf(Cancellable.class,
 			LifelineListener.class);
 
@@ -72,7 +76,10 @@ class LayerTests {
 		.whereLayer("snapshot")
 		.mayOnlyBeAccessedByLayers("node");
 
-	/** The builder is API too, and constructs the engine that implements the API. */
+	/**
+	 * Packages must not form cycles. The builder is exempt: it is public API, but must
+	 * refer to the implementation in order to create a node.
+	 */
 	@ArchTest
 	static final ArchRule packagesHaveNoCycles = slices().matching("io.(**)")
 		.should()

@@ -213,7 +213,8 @@ public final class AddressBook implements AutoCloseable {
 			return InetAddress.getByAddress(ByteBuffer.allocate(Integer.BYTES).putInt(ipv4).array());
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalStateException("Four bytes were rejected as an IPv4 address", ex);
+			throw new IllegalStateException("Internal error: the JDK did not accept a 4-byte array as an IPv4 address",
+					ex);
 		}
 	}
 
@@ -322,7 +323,7 @@ public final class AddressBook implements AutoCloseable {
 					ex.getMessage());
 		if (number == LogRateLimiter.MAX_LINES + 1) {
 			logger.warn(
-					"More host names do not resolve. Further failures are logged at DEBUG level for up to 10 seconds");
+					"The host names of many members do not resolve. Check the DNS server. To limit log output, further DNS failures are logged at DEBUG level for up to 10 seconds");
 		}
 	}
 

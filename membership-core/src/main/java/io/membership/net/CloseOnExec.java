@@ -63,7 +63,9 @@ final class CloseOnExec {
 			}
 		}
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
-			logger.trace("Port {} will be marked as close-on-exec with the next batch", port, ex);
+			logger.trace(
+					"Could not start a background task to set close-on-exec on the sockets of port {}. The next such task will include this port",
+					port, ex);
 		}
 	}
 
@@ -79,13 +81,15 @@ final class CloseOnExec {
 			MethodHandle fcntl = fcntl();
 			for (int descriptor : PortHolders.ownDescriptors(ports)) {
 				if ((int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC) != 0) {
-					logger.debug("Failed to mark descriptor {} as close-on-exec; it may already be closed", descriptor);
+					logger.debug("Failed to set close-on-exec on file descriptor {}. The socket may already be closed",
+							descriptor);
 				}
 			}
 		}
 		catch (Throwable ex) {
-			logger.debug("Failed to mark ports {} as close-on-exec; commands run by the JVM may inherit them", ports,
-					ex);
+			logger.debug(
+					"Failed to set close-on-exec on the sockets of ports {}. An -XX:OnError or -XX:OnOutOfMemoryError command may inherit the sockets and keep the ports in use",
+					ports, ex);
 		}
 	}
 
@@ -98,7 +102,9 @@ final class CloseOnExec {
 						(option) -> option.startsWith("-XX:OnOutOfMemoryError=") || option.startsWith("-XX:OnError="));
 		}
 		catch (Throwable ex) {
-			logger.debug("Failed to read the JVM options", ex);
+			logger.debug(
+					"Failed to read the JVM options. Assuming that neither -XX:OnError nor -XX:OnOutOfMemoryError is set",
+					ex);
 			return false;
 		}
 	}

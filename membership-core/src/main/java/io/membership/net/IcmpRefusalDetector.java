@@ -72,7 +72,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 			return channel;
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("Failed to open a socket for a refusal probe to {}", to, ex);
+			logger.debug("Failed to open a socket to check whether the UDP port at {} is closed. The check is skipped",
+					to, ex);
 			Sockets.close(channel);
 			return null;
 		}
@@ -113,7 +114,9 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 				return true;
 			}
 			catch (IOException | RuntimeException ex) {
-				logger.debug("Failed to send a refusal probe", ex);
+				logger.debug(
+						"Failed to send the packet that checks whether a member's UDP port is closed. The check is skipped",
+						ex);
 				end();
 				return false;
 			}
@@ -133,7 +136,9 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 				refused = true;
 			}
 			catch (IOException ex) {
-				logger.debug("Failed to read the result of a refusal probe", ex);
+				logger.debug(
+						"Failed to read from the socket that checks whether a member's UDP port is closed. The check has no result",
+						ex);
 			}
 			end();
 			if (refused) {

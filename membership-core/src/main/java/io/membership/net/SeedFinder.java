@@ -121,7 +121,8 @@ public final class SeedFinder implements AutoCloseable {
 		}
 		catch (RejectedExecutionException ex) {
 			source.isQueryRunning = false;
-			logger.debug("Postponing the seed lookup of {} because all lookup threads are busy", source.name);
+			logger.debug("Postponing the query for seed nodes from {} because all lookup threads are busy",
+					source.name);
 		}
 		catch (Throwable ex) {
 			// For example, there is no memory for a new thread

@@ -70,7 +70,7 @@ final class Sockets {
 			}
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("Failed to accept a connection", ex);
+			logger.debug("Failed to accept an incoming TCP connection", ex);
 			close(next);
 			if (next == null && server.isOpen()) {
 				// The socket stays ready after a failed accept, so back off to avoid a
@@ -118,7 +118,8 @@ final class Sockets {
 				// that same port as the source port. The socket then connects to itself
 				// (RFC 9293 §3.5)
 				if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
-					throw new ConnectException("The socket connected to itself");
+					throw new ConnectException(
+							"Nothing listens on the destination port, and the TCP socket connected to itself instead");
 				}
 				onConnected.handle(channel);
 			}

@@ -222,7 +222,9 @@ final class TcpLifelines implements LifelinePort {
 					}
 				}
 				catch (IOException ex) {
-					logger.debug("Failed to read the handshake secret of a lifeline", ex);
+					logger.debug(
+							"Failed to read the handshake of a TCP connection for crash detection. The connection is closed",
+							ex);
 				}
 				runOrFail((!received.hasRemaining() && received.getInt(0) == this.expectedSecret) ? onMatch
 						: onMismatch::run);
@@ -241,7 +243,7 @@ final class TcpLifelines implements LifelinePort {
 					}
 				}
 				catch (IOException ex) {
-					logger.debug("A lifeline failed", ex);
+					logger.debug("A TCP connection for crash detection was reset or timed out", ex);
 					// A connection reset (SocketException) shows that the peer's socket
 					// is gone. A timeout may be just a network problem
 					closeAndNotify(ex instanceof SocketException);
@@ -283,7 +285,7 @@ final class TcpLifelines implements LifelinePort {
 		 * returned to its caller.
 		 */
 		private void fail(Exception cause) {
-			logger.debug("Failed to set up a lifeline", cause);
+			logger.debug("Failed to set up a TCP connection for crash detection", cause);
 			cancel();
 			this.timeout = TcpLifelines.this.loop.schedule(Duration.ZERO, () -> this.listener.over(false));
 		}
@@ -301,7 +303,9 @@ final class TcpLifelines implements LifelinePort {
 				}
 			}
 			catch (IOException ex) {
-				logger.trace("Failed to close a lifeline gracefully; the peer has already disconnected", ex);
+				logger.trace(
+						"Failed to close a TCP connection for crash detection gracefully, because the peer has already disconnected",
+						ex);
 			}
 			end();
 		}

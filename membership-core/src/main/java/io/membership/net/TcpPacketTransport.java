@@ -245,7 +245,7 @@ final class TcpPacketTransport implements StreamPort {
 		 * to the host.
 		 */
 		private void end(Exception cause) {
-			logger.debug("An outgoing connection ended: {}", cause.toString());
+			logger.debug("An outgoing TCP connection to a member ended: {}", cause.toString());
 			Sockets.close(this.channel);
 			if (TcpPacketTransport.this.outgoing.remove(this.channel) && !(cause instanceof NoRouteToHostException)) {
 				this.onClosed.run();
@@ -265,7 +265,7 @@ final class TcpPacketTransport implements StreamPort {
 					closing.setOption(StandardSocketOptions.SO_LINGER, 0);
 				}
 				catch (IOException ex) {
-					logger.debug("Failed to reset a connection", ex);
+					logger.debug("Failed to abort an outgoing TCP connection", ex);
 				}
 			}
 		}
@@ -326,7 +326,7 @@ final class TcpPacketTransport implements StreamPort {
 				}
 			}
 			catch (IOException ex) {
-				logger.debug("An incoming connection ended: {}", ex.toString());
+				logger.debug("An incoming TCP connection ended: {}", ex.toString());
 				close();
 			}
 		}

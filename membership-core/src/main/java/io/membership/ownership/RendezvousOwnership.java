@@ -166,7 +166,8 @@ final class RendezvousOwnership implements Ownership {
 	@Override
 	public void takePart(int weight) {
 		if (weight < 1 || weight > MAX_WEIGHT) {
-			throw new IllegalArgumentException("Weight " + weight + " is not in the range 1 to " + MAX_WEIGHT);
+			throw new IllegalArgumentException(
+					"The ownership weight must be from 1 to " + MAX_WEIGHT + ", but was " + weight);
 		}
 		synchronized (this) {
 			if (weight != this.weight || !this.registry.isAnnounced(this.id, weight)) {

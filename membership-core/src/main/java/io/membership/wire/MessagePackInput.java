@@ -311,7 +311,7 @@ final class MessagePackInput {
 	}
 
 	private static MessagePackException unexpected() {
-		return new MessageTypeException("The next value has an unexpected type");
+		return new MessageTypeException("The next MessagePack value in the input does not have the expected type");
 	}
 
 }

@@ -127,7 +127,8 @@ final class MessageWriter {
 		if (payload instanceof EncodedPayload encoded) {
 			return encoded;
 		}
-		throw new IllegalArgumentException("The payload was not created by this wire format: " + payload.getClass());
+		throw new IllegalArgumentException("Cannot encode a payload of " + payload.getClass()
+				+ ". Only instances of EncodedPayload are supported");
 	}
 
 	private void timeToLive(double timeToLive) {

@@ -46,7 +46,10 @@ class SupplementInternerTests {
 		assertThat(this.interner.intern(withKeys(2, 7, 8))).isEqualTo(withKeys(2, 7, 8));
 	}
 
-	/** Forged capabilities or keys must not exhaust memory. */
+	/**
+	 * The cache must have a size limit. Otherwise an attacker could fill the heap by
+	 * sending many different key fingerprints.
+	 */
 	@Test
 	void oldestInstanceIsEvicted() {
 		RumorSupplement first = this.interner.intern(withKeys(3, 1));

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link AddressBook}. The test thread is the owner: it runs the callbacks that
- * the lookup threads submit.
+ * Tests for {@link AddressBook}. The test thread plays the role of the protocol thread:
+ * it runs the callbacks that the lookup threads submit.
  */
 @Timeout(20)
 class AddressBookTests {
@@ -355,7 +355,10 @@ class AddressBookTests {
 		assertThat(this.destinations).containsExactly(null, address("10.0.0.1"));
 	}
 
-	/** DNS servers and caches may still return the old address. */
+	/**
+	 * The address from a rumor is needed because DNS may still return the old address of
+	 * a member that has moved.
+	 */
 	@Test
 	void gossipedAddressIsAnAdditionalDestination() throws Exception {
 		this.names.put("host", "10.0.0.1");

@@ -47,7 +47,8 @@ class MultipleAddressesTests {
 					packet = receive(socket);
 					packets.add(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
 				}
-				// A refusal probe comes from a separate port
+				// The node checks for a closed port from a temporary socket, so wait for
+				// a packet whose source is not the node's main port
 				while (packet.getPort() == node.myself().uri().port());
 			}
 			assertThat(packets).doesNotHaveDuplicates();

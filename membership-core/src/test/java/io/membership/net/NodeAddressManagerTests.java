@@ -161,7 +161,10 @@ class NodeAddressManagerTests {
 		assertThat(address.currentUri(after, HostAddressSnapshot.of(machine, LOOPBACK))).isEqualTo(after);
 	}
 
-	/** Members that reach this node over IPv4 may have no IPv6 route. */
+	/**
+	 * The node must not switch to its IPv6 address, because members that reached it over
+	 * IPv4 may have no IPv6 route.
+	 */
 	@Test
 	void ipv6AddressDoesNotReplaceATemporarilyMissingIpv4Address() {
 		FakeAddressPlatform machine = new FakeAddressPlatform().with("eth0", "10.1.2.3").with("eth0", "fd00::5");
@@ -180,7 +183,10 @@ class NodeAddressManagerTests {
 			.containsOnly(MemberUri.of("10.1.2.4", 7));
 	}
 
-	/** Other hosts cannot reach a container bridge, for example. */
+	/**
+	 * The other interface may be unreachable from other hosts, like the container bridge
+	 * in this test.
+	 */
 	@Test
 	void addressOfAnotherInterfaceDoesNotReplaceTheDetectedAddress() {
 		FakeAddressPlatform machine = new FakeAddressPlatform().with("eth0", "10.1.2.3").with("docker0", "172.17.0.1");
@@ -199,7 +205,10 @@ class NodeAddressManagerTests {
 			.containsOnly(MemberUri.of("10.1.2.4", 7));
 	}
 
-	/** A configured address may belong to a gateway that forwards to this host. */
+	/**
+	 * A configured address need not be an address of this host. It may belong to a
+	 * gateway that forwards packets to this host.
+	 */
 	@Test
 	void configuredAddressIsNeverReplaced() {
 		FakeAddressPlatform machine = new FakeAddressPlatform().with("eth0", "10.1.2.3");
@@ -333,7 +342,10 @@ class NodeAddressManagerTests {
 		assertThat(address.boundUri()).isEqualTo(MemberUri.of("localhost", port(this.socket)));
 	}
 
-	/** The port mapping still forwards packets to the bound port. */
+	/**
+	 * The node advertises port 7 but is bound to another port, as behind a port mapping.
+	 * A new host name must change neither port.
+	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 7 })
 	void portMappingIsKeptWhenTheHostChanges(int port) {

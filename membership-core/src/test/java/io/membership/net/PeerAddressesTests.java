@@ -113,7 +113,8 @@ class PeerAddressesTests {
 	}
 
 	/**
-	 * Otherwise a member that has moved would not receive the ACKs for its own probes.
+	 * If messages went only to the old address, a member that has moved would never
+	 * receive the ACKs for its probes.
 	 */
 	@Test
 	void newPacketSourceBecomesAnAdditionalDestination() {
@@ -168,7 +169,10 @@ class PeerAddressesTests {
 		assertThat(destinations()).containsExactly(1, 2);
 	}
 
-	/** This happens on a multihomed host or behind NAT. */
+	/**
+	 * A member may send from an address other than the one it receives on, for example if
+	 * it has several interfaces or is behind NAT.
+	 */
 	@Test
 	void ackFromAnotherAddressConfirmsTheProbedAddress() {
 		resolveTo(1);
@@ -201,7 +205,10 @@ class PeerAddressesTests {
 		assertThat(destinations()).containsExactly(2);
 	}
 
-	/** A packet from a member that was never probed is no reason to doubt DNS. */
+	/**
+	 * Until this node has probed a member, it trusts DNS and ignores the source addresses
+	 * of the member's packets.
+	 */
 	@Test
 	void unconfirmedMemberStaysAtItsDnsAddress() {
 		resolveTo(1);

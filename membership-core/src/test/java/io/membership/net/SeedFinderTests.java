@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link SeedFinder}. The test thread is the owner: it runs the callbacks that
- * the query threads submit.
+ * Tests for {@link SeedFinder}. The test thread plays the role of the protocol thread: it
+ * runs the callbacks that the query threads submit.
  */
 @Timeout(20)
 class SeedFinderTests {

@@ -39,7 +39,10 @@ class SourceTimestampTableTests {
 		assertThat(this.table.find(source("[2001:db8::2]", 1))).isEqualTo(SourceTimestampTable.ABSENT);
 	}
 
-	/** The hash code of an IPv6 address is the sum of its parts. */
+	/**
+	 * The two IPv6 addresses have the same {@code hashCode()}, because the JDK computes
+	 * it by adding up the parts of the address.
+	 */
 	@Test
 	void addressesWithEqualHashCodesAreDistinguished() {
 		InetSocketAddress one = source("[2001:db8::1:0:0]", 1);

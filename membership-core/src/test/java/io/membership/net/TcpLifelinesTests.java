@@ -31,7 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.linesOf;
 
 /**
- * Tests for {@link TcpLifelines}, with real connections on the loopback interface.
+ * Tests for {@link TcpLifelines} (idle TCP connections for crash detection), with real
+ * connections on the loopback interface.
  */
 @Timeout(60)
 class TcpLifelinesTests {
@@ -248,8 +249,9 @@ class TcpLifelinesTests {
 	}
 
 	/**
-	 * Waits until the keepalive timer is in a range. In {@code /proc/net/tcp} it is timer
-	 * 2, in hundredths of a second.
+	 * Waits until a connection's keepalive timer is within a range. The file {@code
+	 * /proc/net/tcp} shows a keepalive timer as timer type 2, with the remaining time in
+	 * hundredths of a second.
 	 */
 	private void awaitKeepAlive(int endWithPort, long minSeconds, long maxSeconds) {
 		String suffix = ":%04X".formatted(this.port);

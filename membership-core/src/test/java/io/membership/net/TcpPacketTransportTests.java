@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests for {@link TcpPacketTransport}, byte by byte.
+ * Tests for {@link TcpPacketTransport}. The tests use plain sockets to check the exact
+ * bytes on the connection.
  */
 class TcpPacketTransportTests {
 
@@ -165,7 +166,9 @@ class TcpPacketTransportTests {
 	}
 
 	/**
-	 * A sidecar without its application sends nothing, and Tarantool sends its banner.
+	 * Connects to two servers that are not membership nodes. The first sends nothing,
+	 * like a sidecar proxy whose application is down. The second sends the start of
+	 * Tarantool's welcome banner.
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "", "54617261" })

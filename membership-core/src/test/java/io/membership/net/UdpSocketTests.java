@@ -52,7 +52,8 @@ class UdpSocketTests {
 	void portOfAnotherProgramIsReportedWithoutJvmAdvice() throws Exception {
 		try (DatagramSocket peer = new DatagramSocket(0, InetAddress.getByAddress(new byte[] { 127, 0, 0, 1 }))) {
 			peer.setSoTimeout(20_000);
-			// The shell opens a UDP socket, reveals its port by sending, and waits
+			// The script opens a UDP socket, sends one packet so that the test learns the
+			// socket's port, and then keeps the socket open
 			String script = "exec 3<>/dev/udp/127.0.0.1/" + peer.getLocalPort() + "; echo >&3; read";
 			try (ChildProcess shell = ChildProcess.of(new ProcessBuilder("bash", "-c", script).start(), (line) -> {
 			})) {
@@ -87,8 +88,9 @@ class UdpSocketTests {
 	}
 
 	/**
-	 * Starts a JVM that binds a port and runs its out-of-memory command, kills the JVM,
-	 * and runs an action while the command is still running.
+	 * Runs an action while the {@code -XX:OnOutOfMemoryError} command of a killed JVM is
+	 * still running. To get there, this method starts a JVM that binds a port and runs
+	 * out of memory, and then kills that JVM.
 	 */
 	private static void withOrphanedCommand(BiConsumer<Integer, ProcessHandle> action) throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -134,7 +136,7 @@ class UdpSocketTests {
 		assertThat(lines).containsExactly("not sent: IOException", "not bound: IOException");
 	}
 
-	/** A process that supports only IPv4. */
+	/** The main class of a child JVM that supports only IPv4. */
 	static final class Ipv4Host {
 
 		private Ipv4Host() {
@@ -168,7 +170,10 @@ class UdpSocketTests {
 
 	}
 
-	/** Opens TCP ports and waits until all are marked as close-on-exec. */
+	/**
+	 * The main class of a child JVM that opens many TCP ports and waits until all are
+	 * marked as close-on-exec.
+	 */
 	static final class ManyPorts {
 
 		private static final int O_CLOEXEC = 0x80000;
@@ -197,7 +202,7 @@ class UdpSocketTests {
 
 	}
 
-	/** Binds a port, and runs out of memory. */
+	/** The main class of a child JVM that binds a port and then runs out of memory. */
 	static final class OutOfMemoryMain {
 
 		private OutOfMemoryMain() {

@@ -33,8 +33,9 @@ class JobWeightsTests {
 	}
 
 	/**
-	 * Includes values of later format versions, and of applications that use the same
-	 * payload key.
+	 * Returns payload values that must be ignored. They include values that a future
+	 * format version might write, and values that an application might store under the
+	 * same payload key.
 	 */
 	static Stream<@Nullable Object> invalidValues() {
 		return Stream.of("text", List.of(), List.of(1L), List.of(2L, 5L, 1L), List.of(1L, 5L), List.of(1L, 5L, 0L),

@@ -44,8 +44,9 @@ class EventMemoryBoundsTests {
 	}
 
 	/**
-	 * A scan for expired events would read the clock once per event, so the test counts
-	 * clock reads.
+	 * Checks that the buffer is not scanned for expired events on each insertion. A scan
+	 * reads the clock once per stored event, so the test detects it by counting clock
+	 * reads.
 	 */
 	@Test
 	void addingAnEventTakesConstantTime() {

@@ -101,7 +101,10 @@ class AesGcmPacketCipherTests {
 		assertThat(dropReasonOf(packet)).isEqualTo(DropReason.MISDIRECTED);
 	}
 
-	/** The two URIs have the same tag, so only authentication distinguishes them. */
+	/**
+	 * The two URIs have the same 16-bit hash in the packet header. The misdirected packet
+	 * is therefore detected only when its authentication fails.
+	 */
 	@Test
 	void recipientWithTheSameTagIsDistinguished() {
 		PacketCipher twin = cipher(MemberUri.of("Aa", 1), "cluster", 2, KEY);
@@ -190,7 +193,10 @@ class AesGcmPacketCipherTests {
 		assertThat(Arrays.copyOfRange(one, 12, 22)).isNotEqualTo(Arrays.copyOfRange(other, 12, 22));
 	}
 
-	/** A memory snapshot includes the state of the random number generator. */
+	/**
+	 * Two processes that are restored from the same memory snapshot generate the same
+	 * random numbers. Their salts must still differ.
+	 */
 	@Test
 	void processesRestoredAtDifferentTimesGetDifferentSalts() {
 		byte[] one = cipher(A, "cluster", 7, KEY).encrypt(PLAINTEXT, B);

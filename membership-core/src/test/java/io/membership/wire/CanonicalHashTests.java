@@ -166,7 +166,10 @@ class CanonicalHashTests {
 		out.encoded(bytes);
 	}
 
-	/** Tarantool does not preserve the order of a map, which sorting simulates. */
+	/**
+	 * Re-encodes a map with its entries sorted. This simulates Tarantool, which does not
+	 * preserve the order of map entries.
+	 */
 	private static void relayMap(MessagePackInput in, ByteArrayMessagePackOutput out) {
 		int entries = in.mapHeader();
 		Map<String, byte[]> map = new LinkedHashMap<>();

@@ -36,10 +36,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class CodecPropertyTests {
 
-	/** Messages are expensive to generate. Raise this number for a longer run. */
+	/**
+	 * The number of random cases per property. It is low because messages are slow to
+	 * generate. Raise it for a more thorough run.
+	 */
 	private static final int TRIES = 400;
 
-	/** One more than a one-byte array header can hold. */
+	/**
+	 * The maximum number of generated rumors. A one-byte array header holds up to 15
+	 * elements, so this also covers the longer header.
+	 */
 	private static final int MAX_RUMORS = 16;
 
 	private final PacketCodec plain = new PacketCodec(PacketCipher.none());
@@ -162,8 +168,8 @@ class CodecPropertyTests {
 		Arbitrary<Double> timesToLive = Arbitraries
 			.oneOf(Arbitraries.integers().map(Integer::doubleValue), Arbitraries.doubles(),
 					Arbitraries.of(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY, 1.5))
-			// Encoding loses the sign of zero, because a whole TTL is written as an
-			// integer
+			// Avoid -0.0, which does not survive a round trip: a whole TTL is encoded as
+			// an integer
 			.map((timeToLive) -> (timeToLive == 0) ? 0.0 : timeToLive);
 		return Combinators
 			.combine(uris(), Arbitraries.of(MemberStatus.class), Arbitraries.longs().between(1, Rumor.MAX_INCARNATION),
@@ -177,7 +183,8 @@ class CodecPropertyTests {
 	}
 
 	/**
-	 * Any value that may arrive, including 32-bit floats and strings that are not UTF-8.
+	 * Generates any value that a peer may send, including 32-bit floats and strings that
+	 * are not UTF-8.
 	 */
 	@Provide
 	Arbitrary<Object> wireValues() {

@@ -26,8 +26,8 @@ class DecodingAllocationTests {
 	private static final int FACTOR = 16;
 
 	/**
-	 * The allowance in bytes for the fixed objects of every packet and for objects whose
-	 * number is capped.
+	 * The number of bytes that decoding may always allocate, even for a tiny packet. It
+	 * covers the objects that do not grow with the packet size.
 	 */
 	private static final int FLOOR = 8192;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The seed corpus for fuzzing: packets recorded from Tarantool.
+ * The initial inputs for the fuzz tests, which are packets recorded from Tarantool.
  */
 public final class FuzzCorpus {
 
@@ -18,9 +18,9 @@ public final class FuzzCorpus {
 	}
 
 	/**
-	 * Returns sequences of length-prefixed packets: one for each packet, and one with all
-	 * packets.
-	 * @return the sequences
+	 * Returns fuzz inputs that consist of length-prefixed packets. There is one input for
+	 * each recorded packet, and one input that contains all of them.
+	 * @return the inputs
 	 */
 	public static Stream<byte[]> conversations() {
 		List<byte[]> all = packets().toList();

@@ -13,8 +13,8 @@ import io.membership.Binary;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Converts the JSON notation of the golden vectors to the Java values that an application
- * sees.
+ * Converts values in the golden vectors (a JSON file of packets recorded from Tarantool)
+ * to the Java values that an application sees.
  */
 final class GoldenVectorValues {
 

@@ -24,13 +24,13 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests against packets recorded from real Tarantool nodes. Each packet must decode to
- * the values that Tarantool reports, and encode to the same bytes again.
+ * Tests the codec against packets recorded from real Tarantool nodes. Each packet must
+ * decode to the values that Tarantool reports, and encode to the same bytes again.
  * <p>
- * There are two intended differences. Tarantool writes the keys of PING and ACK data in
- * hash table order; if that differs from this codec's order, only those entries are
- * sorted before the comparison. A rumor with an incarnation outside 1 to 2<sup>53</sup>−1
- * is invalid; packets with such rumors are compared without them and are not re-encoded.
+ * Two differences are intended. First, Tarantool writes the entries of PING and ACK data
+ * in hash table order, so the test sorts those entries if their order differs. Second,
+ * this library skips a rumor whose incarnation is outside 1 to 2<sup>53</sup>−1. The test
+ * ignores such rumors and does not re-encode their packets.
  * <p>
  * The system property {@code membership.vectors} selects another file of packets.
  */

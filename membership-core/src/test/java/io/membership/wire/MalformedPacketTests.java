@@ -86,8 +86,9 @@ class MalformedPacketTests {
 	}
 
 	/**
-	 * Otherwise one packet could make the packets of every member that accepts it
-	 * unreadable.
+	 * Members forward the payloads that they accept. If a payload could be nested too
+	 * deeply for some message type, one such payload would make the packets of every
+	 * forwarding member unreadable.
 	 */
 	@Test
 	void acceptedPayloadCanBeForwardedInEveryMessage() {

@@ -24,7 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Tests for the encoding of messages, beyond the cases in the golden vectors.
+ * Tests for the encoding of messages, for cases that the packets recorded from Tarantool
+ * do not cover.
  */
 class MessageEncodingTests {
 

@@ -32,7 +32,10 @@ class PacketFuzzTests {
 	private final PacketCodec all = codec(Encryption.of(MembershipCipher.AES_256_GCM, KEY)
 		.accepting(Set.of(MembershipCipher.AES_256_CBC, MembershipCipher.NONE)));
 
-	/** A single sender, so that no packet counts as a replay. */
+	/**
+	 * The one cipher that encrypts all inputs. Its sequence number keeps increasing, so
+	 * the decoder never drops a packet as a replay.
+	 */
 	private final PacketCipher gcm = PacketCipher.aes256Gcm(List.of(KEY),
 			new PacketCipherContext("default", () -> SELF, new Random(2), new SenderReplayCache()));
 

@@ -119,7 +119,10 @@ class PayloadValueTests {
 		assertThat(decoded(encoded)).isEqualTo(Binary.ofExtension(type, HexFormat.of().parseHex(bytes)));
 	}
 
-	/** New Tarantool versions write extension types that old versions cannot read. */
+	/**
+	 * A node must not put a received extension value in its own payload, because older
+	 * Tarantool versions cannot read the extension types that newer versions write.
+	 */
 	@Test
 	void receivedExtensionValueCannotBeSetInTheOwnPayload() {
 		Binary datetime = (Binary) decoded("d70400 2f685900000000");

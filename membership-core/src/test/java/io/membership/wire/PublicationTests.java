@@ -33,7 +33,10 @@ class PublicationTests {
 			.withMessage("event[prices] is too large: a packet cannot exceed 65507 bytes");
 	}
 
-	/** All versions must compute the same ID. */
+	/**
+	 * The expected ID must never change, because nodes with different releases of this
+	 * library exchange event IDs.
+	 */
 	@Test
 	void theIdNeverChanges() {
 		assertThat(Long.toHexString(publication("localhost:3301", 1, 1).id())).isEqualTo("a58325a0428854f3");

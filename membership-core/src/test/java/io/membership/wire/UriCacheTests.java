@@ -67,7 +67,10 @@ class UriCacheTests {
 		assertThat(of("Aa:1")).hasToString("Aa:1");
 	}
 
-	/** Non-ASCII characters are encoded as negative bytes. */
+	/**
+	 * The host is "ä" in UTF-8. Both of its bytes are negative in Java, which the parser
+	 * must handle.
+	 */
 	@Test
 	void nonAsciiHostIsRejected() {
 		assertThat(this.uris
