@@ -40,26 +40,34 @@ final class BenchmarkReport {
 	private static final String INTRODUCTION = """
 			# Benchmarks
 
-			Each engine ran with its defaults for a local network. All nodes shared %d processors (Java %s, %s), so
-			**compare the rows of a table**. N is the number of nodes. Tables have lower medians;
-			*never* means not in time, and – not measured.
-			[benchmarks.tsv](benchmarks.tsv) has ranges, more sizes, and this engine with other options.
+			This page compares `membership` with other cluster membership libraries, called *engines* below. It covers failure detection
+			time, traffic, CPU time and memory, measured with real processes.
 
-			Each cluster spanned network namespaces. Up to N = 200, other work [kept the processors busy](benchmarks/engines.tsv), mostly at
-			a lower priority. A thousand nodes need them alone: overloaded for long, they may suspect each other for minutes.""";
+			Each engine ran with its defaults for a local network. All nodes shared %d processors (Java %s, %s), so
+			**compare the rows of a table with each other** rather than with your own hardware.
+
+			N is the number of nodes. Each value is a median (the lower one for an even number of runs). *Never* means that the result did not
+			occur within the time limit, and – means not measured. A *refusal* is an ICMP port unreachable message, which reveals a closed port.
+			[benchmarks.tsv](benchmarks.tsv) has the ranges, more cluster sizes, and `membership` with other options: `membership-gcm` uses
+			encryption, and `membership-reference` has no extensions.
+
+			Each cluster spanned several network namespaces. Up to N = 200, other processes [kept the CPUs busy](benchmarks/engines.tsv), mostly
+			at a lower priority. A thousand nodes need the CPUs to themselves. After a long overload, they may suspect each other for minutes.""";
 
 	private static final String METHOD = """
-			One node has its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second one, and the
-			rest run in as few as possible. As root on Linux these three groups have a network namespace each, so refusals are limited
-			as between real hosts. Times are those of the survivors' events, and *never* begins at 40 s, for slow engines at 120 s.""";
+			One node runs in its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second process, and the
+			rest run in as few processes as possible. When the benchmark runs as root on Linux, each of these three groups has its own network
+			namespace, so refusals are rate-limited as they are between real hosts. Times are taken from the events of the surviving nodes. The
+			time limit for *never* is 40 s, or 120 s for slow engines.""";
 
 	private static final String REPETITION = """
 			```shell
 			%s -Dtest=ClusterBenchmark -Dmembership.benchmark=light
 			```
 
-			This takes five minutes and writes to `target`; `full` takes hours and writes this page. The class describes further
-			settings and what they need. `-Dtest=Microbenchmarks -Dmembership.micro=forks=2` measures single operations.""";
+			The `light` run takes five minutes and writes to `target`. The `full` run takes hours and regenerates this page. The Javadoc of
+			`ClusterBenchmark` describes further settings and their requirements. To measure single operations, use
+			`-Dtest=Microbenchmarks -Dmembership.micro=forks=2`.""";
 
 	private static final String COMMAND = "mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,"
 			+ ":membership-benchmarks \\\n\t-Dsurefire.failIfNoSpecifiedTests=false";
@@ -67,24 +75,26 @@ final class BenchmarkReport {
 	/** The CPU limits, in percent of one CPU. */
 	private static final List<String> CPU_LIMITS = List.of("20", "10", "5", "3");
 
-	private static final List<Table> TABLES = List.of(new Table("Start", "from the last start, seconds",
-			"Seconds from the start of the last node until the cluster converges. The nodes of a process start one after the other.",
+	private static final List<Table> TABLES = List.of(new Table("Start", "seconds after the last node starts",
+			"Seconds from the start of the last node until the cluster converges. Nodes that share a process start one after the other.",
 			BenchmarkScenarios.ALL_FROM_LAST),
-			new Table("Idle", "bytes",
-					"Bytes that each member sends in a second while nothing happens, with IP headers.",
+			new Table("Idle", "bytes per member and second",
+					"Bytes per second that each member sends in an idle cluster, including IP headers.",
 					BenchmarkScenarios.BYTES),
-			new Table("Idle, side by side", "CPU ms",
-					"CPU milliseconds per member and second, with all engines running simultaneously, after 15 minutes or more.",
+			new Table("Idle, side by side", "CPU ms per member and second",
+					"Milliseconds of CPU time per member and second in an idle cluster. All engines ran at the same time, and were measured after at least 15 minutes.",
 					IdleCpuComparison.CPU),
-			new Table("Memory", "kB",
-					"Kilobytes for each node of a process: the heap after a garbage collection, or the resident memory of an"
+			new Table("Memory", "kB per node",
+					"Kilobytes of memory per node: the heap after a garbage collection, or the resident memory of an"
 							+ " engine that is not written in Java.",
 					BenchmarkScenarios.MEMORY),
 			event("A member is killed", BenchmarkScenarios.KILL),
 			event("A member is stopped (SIGSTOP)", BenchmarkScenarios.STOP),
 			event("A member leaves", BenchmarkScenarios.LEAVE),
-			event("A member says something new about itself", BenchmarkScenarios.PAYLOAD),
-			event("One in ten is killed together", BenchmarkScenarios.TENTH));
+			event("A member changes its metadata", BenchmarkScenarios.PAYLOAD)
+				.withPlotName("a-member-says-something-new-about-itself"),
+			event("A tenth of the members are killed at once", BenchmarkScenarios.TENTH)
+				.withPlotName("one-in-ten-is-killed-together"));
 
 	/**
 	 * The cluster sizes to show when a table has too many columns. The plot shows all
@@ -102,8 +112,8 @@ final class BenchmarkReport {
 	}
 
 	private static Table event(String title, String metric) {
-		return new Table(title, "last, seconds", "Seconds until the last member knows.",
-				metric + BenchmarkScenarios.LAST);
+		return new Table(title, "seconds until detected by all members",
+				"Seconds until the last member has detected the change.", metric + BenchmarkScenarios.LAST);
 	}
 
 	/** Returns the name of the result file for an engine and cluster size. */
@@ -116,6 +126,10 @@ final class BenchmarkReport {
 		ExperimentResults single = ExperimentResults.load(this.directory.resolve(Microbenchmarks.FILE));
 		ExperimentResults remote = ExperimentResults.load(this.directory.resolve(NodeFootprintScenario.FILE));
 		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE).paragraph(introduction());
+		String verification = this.explanations.of("verifying-deaths");
+		if (!verification.isEmpty()) {
+			section.heading(2, "The cost of verifying deaths").paragraph(verification);
+		}
 		new PerformanceGoals(results, single, remote).write(this.explanations, section);
 		TABLES.forEach((table) -> table.write(results, section));
 		writeCpuLimitTable(results, section);
@@ -231,7 +245,7 @@ final class BenchmarkReport {
 		CPU_LIMITS
 			.forEach((share) -> columns.put(BenchmarkScenarios.starved(share), "false positives at " + share + " %"));
 		CPU_LIMITS.forEach((share) -> columns.put(BenchmarkScenarios.killed(share) + BenchmarkScenarios.LAST,
-				"a death is known to all at " + share + " %, seconds"));
+				"detection by all members at " + share + " %, seconds"));
 		String group = BenchmarkScenarios.STARVATION_CLUSTER_SIZE + " nodes";
 		Map<String, ExperimentResults> starved = new LinkedHashMap<>();
 		results.forEach((id, sizes) -> {
@@ -272,8 +286,17 @@ final class BenchmarkReport {
 	 * @param label the label of the plot's Y axis
 	 * @param explanation the paragraph above the table
 	 * @param metric the metric's name
+	 * @param plotName the plot's file name, without the extension
 	 */
-	private record Table(String title, String label, String explanation, String metric) {
+	private record Table(String title, String label, String explanation, String metric, String plotName) {
+
+		Table(String title, String label, String explanation, String metric) {
+			this(title, label, explanation, metric, title.toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", "-"));
+		}
+
+		Table withPlotName(String name) {
+			return new Table(this.title, this.label, this.explanation, this.metric, name);
+		}
 
 		void write(Map<String, Map<Integer, ExperimentResults>> results, MarkdownPageBuilder section) {
 			Map<String, Map<Integer, Double>> medians = new LinkedHashMap<>();
@@ -307,10 +330,7 @@ final class BenchmarkReport {
 							.map((size) -> new LinePlot.Point(size.getKey(), size.getValue()))
 							.toList());
 			});
-			section.heading(2, this.title)
-				.paragraph(this.explanation)
-				.table(header, rows)
-				.plot(this.title.toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", "-"), plot);
+			section.heading(2, this.title).paragraph(this.explanation).table(header, rows).plot(this.plotName, plot);
 		}
 
 	}

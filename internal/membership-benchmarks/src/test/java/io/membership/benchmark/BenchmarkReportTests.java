@@ -97,6 +97,14 @@ class BenchmarkReportTests {
 	}
 
 	@Test
+	void keepsTheHandWrittenSectionOnVerifyingDeaths() throws IOException {
+		MissedGoalExplanations explanations = MissedGoalExplanations.load();
+		new BenchmarkReport(this.directory, explanations).write(this.directory.resolve("docs"));
+		assertThat(this.directory.resolve("docs/benchmarks.md")).content()
+			.contains("## The cost of verifying deaths\n\n" + explanations.of("verifying-deaths") + "\n\n## Goals");
+	}
+
+	@Test
 	void includesSingleNodeSection() throws IOException {
 		assertThat(this.report).doesNotContain("## One node");
 		ExperimentResults remote = new ExperimentResults();

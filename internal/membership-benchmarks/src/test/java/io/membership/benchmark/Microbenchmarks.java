@@ -107,7 +107,7 @@ public final class Microbenchmarks {
 		if (!rows.isEmpty()) {
 			section.heading(3, "Single operations")
 				.paragraph(
-						"JMH measured each beside its floor: a copy of the bytes, or the JDK's cipher. A number in a name counts known members.")
+						"JMH measured each operation together with a baseline (*floor*), which is a plain copy of the bytes or the JDK's cipher alone. A number in an operation's name is the number of known members.")
 				.file("operations", List.of("operation", "ns", "floor, ns", "bytes allocated", "floor, bytes"), rows);
 		}
 	}

@@ -200,7 +200,7 @@ final class NodeFootprintScenario {
 		}
 		section.heading(3, "One node that knows many members")
 			.paragraph(
-					"Bytes of heap that each member without a payload adds, when it is only known and when it has exchanged PINGs with the node.");
+					"The table shows the bytes of heap that a node needs for each member without metadata. A member is either only *known* from gossip, or the node has *talked to* it by exchanging PINGs.");
 		results.failures().forEach((failure) -> section.paragraph("Ended: " + failure));
 		if (results.sample(GROUP, CONTACTED).isEmpty()) {
 			return;
@@ -220,7 +220,7 @@ final class NodeFootprintScenario {
 							.map((metric) -> List.of(ReportNumberFormat.count(Math.rint(rate(results, metric))),
 									ReportNumberFormat.fixed(median(results, metric), 2)))
 							.toList())
-				.paragraph("Each PING that is received and answered takes " + ReportNumberFormat.fixed(perPing, 1)
+				.paragraph("Receiving and answering one PING takes " + ReportNumberFormat.fixed(perPing, 1)
 						+ " µs, system calls included.");
 		}
 	}

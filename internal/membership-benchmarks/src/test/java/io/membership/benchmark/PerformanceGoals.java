@@ -247,7 +247,8 @@ final class PerformanceGoals {
 		}
 		long met = this.rows.stream().filter(Row::met).count();
 		section.heading(2, "Goals")
-			.paragraph(met + " of " + this.rows.size() + " are met, each judged by its worst N.")
+			.paragraph(met + " of " + this.rows.size()
+					+ " are met. Each of the project's performance goals is judged at the cluster size with the worst result.")
 			.file("goals", List.of("measure", "goal", "measured", "best peer", ""),
 					this.rows.stream().map(Row::cells).toList());
 		this.rows.stream().filter((row) -> !row.met()).forEach((row) -> {

@@ -170,7 +170,7 @@ final class CorruptionExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"Bits are flipped in 15 % of the packets of 20 members. Only `aes-256-gcm` rejects all corrupted packets.");
+				"Bits are flipped in 15 % of the packets of 20 members. Only `aes-256-gcm` rejects all corrupted packets. A *phantom member* is an entry in a member list that a corrupted packet created. In the last column, the packets are dropped instead of corrupted.");
 		section.excerpt(id(), (cells) -> cells.get(0).startsWith("phantom"), header(List.of(EngineConfiguration.ALL)),
 				rows(SUMMARY_METRICS, List.of(EngineConfiguration.ALL), results));
 	}

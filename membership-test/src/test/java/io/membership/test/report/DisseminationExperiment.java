@@ -121,7 +121,7 @@ final class DisseminationExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"The host of a crashed process answers with ICMP port unreachable; a crashed host is silent. The table assumes no packet loss.");
+				"The table shows the time until a change is known to all members, and the traffic per member in an idle cluster. In *crash, refused*, a process crashes and its host answers with ICMP port unreachable. In *crash, silent*, the whole host fails. The table assumes no packet loss.");
 		section.goals(goals(results, scale));
 		List<String> header = new ArrayList<>(List.of("median, seconds"));
 		sizes(scale)
@@ -216,7 +216,7 @@ final class DisseminationExperiment implements SimulationExperiment {
 	}
 
 	private static LinePlot plot(String update, ExperimentResults results, ExperimentScale scale) {
-		LinePlot plot = new LinePlot("Known to all: " + update, "% loss", "seconds, median");
+		LinePlot plot = new LinePlot("Time to reach all members: " + update, "% loss", "seconds, median");
 		for (EngineConfiguration setting : settings()) {
 			for (int size : sizes(scale)) {
 				plot.line(setting.name() + ", N = " + size, LOSSES.stream()
@@ -239,10 +239,10 @@ final class DisseminationExperiment implements SimulationExperiment {
 	}
 
 	private static LinePlot idlePlot(ExperimentResults results, ExperimentScale scale) {
-		LinePlot plot = new LinePlot("Idle, converged", "N", "bytes per member and second").logarithmicX();
+		LinePlot plot = new LinePlot("Traffic in an idle cluster", "N", "bytes per member and second").logarithmicX();
 		for (EngineConfiguration setting : settings()) {
 			for (int length : URI_LENGTHS) {
-				plot.line(setting.name() + ", URIs of " + length,
+				plot.line(setting.name() + ", URI length " + length,
 						sizes(scale).stream()
 							.map((size) -> new Point(size,
 									results.sample(idle(setting, size, length), DisseminationMeasurement.BYTES).mean()))

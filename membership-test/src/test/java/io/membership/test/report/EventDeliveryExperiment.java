@@ -122,7 +122,8 @@ final class EventDeliveryExperiment implements SimulationExperiment {
 
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
-		section.paragraph("A random member publishes an [event](events.md) every 1 to 2 s.");
+		section.paragraph(
+				"A random member publishes an [event](events.md) every 1 to 2 s. *Heard by all* is the time until every member has received an event, *reached* is the share of members that received it, and *heard twice* counts duplicate deliveries.");
 		section.goals(goals(results, scale));
 		List<List<String>> rows = new ArrayList<>();
 		for (int size : sizes(scale)) {

@@ -154,7 +154,7 @@ final class GcPauseExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"For 10 minutes, each of 100 members pauses about once a minute. A death is counted at each member that sees it. A pause of 5 s exceeds the suspect timeout, and with extensions that death reaches more members before it is refuted.");
+				"For 10 minutes, each of 100 members pauses about once a minute. A death is counted once for each member that sees it. A pause of 5 s exceeds the suspect timeout, and with extensions the resulting report reaches more members before it is refuted. The last two columns show the time from the end of a pause until all members see the paused member as alive.");
 		Distribution deaths = results.sample(group(PauseLength.SHORT, EngineConfiguration.ALL), DEATHS);
 		Distribution unexplained = results.sample(group(PauseLength.LONG, EngineConfiguration.ALL), UNEXPLAINED);
 		Distribution recovery = results.sample(group(PauseLength.LONG, EngineConfiguration.ALL), RECOVERY);
@@ -182,7 +182,8 @@ final class GcPauseExperiment implements SimulationExperiment {
 					return List.of(ReportNumberFormat.count(results.sample(group(length, setting), DEATHS).mean()),
 							ReportNumberFormat.seconds(times.p99()), ReportNumberFormat.seconds(times.max()));
 				}));
-		LinePlot plot = new LinePlot("After pauses of 5 s", "seconds from waking to alive everywhere", "% of pauses");
+		LinePlot plot = new LinePlot("Recovery after pauses of 5 s",
+				"seconds from resuming until all members see the member as alive", "% of pauses");
 		settings().forEach((setting) -> plot.distribution(setting.name(),
 				results.sample(group(PauseLength.LONG, setting), RECOVERY)));
 		section.plot("pauses", plot);

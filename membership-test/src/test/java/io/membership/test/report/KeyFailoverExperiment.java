@@ -222,7 +222,7 @@ final class KeyFailoverExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"The longest time, in seconds, for which a key had no [owner](ownership.md) or two owners, in clusters of 3, 10 and 100 members. The minimum number of members is a majority.");
+				"The table shows the longest time, in seconds, for which a key had no [owner](ownership.md) or two owners, in clusters of 3, 10 and 100 members. In the last two columns, `membership.ownership.minimum-members` is set to a majority. The last row covers the time after the partition heals.");
 		List<String> header = new ArrayList<>(List.of(""));
 		SIZES.forEach((size) -> header.addAll(List.of("N = " + size + ": nobody", "two")));
 		List<List<String>> rows = new ArrayList<>();
@@ -238,7 +238,8 @@ final class KeyFailoverExperiment implements SimulationExperiment {
 			}
 		}
 		section.file(id(), header, rows);
-		section.table(List.of("", "no owner", "two", "with a minimum: no owner", "two"),
+		section.table(
+				List.of("incident", "no owner", "two owners", "with a minimum: no owner", "with a minimum: two owners"),
 				Arrays.stream(Incident.values()).map((incident) -> longest(incident, results)).toList());
 		List<String> cut = SIZES.stream().map((size) -> group(size, Incident.PARTITION, true)).toList();
 		section.goals(PerformanceGoal.atMost("Owners of keys: with a minimum, none has two later than 30 s after a cut",

@@ -150,7 +150,7 @@ final class LargeClusterExperiment implements SimulationExperiment {
 		List<List<String>> rows = new ArrayList<>();
 		DisseminationMeasurement.ALL.forEach((update) -> rows
 			.add(row(update, (loss) -> ReportNumberFormat.seconds(results.sample(group(loss), update).median()))));
-		rows.add(row("bytes meanwhile", (loss) -> ReportNumberFormat
+		rows.add(row("bytes per member and second during these updates", (loss) -> ReportNumberFormat
 			.count(results.sample(group(loss), DisseminationMeasurement.BYTES).mean())));
 		section.table(header, rows);
 		section.paragraph("When " + ReportNumberFormat.count(joining(scale))

@@ -199,8 +199,8 @@ final class LossyMembersExperiment implements SimulationExperiment {
 	}
 
 	private static LinePlot plot(Fault fault, ExperimentResults results, ExperimentScale scale) {
-		LinePlot plot = new LinePlot("What becomes of the faulty: " + fault.description, "seconds",
-				"% dead in healthy views");
+		LinePlot plot = new LinePlot("Faulty members declared dead: " + fault.description, "seconds",
+				"% dead in healthy members' lists");
 		for (EngineConfiguration setting : settings()) {
 			plot.line(setting.name(),
 					IntStream.rangeClosed(1, seconds(scale))

@@ -48,7 +48,7 @@ public final class MarkdownPageBuilder {
 
 	private void writeLinks() {
 		if (!this.links.isEmpty()) {
-			paragraph("More: " + String.join(", ", this.links) + ".");
+			paragraph("Details: " + String.join(", ", this.links) + ".");
 			this.links.clear();
 		}
 	}

@@ -151,7 +151,7 @@ final class PartitionRecoveryExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"The table shows the median seconds until all 64 member lists converge, with the maximum in parentheses. Dead members are reaped after 5 minutes.");
+				"A cluster of 64 members is partitioned or restarted. The table shows the median seconds from the end of the fault until all member lists converge, with the maximum in parentheses. Dead members are removed from the member lists after 5 minutes.");
 		double limit = 3 * Math.log(SIZE) / Math.log(2);
 		section.goals(
 				goal("Partitions: all views equal within 3 × log2(N) periods of healing, all on", limit,
@@ -171,7 +171,8 @@ final class PartitionRecoveryExperiment implements SimulationExperiment {
 				EngineConfiguration.ALL.name() + "/" + RESTART, results));
 		section.excerpt(id(), (cells) -> cells.contains("60 s") || cells.contains(RESTART),
 				List.of("", "lasted", "off", "all on"), rows);
-		LinePlot plot = new LinePlot("All views equal after a partition", "seconds that it lasted", "seconds, median")
+		LinePlot plot = new LinePlot("Time to converge after a partition", "duration of the partition in seconds",
+				"seconds, median")
 			.logarithmicX();
 		for (EngineConfiguration setting : settings()) {
 			for (Shape shape : Shape.values()) {

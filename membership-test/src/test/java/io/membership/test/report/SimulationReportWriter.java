@@ -17,12 +17,25 @@ final class SimulationReportWriter {
 	private static final String PAGE = "simulation";
 
 	private static final String INTRODUCTION = """
-			# What simulation shows
+			# Simulation results
 
-			The real engine runs [in memory and in virtual time](testing.md#a-simulated-mesh), with default options and 200 to 500 µs of latency. Except for owners of keys, the network carries no TCP, so there are no lifelines.
-			N is the number of members. *Off* means without [extensions](extensions.md), *all on* with all, and *log10(N)* with
-			`membership.suspicion-scaling`. A false positive is a healthy member that another healthy member declares dead. Each experiment's
-			[class](../membership-test/src/test/java/io/membership/test/report) has its exact method.
+			This page shows how the protocol behaves under faults and at cluster sizes that are hard to test on real machines. For real
+			processes, see the [benchmarks](benchmarks.md).
+
+			The real engine runs [in memory and in virtual time](testing.md#simulate-a-large-cluster), with default options and 200 to 500 µs of
+			latency. The simulated network carries TCP only in the experiment on key ownership. The other experiments therefore have no
+			lifelines (idle TCP connections for crash detection).
+
+			| term | meaning |
+			| --- | --- |
+			| N | The number of members. |
+			| off | All [extensions](extensions.md) are disabled. |
+			| all on | All extensions are enabled. |
+			| log10(N) | `membership.suspicion-scaling` is enabled. |
+			| false positive | A healthy member that another healthy member declares dead. |
+			| known to all | Every running member has applied the change to its member list (*view*). |
+
+			Each experiment's [class](../membership-test/src/test/java/io/membership/test/report) describes its exact method.
 			""";
 
 	private static final String HOW_TO_REPEAT = """
@@ -31,8 +44,9 @@ final class SimulationReportWriter {
 				-Dtest=SimulationReportTests "-DargLine=-Xmx16g -XX:+UseParallelGC" -Dmembership.report=%s
 			```
 
-			`full` takes about an hour on two processors and writes this page; `quick` takes minutes and writes to `membership-test/target/simulation/quick`.
-			`-Dmembership.report.experiments=` chooses experiments, and `-Dmembership.report.output` the directory.""";
+			The `full` scale takes about an hour on two CPUs and regenerates this page. The `quick` scale takes minutes and writes to
+			`membership-test/target/simulation/quick`. Use `-Dmembership.report.experiments=` to select experiments, and
+			`-Dmembership.report.output` to set the output directory.""";
 
 	private final ExperimentScale scale;
 
@@ -58,7 +72,8 @@ final class SimulationReportWriter {
 		times.add(times("all", all));
 		List<PerformanceGoal> goals = page.goals();
 		page.heading(2, "Goals")
-			.paragraph(goals.stream().filter(PerformanceGoal::met).count() + " of " + goals.size() + " are met.")
+			.paragraph(goals.stream().filter(PerformanceGoal::met).count() + " of " + goals.size()
+					+ " are met. The goals are the performance targets that the project has set for these experiments.")
 			.file("goals", goals);
 		writeEffects(experiments, page);
 		page.heading(2, "How to repeat it")

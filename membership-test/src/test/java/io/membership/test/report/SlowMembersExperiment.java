@@ -144,7 +144,7 @@ final class SlowMembersExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"Some of 100 members are intermittently slow for 120 s, as in [Lifeguard](https://arxiv.org/abs/1707.00788)'s experiment.");
+				"Some of 100 members are intermittently slow for 120 s, as in [Lifeguard](https://arxiv.org/abs/1707.00788)'s experiment. The first two result columns count false positives for two kinds of slowness. In *messages wait*, a member's packets are delayed while its timers keep running. In *the process stands still*, the whole process is paused. The last two columns show the time until the first member and all members detect a crash, in a cluster without slow members.");
 		section.goals(falsePositiveGoal(results, scale), detectionTimeGoal(results, "dead.first", "first"),
 				detectionTimeGoal(results, "dead.all", "full"));
 		section.excerpt(id(), (cells) -> !cells.get(0).contains("log10"),
@@ -160,7 +160,7 @@ final class SlowMembersExperiment implements SimulationExperiment {
 							ReportNumberFormat.seconds(results.sample(setting.name(), "dead.all").median())))
 					.toList());
 		section.plot("slow-members", plot(results, scale));
-		section.paragraph("A point at the lower edge is zero.");
+		section.paragraph("In the plot, a point on the lower edge represents zero.");
 	}
 
 	@Override
@@ -221,8 +221,9 @@ final class SlowMembersExperiment implements SimulationExperiment {
 	}
 
 	private static LinePlot plot(ExperimentResults results, ExperimentScale scale) {
-		LinePlot plot = new LinePlot("False positives at healthy members, messages wait",
-				"d in seconds, all c together", "per run of " + DURATION.toSeconds() + " s")
+		LinePlot plot = new LinePlot("False positives while slow members delay their packets",
+				"length of each slow phase in seconds, for all numbers of slow members",
+				"per run of " + DURATION.toSeconds() + " s")
 			.logarithmicX()
 			.logarithmicY();
 		for (EngineConfiguration setting : mainSettings()) {

@@ -180,7 +180,8 @@ final class TarantoolParityExperiment implements SimulationExperiment {
 
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
-		section.paragraph("With extensions off, a simulated cluster is as fast as a cluster of real Tarantool nodes.");
+		section.paragraph(
+				"With extensions off, a simulated cluster is as fast as a cluster of real Tarantool nodes. The table shows the time from killing a member until all survivors have declared it dead.");
 		Map<String, Double> detection = new TreeMap<>();
 		TARANTOOL_DETECTION.forEach((metric, figures) -> detection.put(metric, figures.get(1)));
 		section.goals(agreement("Parity: detection as in the reference", detection, results),
@@ -200,7 +201,8 @@ final class TarantoolParityExperiment implements SimulationExperiment {
 					}
 					return row;
 				}).toList());
-		LinePlot plot = new LinePlot("Dead at all survivors, extensions off", "seconds after the kill", "% of runs");
+		LinePlot plot = new LinePlot("Time until all survivors detect a kill, extensions off", "seconds after the kill",
+				"% of runs");
 		SIZES.forEach((size) -> plot.distribution("N=" + size, results.sample(String.valueOf(size), "dead.all")));
 		section.plot("parity", plot);
 	}

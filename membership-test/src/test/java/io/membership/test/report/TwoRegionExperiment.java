@@ -98,7 +98,7 @@ final class TwoRegionExperiment implements SimulationExperiment {
 	@Override
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
-				"Two regions of %d members each are idle for %d minutes, with 1 %% loss and 10 %% jitter between them. Figures are means per member."
+				"Two regions of %d members each are idle for %d minutes, with 1 %% loss and 10 %% jitter between them. The figures are means per member. A *wrong suspicion* is a suspicion of a running member, and a *silent crash* is the failure of a whole host."
 					.formatted(REGION_SIZE, IDLE_TIME.toMinutes()));
 		List<String> header = new ArrayList<>(List.of("preset", "round trip, ms"));
 		header.addAll(METRICS);
