@@ -22,9 +22,9 @@ final class SimulationReportWriter {
 			This page shows how the protocol behaves under faults and at cluster sizes that are hard to test on real machines. For real
 			processes, see the [benchmarks](benchmarks.md).
 
-			The real engine runs [in memory and in virtual time](testing.md#simulate-a-large-cluster), with default options and 200 to 500 µs of
-			latency. The simulated network carries TCP only in the experiment on key ownership. The other experiments therefore have no
-			lifelines (idle TCP connections for crash detection).
+			The real engine runs [in memory and in virtual time](testing.md#simulate-a-large-cluster), with default options and
+			200 to 500 µs of latency. The simulated network carries TCP only in the experiment on key ownership. The other experiments
+			therefore have no lifelines (idle TCP connections for crash detection).
 
 			| term | meaning |
 			| --- | --- |
