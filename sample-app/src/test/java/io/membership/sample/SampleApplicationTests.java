@@ -95,8 +95,11 @@ class SampleApplicationTests {
 	@Test
 	@Order(6)
 	void callsAndJobFailOverWhenTheHolderCrashes() {
+		// After startup, the lock may still be moving to the preferred instance
 		String holder = await().atMost(TIMEOUT)
-			.until(() -> lock().path("holder").asString(""), (uri) -> !uri.isEmpty());
+			.until(this::lock, (lock) -> lock.path("waiting").asString("").contains("is the preferred instance"))
+			.path("holder")
+			.asString();
 		assertThat(post("/demo/members/" + holder + "/crash")).isEqualTo(204);
 
 		awaitStatus(holder, "dead");
