@@ -105,8 +105,8 @@
 								<resource>
 									<directory>../membership-test/src/main/java</directory>
 									<includes>
-										<include>**/PacketDelivery.java</include>
-										<include>**/EventQueue.java</include>
+										<include>**/SimulatedPacketDelivery.java</include>
+										<include>**/SimulationEventQueue.java</include>
 										<include>**/Latency.java</include>
 										<include>**/Link.java</include>
 										<include>**/Network.java</include>
@@ -248,8 +248,8 @@
 			<id>mutation</id>
 			<properties>
 				<!-- Each is a comma-separated list of globs, without whitespace -->
-				<mutation.classes>io.membership.swim.gossip.DeathVerifier,io.membership.swim.probe.FailureDetector,io.membership.swim.probe.FailureReporter,io.membership.swim.probe.FinalPingSender,io.membership.swim.probe.IndirectProbe,io.membership.swim.probe.IcmpRefusalFilter,io.membership.swim.state.Suspicion,io.membership.swim.gossip.SuspicionVerifier*,io.membership.swim.state.CrashWitnessQuorum,io.membership.swim.gossip.AddressValidation*,io.membership.swim.probe.ReplayProtection*,io.membership.wire.AesGcmPacketCipher*,io.membership.wire.ReplayWindow*,io.membership.wire.SenderReplayCache*</mutation.classes>
-				<mutation.tests>io.membership.swim.*DeathVerifier*Tests,io.membership.swim.*FailureDetector*Tests,io.membership.swim.*FinalPingSenderTests,io.membership.swim.*IndirectProbe*Tests,io.membership.swim.*Refusal*Tests,io.membership.swim.*Suspicion*Tests,io.membership.swim.*NegativeAcksTests,io.membership.swim.*SuspectTimeoutTests,io.membership.swim.*CrashWitnessQuorumTests,io.membership.swim.*IsolationDetectorTests,io.membership.swim.*SelfReachabilityCheckTests,io.membership.swim.*AddressValidation*Tests,io.membership.swim.*ReplayProtectionTests,io.membership.wire.AesGcmPacketCipherTests,io.membership.wire.Replay*Tests</mutation.tests>
+				<mutation.classes>io.membership.swim.gossip.DeathVerifier,io.membership.swim.probe.FailureDetector,io.membership.swim.probe.FailureReporter,io.membership.swim.probe.FinalPingSender,io.membership.swim.probe.IndirectProbe,io.membership.swim.probe.IcmpRefusalFilter,io.membership.swim.state.Suspicion,io.membership.swim.gossip.TarantoolSuspicionVerifier*,io.membership.swim.state.CrashWitnessQuorum,io.membership.swim.gossip.AmplificationLimiter*,io.membership.swim.probe.EventReplayProtection*,io.membership.wire.AesGcmPacketCipher*,io.membership.wire.ReplayWindow*,io.membership.wire.SenderReplayCache*</mutation.classes>
+				<mutation.tests>io.membership.swim.*DeathVerifier*Tests,io.membership.swim.*FailureDetector*Tests,io.membership.swim.*FinalPingSenderTests,io.membership.swim.*IndirectProbe*Tests,io.membership.swim.*Refusal*Tests,io.membership.swim.*Suspicion*Tests,io.membership.swim.*NegativeAcksTests,io.membership.swim.*SuspectTimeoutTests,io.membership.swim.*CrashWitnessQuorumTests,io.membership.swim.*IsolationDetectorTests,io.membership.swim.*SelfReachabilityCheckTests,io.membership.swim.*AddressValidation*Tests,io.membership.swim.*AmplificationLimiterTests,io.membership.swim.*PortUnreachable*Tests,io.membership.swim.*ReplayProtectionTests,io.membership.wire.AesGcmPacketCipherTests,io.membership.wire.Replay*Tests</mutation.tests>
 				<!-- After toString: the methods of FailureDetector that only schedule probes -->
 				<mutation.excludedMethods>toString,allowedMembersChanged,*startPeriod*,*probeAfterFailedCall*,*expediteProbe*,periodStartNanos,periodNanos</mutation.excludedMethods>
 				<mutation.threads>1</mutation.threads>

@@ -19,8 +19,8 @@ import io.membership.net.NodeAddressManager;
 import io.membership.net.Platform;
 import io.membership.node.MembershipFacade;
 import io.membership.node.NodeSettings;
-import io.membership.node.SeedClient;
 import io.membership.node.SeedClientSettings;
+import io.membership.node.SeedMemberListClient;
 import io.membership.node.SeedSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -513,7 +513,7 @@ public final class MembershipBuilder {
 				: null;
 		SeedClientSettings lookup = new SeedClientSettings(List.copyOf(this.seeds), this.bindAddress, this.port,
 				advertised, this.transport, this.encryption, this.clusterName, this.acceptedClusterNames);
-		try (SeedClient seedClient = new SeedClient(lookup, this.platform.names())) {
+		try (SeedMemberListClient seedClient = new SeedMemberListClient(lookup, this.platform.names())) {
 			return seedClient.find(filter, timeout);
 		}
 	}

@@ -170,10 +170,10 @@ class ArchitectureTests {
 	static final ArchRule allMessagesPassAddressValidation = noClasses().that()
 		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.and()
-		.haveNameNotMatching(".*[.](AddressValidation|LeaveAnnouncer)")
+		.haveNameNotMatching(".*[.](AmplificationLimiter|LeaveAnnouncer)")
 		.should()
 		.accessTargetWhere(DescribedPredicate.describe("a message is sent",
-				(access) -> access.getTargetOwner().getSimpleName().matches("Environment|Transport")
+				(access) -> access.getTargetOwner().getSimpleName().matches("ProtocolEnvironment|Transport")
 						&& access.getName().matches("send|probeRefusal")));
 
 }

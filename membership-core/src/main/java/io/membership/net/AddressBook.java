@@ -81,7 +81,7 @@ public final class AddressBook implements AutoCloseable {
 	 */
 	private static final int MAX_WAITING_TOTAL = 8192;
 
-	private final Executor owner;
+	private final Executor protocolThread;
 
 	private final Lookup lookup;
 
@@ -112,13 +112,14 @@ public final class AddressBook implements AutoCloseable {
 	/**
 	 * Creates an empty address book.
 	 * @param threadName the name of the lookup threads
-	 * @param owner runs tasks on the protocol thread
+	 * @param protocolThread runs tasks on the protocol thread
 	 * @param lookup resolves a name, and may block
 	 * @param onError called on any thread after an unexpected error, with a description
 	 * of the operation and the error
 	 */
-	public AddressBook(String threadName, Executor owner, Lookup lookup, BiConsumer<String, Throwable> onError) {
-		this.owner = owner;
+	public AddressBook(String threadName, Executor protocolThread, Lookup lookup,
+			BiConsumer<String, Throwable> onError) {
+		this.protocolThread = protocolThread;
 		this.lookup = lookup;
 		this.onError = onError;
 		this.threads = LookupExecutor.withQueue(threadName, THREADS, MAX_BYTES / ENTRY_OVERHEAD_BYTES);
@@ -277,7 +278,7 @@ public final class AddressBook implements AutoCloseable {
 		entry.isLookupRunning = true;
 		try {
 			Executor lookups = this.lookup.isImmediate() ? Runnable::run : this.threads;
-			lookups.execute(LookupExecutor.lookup(() -> resolve(uri, entry), List.of(), this.owner,
+			lookups.execute(LookupExecutor.lookup(() -> resolve(uri, entry), List.of(), this.protocolThread,
 					(List<InetSocketAddress> addresses) -> onLookupComplete(uri, entry, addresses)));
 		}
 		catch (RejectedExecutionException ex) {

@@ -22,7 +22,7 @@ final class BlockingCall<T extends @Nullable Object> implements Runnable {
 
 	private @Nullable Throwable error;
 
-	private volatile boolean done;
+	private volatile boolean isComplete;
 
 	BlockingCall(Supplier<T> task) {
 		this.task = task;
@@ -37,7 +37,7 @@ final class BlockingCall<T extends @Nullable Object> implements Runnable {
 			this.error = ex;
 		}
 		finally {
-			this.done = true;
+			this.isComplete = true;
 			LockSupport.unpark(this.caller);
 		}
 	}
@@ -49,7 +49,7 @@ final class BlockingCall<T extends @Nullable Object> implements Runnable {
 	@SuppressWarnings("NullAway") // The result is null only if T is nullable
 	T await() {
 		boolean interrupted = false;
-		while (!this.done) {
+		while (!this.isComplete) {
 			LockSupport.park(this);
 			interrupted |= Thread.interrupted();
 		}

@@ -79,7 +79,7 @@ final class CloseOnExec {
 	private static void mark(Set<Integer> ports) {
 		try {
 			MethodHandle fcntl = fcntl();
-			for (int descriptor : PortHolders.ownDescriptors(ports)) {
+			for (int descriptor : PortOwnerProcessFinder.ownDescriptors(ports)) {
 				if ((int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC) != 0) {
 					logger.debug("Failed to set close-on-exec on file descriptor {}. The socket may already be closed",
 							descriptor);

@@ -72,7 +72,7 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 
 		private final Platform platform;
 
-		private final Executor owner;
+		private final Executor protocolThread;
 
 		private long dueNanos;
 
@@ -81,11 +81,11 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		/**
 		 * Creates a refresher whose first refresh is due after one second.
 		 * @param platform provides the addresses
-		 * @param owner runs tasks on the protocol thread
+		 * @param protocolThread runs tasks on the protocol thread
 		 */
-		public Refresher(Platform platform, Executor owner) {
+		public Refresher(Platform platform, Executor protocolThread) {
 			this.platform = platform;
-			this.owner = owner;
+			this.protocolThread = protocolThread;
 			this.dueNanos = platform.nanoTime() + MIN_INTERVAL_NANOS;
 		}
 
@@ -102,8 +102,8 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 				return;
 			}
 			this.dueNanos = start + MIN_INTERVAL_NANOS;
-			Runnable task = LookupExecutor.lookup(() -> last.refreshed(this.platform, self.host()), last, this.owner,
-					(HostAddressSnapshot found) -> {
+			Runnable task = LookupExecutor.lookup(() -> last.refreshed(this.platform, self.host()), last,
+					this.protocolThread, (HostAddressSnapshot found) -> {
 						this.isRunning = false;
 						this.dueNanos = start + Math.max(MIN_INTERVAL_NANOS,
 								INTERVAL_FACTOR * Math.min(this.platform.nanoTime() - start, MIN_INTERVAL_NANOS));

@@ -87,12 +87,12 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	 * @param <T> the type of the result
 	 * @param query the query, which may block
 	 * @param fallback the result to deliver if the query throws
-	 * @param owner runs tasks on the thread that needs the result
+	 * @param callbackExecutor runs tasks on the thread that needs the result
 	 * @param callback receives the result on that thread, unless the thread has ended
 	 * @return a task that any thread may run
 	 */
-	static <T> Runnable lookup(Supplier<T> query, T fallback, Executor owner, Consumer<T> callback) {
-		return new LookupTask<>(query, fallback, owner, callback);
+	static <T> Runnable lookup(Supplier<T> query, T fallback, Executor callbackExecutor, Consumer<T> callback) {
+		return new LookupTask<>(query, fallback, callbackExecutor, callback);
 	}
 
 	/** Returns whether the pool was closed. */
@@ -126,16 +126,16 @@ final class LookupExecutor implements Executor, AutoCloseable {
 
 		private final Supplier<T> query;
 
-		private final Executor owner;
+		private final Executor callbackExecutor;
 
 		private final Runnable delivery;
 
 		private T result;
 
-		LookupTask(Supplier<T> query, T fallback, Executor owner, Consumer<T> callback) {
+		LookupTask(Supplier<T> query, T fallback, Executor callbackExecutor, Consumer<T> callback) {
 			this.query = query;
 			this.result = fallback;
-			this.owner = owner;
+			this.callbackExecutor = callbackExecutor;
 			this.delivery = () -> callback.accept(this.result);
 		}
 
@@ -155,7 +155,7 @@ final class LookupExecutor implements Executor, AutoCloseable {
 
 		private boolean tryDeliver() {
 			try {
-				this.owner.execute(this.delivery);
+				this.callbackExecutor.execute(this.delivery);
 				return true;
 			}
 			catch (RejectedExecutionException ex) {

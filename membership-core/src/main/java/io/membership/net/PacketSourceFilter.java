@@ -24,7 +24,7 @@ public final class PacketSourceFilter {
 
 	private final Predicate<InetSocketAddress> isOwn;
 
-	private final SourceRateLimiter rateLimiter = new SourceRateLimiter();
+	private final PacketSourceRateLimiter rateLimiter = new PacketSourceRateLimiter();
 
 	private List<CidrBlock> networks = List.of();
 

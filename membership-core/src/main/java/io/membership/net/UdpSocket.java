@@ -93,7 +93,7 @@ public final class UdpSocket implements DatagramPort {
 				inUse = ex;
 			}
 		}
-		throw PortHolders.describeHolders(Objects.requireNonNull(inUse), firstPort);
+		throw PortOwnerProcessFinder.describeHolders(Objects.requireNonNull(inUse), firstPort);
 	}
 
 	/**

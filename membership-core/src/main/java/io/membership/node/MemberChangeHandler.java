@@ -9,7 +9,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.net.AddressBook;
 import io.membership.node.events.ListenerRegistry;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.node.transport.LargePacketLossDetector;
 import io.membership.node.transport.LifelineHandshake;
 import io.membership.node.transport.NodeEncryption;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberChangeHandler {
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final AddressBook addresses;
 
@@ -49,7 +49,7 @@ final class MemberChangeHandler {
 	 */
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
-	MemberChangeHandler(MemberView view, AddressBook addresses, RejectedSenderTracker rejectedSenders,
+	MemberChangeHandler(ReadableMemberList view, AddressBook addresses, RejectedSenderTracker rejectedSenders,
 			TcpFallback tcpFallback, LargePacketLossDetector lossDetector, LifelineHandshake lifelines,
 			NodeEncryption encryption, MemberChangeLogger log, ListenerRegistry listeners) {
 		this.view = view;

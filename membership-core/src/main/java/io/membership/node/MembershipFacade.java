@@ -50,7 +50,7 @@ import io.membership.node.events.ListenerRegistry;
 import io.membership.node.snapshot.NodeSnapshot;
 import io.membership.node.snapshot.SnapshotPersister;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.node.transport.NodeEncryption;
 import io.membership.ownership.OwnershipRegistry;
 import io.membership.publication.EventBroadcaster;
@@ -86,7 +86,7 @@ public final class MembershipFacade implements Membership {
 
 	private final SeedSettings seeds;
 
-	private final OwnershipRegistry work;
+	private final OwnershipRegistry ownership;
 
 	private final MembershipObserver observer;
 
@@ -94,7 +94,7 @@ public final class MembershipFacade implements Membership {
 
 	private final ListenerRegistry listeners;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final StoppedNodeState stoppedState;
 
@@ -125,11 +125,11 @@ public final class MembershipFacade implements Membership {
 		this.serversStarted = settings.serversStarted();
 		this.seeds = settings.seeds();
 		this.failures = new ErrorReporter(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
-		this.work = new OwnershipRegistry(this, this.platform::nanoTime, this::isReliable);
+		this.ownership = new OwnershipRegistry(this, this.platform::nanoTime, this::isReliable);
 		this.observer = new CompositeObserver(
-				Stream.concat(Stream.of(this.work), settings.observers().stream()).toList(), this.failures);
+				Stream.concat(Stream.of(this.ownership), settings.observers().stream()).toList(), this.failures);
 		this.listeners = new ListenerRegistry(this.observer, this.failures, this.platform::createEventThread,
-				this.work);
+				this.ownership);
 		this.options = settings.options();
 		this.encryption = settings.encryption();
 		this.clusterName = settings.clusterName();
@@ -137,7 +137,7 @@ public final class MembershipFacade implements Membership {
 		this.allowedNetworks = settings.allowedNetworks();
 		this.stoppedState = new StoppedNodeState(NodeEncryption.format(this.encryption).emptyPayload(),
 				settings.allowedMembers());
-		this.view = new MemberView(this.stoppedState.stoppedMember(this.address.expectedUri()),
+		this.view = new ReadableMemberList(this.stoppedState.stoppedMember(this.address.expectedUri()),
 				this.platform.createRandom().nextLong());
 		this.snapshots = new SnapshotPersister(settings.snapshotFile(), this.failures);
 		setPayload(settings.payload());
@@ -173,7 +173,7 @@ public final class MembershipFacade implements Membership {
 			this.stoppedState.restore(this.snapshots, self);
 			this.listeners.start("membership-" + self.port());
 			this.view.reset(this.stoppedState.stoppedMember(self));
-			starting.attachOwnership(this.work, this.seeds.mayFindOthers(self));
+			starting.attachOwnership(this.ownership, this.seeds.mayFindOthers(self));
 			starting.start();
 			this.node = starting;
 			starting.initialize(this::begin);
@@ -237,7 +237,7 @@ public final class MembershipFacade implements Membership {
 			this.snapshots.await();
 			this.stoppedState.saveIncarnation(this.view);
 			this.view.reset(this.stoppedState.stoppedMember(this.view.self().uri()));
-			this.work.stop();
+			this.ownership.stop();
 			this.listeners.checkOwners();
 			return true;
 		});
@@ -274,8 +274,8 @@ public final class MembershipFacade implements Membership {
 		locked(() -> {
 			RunningNode running = this.node;
 			if (running != null) {
-				HostAddressSnapshot survey = HostAddressSnapshot.of(this.platform, requested.host());
-				return running.call((protocol) -> move(requested, survey, running, protocol));
+				HostAddressSnapshot hostAddresses = HostAddressSnapshot.of(this.platform, requested.host());
+				return running.call((protocol) -> move(requested, hostAddresses, running, protocol));
 			}
 			this.address.moveTo(requested, null);
 			this.view.reset(this.stoppedState.stoppedMember(this.address.expectedUri()));
@@ -283,7 +283,8 @@ public final class MembershipFacade implements Membership {
 		});
 	}
 
-	private boolean move(MemberUri requested, HostAddressSnapshot survey, RunningNode running, SwimProtocol protocol) {
+	private boolean move(MemberUri requested, HostAddressSnapshot hostAddresses, RunningNode running,
+			SwimProtocol protocol) {
 		PacketSizeValidator.checkPayload(protocol.payload(), requested, running.format(), this.options);
 		DatagramPort socket = this.address.moveTo(requested, running.socket());
 		try {
@@ -294,7 +295,7 @@ public final class MembershipFacade implements Membership {
 		finally {
 			// The node has moved even if listening failed, for example because another
 			// process has just taken the TCP port. So the URI is always updated.
-			MemberUri self = this.address.movedUri(survey);
+			MemberUri self = this.address.movedUri(hostAddresses);
 			this.view.renameSelf(self);
 			protocol.moveTo(self);
 		}
@@ -380,17 +381,17 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public Ownership ownership(String name) {
-		return this.work.get(name);
+		return this.ownership.get(name);
 	}
 
 	@Override
 	public Optional<MemberUri> owner(String name, String key) {
-		return this.work.owner(name, key);
+		return this.ownership.owner(name, key);
 	}
 
 	@Override
 	public List<String> workNames() {
-		return this.work.names();
+		return this.ownership.names();
 	}
 
 	private boolean isReliable() {

@@ -17,30 +17,30 @@ import io.membership.message.Message;
 import io.membership.message.WireFormat;
 import io.membership.net.AddressBook;
 import io.membership.net.Platform;
-import io.membership.net.SeedFinder;
+import io.membership.net.SeedNodeDiscovery;
 import io.membership.node.events.PublishedEventDispatcher;
-import io.membership.node.state.MemberView;
-import io.membership.node.transport.AddressLearner;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.node.transport.LargePacketLossDetector;
 import io.membership.node.transport.LifelineHandshake;
 import io.membership.node.transport.NodeEncryption;
 import io.membership.node.transport.OwnAddressMonitor;
 import io.membership.node.transport.PacketReceiver;
 import io.membership.node.transport.PacketSender;
+import io.membership.node.transport.PeerAddressLearner;
 import io.membership.node.transport.ProtocolScheduler;
 import io.membership.node.transport.TcpFallback;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
-import io.membership.swim.state.Environment;
 import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the protocol's {@link Environment} for a running node. It delegates to the
- * platform, the transport and the listeners. Confined to the protocol thread.
+ * Implements the protocol's {@link ProtocolEnvironment} for a running node. It delegates
+ * to the platform, the transport and the listeners. Confined to the protocol thread.
  */
-final class NodeEnvironment implements Environment {
+final class NodeEnvironment implements ProtocolEnvironment {
 
 	private final Platform platform;
 
@@ -62,13 +62,13 @@ final class NodeEnvironment implements Environment {
 
 	private final AddressBook addresses;
 
-	private final AddressLearner addressLearner;
+	private final PeerAddressLearner addressLearner;
 
 	private final OwnAddressMonitor ownAddressMonitor;
 
-	private final SeedFinder seeds;
+	private final SeedNodeDiscovery seeds;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final MemberChangeHandler memberChanges;
 
@@ -78,9 +78,9 @@ final class NodeEnvironment implements Environment {
 
 	NodeEnvironment(Platform platform, ProtocolScheduler scheduler, RandomGenerator random, NodeEncryption encryption,
 			PacketSender sender, PacketReceiver receiver, TcpFallback tcpFallback, LargePacketLossDetector lossDetector,
-			LifelineHandshake lifelines, AddressBook addresses, AddressLearner addressLearner,
-			OwnAddressMonitor ownAddressMonitor, SeedFinder seeds, MemberView view, MemberChangeHandler memberChanges,
-			PublishedEventDispatcher publishedEvents, MembershipObserver observer) {
+			LifelineHandshake lifelines, AddressBook addresses, PeerAddressLearner addressLearner,
+			OwnAddressMonitor ownAddressMonitor, SeedNodeDiscovery seeds, ReadableMemberList view,
+			MemberChangeHandler memberChanges, PublishedEventDispatcher publishedEvents, MembershipObserver observer) {
 		this.platform = platform;
 		this.scheduler = scheduler;
 		this.random = random;

@@ -40,13 +40,12 @@ import io.membership.net.PacketSourceFilter;
 import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
-import io.membership.net.SeedFinder;
+import io.membership.net.SeedNodeDiscovery;
 import io.membership.net.StreamPort;
 import io.membership.node.events.ListenerRegistry;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.node.state.Uninterruptibles;
-import io.membership.node.transport.AddressLearner;
 import io.membership.node.transport.DroppedPacketLog;
 import io.membership.node.transport.LargePacketLossDetector;
 import io.membership.node.transport.LifelineHandshake;
@@ -55,6 +54,7 @@ import io.membership.node.transport.NodeEncryption;
 import io.membership.node.transport.OwnAddressMonitor;
 import io.membership.node.transport.PacketReceiver;
 import io.membership.node.transport.PacketSender;
+import io.membership.node.transport.PeerAddressLearner;
 import io.membership.node.transport.ProtocolScheduler;
 import io.membership.node.transport.RejectedSenderTracker;
 import io.membership.node.transport.TcpDemandTracker;
@@ -64,7 +64,7 @@ import io.membership.ownership.OwnershipRegistry;
 import io.membership.publication.EventBroadcaster;
 import io.membership.swim.ProtocolState;
 import io.membership.swim.SwimProtocol;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +82,7 @@ final class RunningNode {
 
 	private final NodeAddressManager address;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final ListenerRegistry listeners;
 
@@ -96,11 +96,11 @@ final class RunningNode {
 
 	private final AddressBook addresses;
 
-	private final SeedFinder seeds;
+	private final SeedNodeDiscovery seeds;
 
 	private final RefusalDetector refusalProbes;
 
-	private final PacketSourceFilter gate;
+	private final PacketSourceFilter sourceFilter;
 
 	private final LifelinePort lifelinePort;
 
@@ -118,7 +118,7 @@ final class RunningNode {
 
 	private final PacketReceiver receiver;
 
-	private final Environment environment;
+	private final ProtocolEnvironment environment;
 
 	private final SwimProtocol protocol;
 
@@ -131,7 +131,7 @@ final class RunningNode {
 	/** Creates and connects the components. Nothing runs until {@link #start()}. */
 	RunningNode(Platform platform, MembershipTransport transport, DatagramPort socket, NodeAddressManager address,
 			MemberUri self, MembershipOptions options, Encryption encryption, String clusterName,
-			Set<String> acceptedNames, SeedSettings seeds, MemberView view, ListenerRegistry listeners,
+			Set<String> acceptedNames, SeedSettings seeds, ReadableMemberList view, ListenerRegistry listeners,
 			MembershipObserver observer, ErrorReporter failures) {
 		this.platform = platform;
 		this.address = address;
@@ -150,13 +150,14 @@ final class RunningNode {
 		this.loop = platform.createProtocolThread(threadPrefix + "-protocol", this::afterIteration, this::reportError);
 		try {
 			this.addresses = new AddressBook(threadPrefix + "-resolver", this.loop, platform.names(), failures::report);
-			this.seeds = new SeedFinder(threadPrefix + "-seeds", this.loop, platform.names(), seeds.names(),
+			this.seeds = new SeedNodeDiscovery(threadPrefix + "-seeds", this.loop, platform.names(), seeds.names(),
 					seeds.providers(), observer::seedsFailed, failures::report);
 			this.refusalProbes = this.loop.createRefusalDetector();
-			this.gate = new PacketSourceFilter(platform::nanoTime, () -> options().maxDatagramsPerSource(),
+			this.sourceFilter = new PacketSourceFilter(platform::nanoTime, () -> options().maxDatagramsPerSource(),
 					this::isOwnSource);
-			this.lifelinePort = this.loop.createLifelines(this.gate::isInAllowedNetwork);
-			this.streams = this.loop.createStreams((from) -> this.gate.isInAllowedNetwork(from) || address.isOwn(from));
+			this.lifelinePort = this.loop.createLifelines(this.sourceFilter::isInAllowedNetwork);
+			this.streams = this.loop
+				.createStreams((from) -> this.sourceFilter.isInAllowedNetwork(from) || address.isOwn(from));
 
 			ProtocolScheduler scheduler = new ProtocolScheduler(platform::nanoTime, this.loop::schedule);
 			this.tcpPort = new TcpPortBinder(transport, scheduler, this::isTarantoolMode, this::boundAddress,
@@ -167,7 +168,7 @@ final class RunningNode {
 			LargePacketLossDetector lossDetector = new LargePacketLossDetector(this::maxPacketSize, platform::nanoTime,
 					view::contains);
 			this.sender = new PacketSender(this::encode, this::maxPacketSize, this::isTarantoolMode, this.addresses,
-					this.tcpFallback, observer, lossDetector, this.gate, view::isAlive,
+					this.tcpFallback, observer, lossDetector, this.sourceFilter, view::isAlive,
 					(to, result) -> protocol().undeliverable(to, result));
 			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addresses::cachedAddress, view,
 					this.lifelinePort, this::boundAddress);
@@ -178,11 +179,11 @@ final class RunningNode {
 					() -> address.addressSnapshot().resolvedAddresses(), platform::nanoTime);
 			this.rejectedSenders = new RejectedSenderTracker(
 					() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
-			AddressLearner addressLearner = new AddressLearner(this.addresses, address, this::boundAddress,
+			PeerAddressLearner addressLearner = new PeerAddressLearner(this.addresses, address, this::boundAddress,
 					this::isTarantoolMode);
-			this.receiver = new PacketReceiver(this::protocol, this::isTarantoolMode, this.gate, this.encryption,
-					duplicates, drops, this.rejectedSenders, lossDetector, this.tcpFallback, this.lifelines, address,
-					this.addresses, addressLearner, view, observer, failures);
+			this.receiver = new PacketReceiver(this::protocol, this::isTarantoolMode, this.sourceFilter,
+					this.encryption, duplicates, drops, this.rejectedSenders, lossDetector, this.tcpFallback,
+					this.lifelines, address, this.addresses, addressLearner, view, observer, failures);
 
 			OwnAddressMonitor ownAddressMonitor = new OwnAddressMonitor(address, this.addresses,
 					new HostAddressSnapshot.Refresher(platform, this.loop), view, this::isTarantoolMode,
@@ -208,8 +209,8 @@ final class RunningNode {
 	}
 
 	/** Connects key ownership to this node. Must be called before {@link #start()}. */
-	void attachOwnership(OwnershipRegistry work, boolean isSearching) {
-		work.start(isSearching, this.environment, this.protocol);
+	void attachOwnership(OwnershipRegistry ownership, boolean isSearching) {
+		ownership.start(isSearching, this.environment, this.protocol);
 	}
 
 	/** Starts the protocol thread. */
@@ -296,7 +297,7 @@ final class RunningNode {
 	 * thread.
 	 */
 	void setAllowedNetworks(Collection<CidrBlock> networks) {
-		this.gate.setAllowedNetworks(networks);
+		this.sourceFilter.setAllowedNetworks(networks);
 	}
 
 	/**
@@ -341,7 +342,7 @@ final class RunningNode {
 	 * called by any thread.
 	 */
 	List<Stranger> rejectedSenders() {
-		return this.rejectedSenders.all().stream().filter((stranger) -> !this.view.isAlive(stranger.uri())).toList();
+		return this.rejectedSenders.all().stream().filter((sender) -> !this.view.isAlive(sender.uri())).toList();
 	}
 
 	Set<MemberUri> reachedByTcp() {
@@ -352,7 +353,7 @@ final class RunningNode {
 		return this.tcpPort;
 	}
 
-	Environment environment() {
+	ProtocolEnvironment environment() {
 		return this.environment;
 	}
 

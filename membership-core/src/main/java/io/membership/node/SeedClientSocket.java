@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local port on which a {@link SeedClient} sends and receives, by UDP and if
- * necessary by TCP. For TCP, this class also listens on the port, because a seed responds
- * over a new connection that the seed opens. Confined to the thread that is passed to the
- * constructor.
+ * The local port on which a {@link SeedMemberListClient} sends and receives, by UDP and
+ * if necessary by TCP. For TCP, this class also listens on the port, because a seed
+ * responds over a new connection that the seed opens. Confined to the thread that is
+ * passed to the constructor.
  */
 final class SeedClientSocket implements AutoCloseable {
 

@@ -11,7 +11,7 @@ import io.membership.MemberUri;
 import io.membership.message.Payload;
 import io.membership.node.snapshot.NodeSnapshot;
 import io.membership.node.snapshot.SnapshotPersister;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.swim.SwimProtocol;
 
 /**
@@ -94,7 +94,7 @@ final class StoppedNodeState {
 	}
 
 	/** Returns a snapshot of the running node. May be called by any thread. */
-	NodeSnapshot snapshot(MemberView view) {
+	NodeSnapshot snapshot(ReadableMemberList view) {
 		return NodeSnapshot.of(view, this.contacts);
 	}
 
@@ -103,7 +103,7 @@ final class StoppedNodeState {
 		this.contacts = last.members();
 	}
 
-	void saveIncarnation(MemberView view) {
+	void saveIncarnation(ReadableMemberList view) {
 		this.lastIncarnation = view.self().incarnation();
 	}
 

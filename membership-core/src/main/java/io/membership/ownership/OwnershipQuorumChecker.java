@@ -14,7 +14,7 @@ import io.membership.message.Hash64;
 import io.membership.swim.Cancellable;
 import io.membership.swim.ProtocolState;
 import io.membership.swim.SwimProtocol;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +85,7 @@ final class OwnershipQuorumChecker {
 
 	private final OwnershipRegistry registry;
 
-	private final Environment environment;
+	private final ProtocolEnvironment environment;
 
 	private final SwimProtocol protocol;
 
@@ -107,7 +107,7 @@ final class OwnershipQuorumChecker {
 
 	private @Nullable Cancellable timer;
 
-	OwnershipQuorumChecker(OwnershipRegistry registry, Environment environment, SwimProtocol protocol) {
+	OwnershipQuorumChecker(OwnershipRegistry registry, ProtocolEnvironment environment, SwimProtocol protocol) {
 		this.registry = registry;
 		this.environment = environment;
 		this.protocol = protocol;

@@ -20,7 +20,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.Ownership;
 import io.membership.swim.SwimProtocol;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +116,7 @@ public final class OwnershipRegistry implements MembershipObserver {
 	 * @param environment the environment of the new protocol instance
 	 * @param protocol the new protocol instance, which has not started yet
 	 */
-	public void start(boolean isSearching, Environment environment, SwimProtocol protocol) {
+	public void start(boolean isSearching, ProtocolEnvironment environment, SwimProtocol protocol) {
 		this.candidates.clear();
 		this.ownerships.values().forEach((ownership) -> ownership.onQuorumConfirmed(this.nanoTime.getAsLong()));
 		this.quorumChecker = new OwnershipQuorumChecker(this, environment, protocol);

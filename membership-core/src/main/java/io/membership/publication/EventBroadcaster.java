@@ -23,11 +23,11 @@ import io.membership.message.Payload;
 import io.membership.message.Publication;
 import io.membership.message.RumorSupplement;
 import io.membership.message.WireFormat;
-import io.membership.swim.PublicationBridge;
+import io.membership.swim.EventProtocolBridge;
 import io.membership.swim.SwimProtocol;
-import io.membership.swim.probe.ReplayProtection.Verdict;
-import io.membership.swim.state.Environment;
+import io.membership.swim.probe.EventReplayProtection.Verdict;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEnvironment;
 
 /**
  * Broadcasts application events to all members by gossip, and delivers received events to
@@ -42,7 +42,7 @@ import io.membership.swim.state.PauseAwareClock;
  * Events never share a packet with membership rumors, and pending rumors are sent first,
  * so events cannot delay failure detection.
  */
-public final class EventBroadcaster implements PublicationBridge.Overlay {
+public final class EventBroadcaster implements EventProtocolBridge.EventProtocol {
 
 	private static final int ORIGIN_FANOUT = 32;
 
@@ -69,9 +69,9 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	 */
 	private static final String CACHE_EVICTION_EVENT = "membership.cache";
 
-	private final PublicationBridge cluster;
+	private final EventProtocolBridge cluster;
 
-	private final Environment environment;
+	private final ProtocolEnvironment environment;
 
 	private final EventRateLimiter rateLimiter = new EventRateLimiter(this::uptime);
 
@@ -81,7 +81,7 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 
 	private final EventRetransmissionBuffer buffer;
 
-	private final EventBatcher batcher;
+	private final PublishedEventPacker batcher;
 
 	private final RecentEventAdvertiser advertiser;
 
@@ -102,12 +102,12 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 	/** The uptime at which the next packets may be sent. */
 	private long nextSendUptime;
 
-	public EventBroadcaster(PublicationBridge cluster) {
+	public EventBroadcaster(EventProtocolBridge cluster) {
 		this.cluster = cluster;
 		this.environment = cluster.environment();
 		this.sequence = new EventSequenceGenerator(this.environment, cluster.bootId());
 		this.buffer = new EventRetransmissionBuffer(cluster.clock()::nanoTime, this.unsentLocal::contains);
-		this.batcher = new EventBatcher(cluster);
+		this.batcher = new PublishedEventPacker(cluster);
 		MtuBlackHoleDetector blackHoleDetector = new MtuBlackHoleDetector(cluster);
 		this.requester = new MissedEventRequester(cluster, this.deduplicator, this.batcher, blackHoleDetector);
 		this.retransmitter = new EventRetransmitter(cluster, this.buffer, this.batcher, blackHoleDetector);
@@ -245,8 +245,8 @@ public final class EventBroadcaster implements PublicationBridge.Overlay {
 		if (ids.isEmpty()) {
 			return;
 		}
-		EventBatcher.Batch batch = this.batcher.newBatch(this.cluster.selectRecipients(fanout, new ArrayList<>()),
-				isLast);
+		PublishedEventPacker.Batch batch = this.batcher
+			.newBatch(this.cluster.selectRecipients(fanout, new ArrayList<>()), isLast);
 		for (Iterator<Long> waiting = ids.iterator(); waiting.hasNext();) {
 			long id = waiting.next();
 			Publication publication = this.buffer.get(id);

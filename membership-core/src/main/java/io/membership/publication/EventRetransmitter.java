@@ -8,7 +8,7 @@ import java.util.Map;
 import io.membership.MemberUri;
 import io.membership.message.Publication;
 import io.membership.support.BoundedMap;
-import io.membership.swim.PublicationBridge;
+import io.membership.swim.EventProtocolBridge;
 
 /**
  * Retransmits published events that other members request.
@@ -24,17 +24,17 @@ final class EventRetransmitter {
 
 	private static final int MAX_TRANSFERS = 4096;
 
-	private final PublicationBridge cluster;
+	private final EventProtocolBridge cluster;
 
 	private final EventRetransmissionBuffer buffer;
 
-	private final EventBatcher batcher;
+	private final PublishedEventPacker batcher;
 
 	private final MtuBlackHoleDetector blackHoleDetector;
 
 	private final Map<Transfer, EventTransferBackoff> transfers = new BoundedMap<>(MAX_TRANSFERS);
 
-	EventRetransmitter(PublicationBridge cluster, EventRetransmissionBuffer buffer, EventBatcher batcher,
+	EventRetransmitter(EventProtocolBridge cluster, EventRetransmissionBuffer buffer, PublishedEventPacker batcher,
 			MtuBlackHoleDetector blackHoleDetector) {
 		this.cluster = cluster;
 		this.buffer = buffer;
@@ -81,7 +81,7 @@ final class EventRetransmitter {
 
 	private List<Publication> send(MemberUri member, List<Candidate> candidates) {
 		List<Publication> sent = new ArrayList<>();
-		EventBatcher.Batch batch = this.batcher.newBatch(List.of(member), true);
+		PublishedEventPacker.Batch batch = this.batcher.newBatch(List.of(member), true);
 		int remainingBytes = this.cluster.settings().maxPacketSize();
 		for (Candidate candidate : candidates) {
 			remainingBytes -= candidate.bytes();

@@ -8,7 +8,7 @@ import io.membership.message.Payload;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventSequenceGenerator {
 
-	private final Environment environment;
+	private final ProtocolEnvironment environment;
 
 	private long seriesId;
 
@@ -34,7 +34,7 @@ final class EventSequenceGenerator {
 	 */
 	private long clockOffsetMicros;
 
-	EventSequenceGenerator(Environment environment, long bootId) {
+	EventSequenceGenerator(ProtocolEnvironment environment, long bootId) {
 		this.environment = environment;
 		this.seriesId = bootId;
 	}

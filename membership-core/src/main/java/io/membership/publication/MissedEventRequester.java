@@ -12,7 +12,7 @@ import io.membership.message.Message;
 import io.membership.support.BoundedMap;
 import io.membership.support.RandomOrderIterator;
 import io.membership.support.RateLimit;
-import io.membership.swim.PublicationBridge;
+import io.membership.swim.EventProtocolBridge;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
@@ -53,11 +53,11 @@ final class MissedEventRequester {
 	/** How long this node keeps requesting an event after the member last offered it. */
 	private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(15);
 
-	private final PublicationBridge cluster;
+	private final EventProtocolBridge cluster;
 
 	private final EventDeduplicator deduplicator;
 
-	private final EventBatcher batcher;
+	private final PublishedEventPacker batcher;
 
 	private final MtuBlackHoleDetector blackHoleDetector;
 
@@ -67,7 +67,7 @@ final class MissedEventRequester {
 
 	private long budgetState;
 
-	MissedEventRequester(PublicationBridge cluster, EventDeduplicator deduplicator, EventBatcher batcher,
+	MissedEventRequester(EventProtocolBridge cluster, EventDeduplicator deduplicator, PublishedEventPacker batcher,
 			MtuBlackHoleDetector blackHoleDetector) {
 		this.cluster = cluster;
 		this.deduplicator = deduplicator;

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.membership.MemberUri;
-import io.membership.swim.PublicationBridge;
-import io.membership.swim.state.Environment;
+import io.membership.swim.EventProtocolBridge;
+import io.membership.swim.state.ProtocolEnvironment;
 
 /**
  * Detects a path MTU black hole, which is a network path that drops only large packets.
@@ -14,7 +14,7 @@ import io.membership.swim.state.Environment;
  * For each member, this class watches one published event that has failed to arrive many
  * times. With each further attempt to transfer the event, it also sends a small PING,
  * called a challenge. If the member answers several challenges in a row while the event
- * stays missing, this class calls {@link Environment#largePacketsLost}.
+ * stays missing, this class calls {@link ProtocolEnvironment#largePacketsLost}.
  * <p>
  * Both the sender and the requester of the event run this check, because the other node
  * may run an older release of this library that lacks the check.
@@ -30,11 +30,11 @@ final class MtuBlackHoleDetector {
 
 	private static final int MAX_MEMBERS = 16;
 
-	private final PublicationBridge cluster;
+	private final EventProtocolBridge cluster;
 
 	private final Map<MemberUri, Watch> watches = new HashMap<>(0);
 
-	MtuBlackHoleDetector(PublicationBridge cluster) {
+	MtuBlackHoleDetector(EventProtocolBridge cluster) {
 		this.cluster = cluster;
 	}
 

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
-import io.membership.swim.PublicationBridge;
+import io.membership.swim.EventProtocolBridge;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
@@ -35,13 +35,13 @@ final class RecentEventAdvertiser {
 	/** The maximum number of events in one offer. */
 	private static final int MAX_EVENTS_PER_OFFER = 128;
 
-	private final PublicationBridge cluster;
+	private final EventProtocolBridge cluster;
 
 	private final EventRetransmissionBuffer buffer;
 
 	private final EventDeduplicator deduplicator;
 
-	private final EventBatcher batcher;
+	private final PublishedEventPacker batcher;
 
 	private final EventRetransmitter retransmitter;
 
@@ -49,8 +49,8 @@ final class RecentEventAdvertiser {
 
 	private int rounds;
 
-	RecentEventAdvertiser(PublicationBridge cluster, EventRetransmissionBuffer buffer, EventDeduplicator deduplicator,
-			EventBatcher batcher, EventRetransmitter retransmitter) {
+	RecentEventAdvertiser(EventProtocolBridge cluster, EventRetransmissionBuffer buffer, EventDeduplicator deduplicator,
+			PublishedEventPacker batcher, EventRetransmitter retransmitter) {
 		this.cluster = cluster;
 		this.buffer = buffer;
 		this.deduplicator = deduplicator;

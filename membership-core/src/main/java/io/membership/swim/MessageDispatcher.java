@@ -5,11 +5,11 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.swim.probe.AckHandler;
+import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.probe.PingHandler;
-import io.membership.swim.probe.ReplayProtection;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.EventSink;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.sync.AntiEntropyScheduler;
 
 /**
@@ -17,11 +17,11 @@ import io.membership.swim.sync.AntiEntropyScheduler;
  */
 final class MessageDispatcher {
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final PingHandler pingHandler;
 
@@ -29,13 +29,13 @@ final class MessageDispatcher {
 
 	private final AntiEntropyScheduler antiEntropy;
 
-	private final ReplayProtection replayProtection;
+	private final EventReplayProtection replayProtection;
 
-	private final PublicationBridge.Overlay publications;
+	private final EventProtocolBridge.EventProtocol publications;
 
-	MessageDispatcher(EventSink events, MemberTable table, Capabilities capabilities, PingHandler pingHandler,
-			AckHandler acks, AntiEntropyScheduler antiEntropy, ReplayProtection replayProtection,
-			PublicationBridge.Overlay publications) {
+	MessageDispatcher(ProtocolEventSink events, MemberTable table, CapabilityNegotiator capabilities,
+			PingHandler pingHandler, AckHandler acks, AntiEntropyScheduler antiEntropy,
+			EventReplayProtection replayProtection, EventProtocolBridge.EventProtocol publications) {
 		this.events = events;
 		this.table = table;
 		this.capabilities = capabilities;
@@ -103,9 +103,9 @@ final class MessageDispatcher {
 	 * Routes an ACK. An ACK for one of this node's probes goes to the {@link AckHandler}.
 	 * Any other ACK is forwarded to the member that started the probe.
 	 * <p>
-	 * The ACK may also answer a challenge, which is a PING that {@link ReplayProtection}
-	 * sends to rule out replayed packets. This node then asks the sender for any
-	 * published events that it has missed.
+	 * The ACK may also answer a challenge, which is a PING that
+	 * {@link EventReplayProtection} sends to rule out replayed packets. This node then
+	 * asks the sender for any published events that it has missed.
 	 */
 	private void receive(Message.Ack ack) {
 		if (ack.sender() != null && this.replayProtection.completeChallenge(ack.sender(), ack.data())) {

@@ -9,13 +9,13 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.RunState;
+import io.membership.swim.state.ProtocolRunState;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import io.membership.swim.sync.PauseRecovery;
@@ -41,9 +41,9 @@ public final class MessageReceiver {
 
 	private final MemberTable table;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
-	private final RunState runState;
+	private final ProtocolRunState runState;
 
 	private final PauseRecovery pauseRecovery;
 
@@ -56,7 +56,7 @@ public final class MessageReceiver {
 	private final MessageDispatcher dispatcher;
 
 	MessageReceiver(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, LocalHealth health,
-			MemberTable table, AddressValidation addresses, RunState runState, PauseRecovery pauseRecovery,
+			MemberTable table, AmplificationLimiter addresses, ProtocolRunState runState, PauseRecovery pauseRecovery,
 			ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicates, GossipHandler gossip,
 			MessageDispatcher dispatcher) {
 		this.scheduler = scheduler;
@@ -109,7 +109,7 @@ public final class MessageReceiver {
 	 * With authenticated encryption the packet is ignored, so that an attacker without
 	 * the key cannot change a member's status.
 	 */
-	void receiveUnreadable(MemberUri uri) {
+	void receiveNonDecryptable(MemberUri uri) {
 		if (this.transport.format().isAuthenticated()) {
 			return;
 		}

@@ -22,7 +22,7 @@ import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
 import io.membership.swim.probe.OneShotPinger;
 import io.membership.swim.probe.Probe;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * {@link io.membership.Membership} rather than this class.
  * <p>
  * This class is a single-threaded state machine. Received packets, timers and application
- * requests arrive as method calls, and all output goes through the {@link Environment}.
+ * requests arrive as method calls, and all output goes through the
+ * {@link ProtocolEnvironment}.
  * <p>
  * To start the protocol, call {@link #appear}, {@link #begin} and {@link #join} in this
  * order. To end it, call {@link #leave} or {@link #stop}.
@@ -44,7 +45,7 @@ public final class SwimProtocol {
 	/** The result of a probe that was requested while the protocol was not running. */
 	public static final ProbeResult NOT_RUNNING = OneShotPinger.NOT_RUNNING;
 
-	private final Wiring wiring;
+	private final ProtocolWiring wiring;
 
 	private MembershipOptions options;
 
@@ -56,10 +57,10 @@ public final class SwimProtocol {
 	 * @param self this node's advertised URI
 	 * @param overlay creates the protocol for published events
 	 */
-	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self,
-			Function<PublicationBridge, PublicationBridge.Overlay> overlay) {
+	public SwimProtocol(ProtocolEnvironment environment, MembershipOptions options, MemberUri self,
+			Function<EventProtocolBridge, EventProtocolBridge.EventProtocol> overlay) {
 		this.options = options;
-		this.wiring = new Wiring(environment, this::options, self, overlay, this::updateCapabilities);
+		this.wiring = new ProtocolWiring(environment, this::options, self, overlay, this::updateCapabilities);
 	}
 
 	/**
@@ -190,7 +191,7 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
-		this.wiring.receiver().receiveUnreadable(uri);
+		this.wiring.receiver().receiveNonDecryptable(uri);
 	}
 
 	/**
@@ -333,7 +334,7 @@ public final class SwimProtocol {
 	 * Returns the protocol for published events.
 	 * @return the instance that the constructor's {@code overlay} function created
 	 */
-	public PublicationBridge.Overlay overlay() {
+	public EventProtocolBridge.EventProtocol overlay() {
 		return this.wiring.publications();
 	}
 
@@ -448,7 +449,7 @@ public final class SwimProtocol {
 	}
 
 	/** Returns the protocol's components, for tests. */
-	Wiring wiring() {
+	ProtocolWiring wiring() {
 		return this.wiring;
 	}
 

@@ -2,7 +2,7 @@
  * The SWIM protocol as a state machine with no socket, thread, clock or randomness of its
  * own. Input arrives as calls to {@link io.membership.swim.SwimProtocol} and its
  * {@code MessageReceiver}, and all output goes through
- * {@link io.membership.swim.state.Environment}. The same code therefore runs in
+ * {@link io.membership.swim.state.ProtocolEnvironment}. The same code therefore runs in
  * production and in simulation. Applications do not use this package, apart from the few
  * types that {@code net.Platform} refers to.
  * <p>
@@ -19,9 +19,9 @@
  * <li>{@code swim.join}: joining, leaving and reaping.</li>
  * <li>{@code swim.probe}: failure detection by direct and indirect probes, refusals and
  * lifelines.</li>
- * <li>{@code swim}: {@code SwimProtocol} is the facade, and {@code Wiring} constructs the
- * components. {@code PublicationBridge} connects the package {@code publication}, which
- * broadcasts application events.</li>
+ * <li>{@code swim}: {@code SwimProtocol} is the facade, and {@code ProtocolWiring}
+ * constructs the components. {@code EventProtocolBridge} connects the package
+ * {@code publication}, which broadcasts application events.</li>
  * </ul>
  * <h2>The path of a packet</h2>
  * <ol>
@@ -30,14 +30,14 @@
  * <li>{@code MessageReceiver} drops the message if it belongs to another cluster.</li>
  * <li>{@code GossipHandler} applies each piggybacked rumor to the
  * {@code MemberTable}.</li>
- * <li>{@code Dissemination} queues the rumors that changed the table for further
+ * <li>{@code RumorDisseminator} queues the rumors that changed the table for further
  * gossip.</li>
  * <li>{@code MessageDispatcher} passes a PING to {@code PingHandler}, an ACK or NACK to
  * {@code AckHandler}, a sync message to {@code AntiEntropyScheduler}, and an application
  * event to {@code EventBroadcaster}.</li>
  * <li>{@code PiggybackSender} adds queued rumors to the reply to a PING.</li>
- * <li>{@code AddressValidation} sends the reply, and limits the bytes sent to an address
- * that has never answered.</li>
+ * <li>{@code AmplificationLimiter} sends the reply, and limits the bytes sent to an
+ * address that has never answered.</li>
  * </ol>
  * <h2>The path of a failure detection</h2>
  * <ol>
@@ -55,7 +55,7 @@
  * <li>{@code FinalPingSender} pings the member once more before the timeout expires.</li>
  * <li>Without an answer, {@code FailureReporter} declares the member dead, and
  * {@code GossipHandler} applies and gossips the death.</li>
- * <li>{@code MemberTable} passes the change to the {@code EventSink}, and
+ * <li>{@code MemberTable} passes the change to the {@code ProtocolEventSink}, and
  * {@code EventDispatcher} delivers it to the application's listeners on another
  * thread.</li>
  * </ol>

@@ -95,7 +95,7 @@ final class EncodedPayload implements Payload {
 	public long canonicalHash() {
 		long result = this.canonicalHash;
 		if (result == 0) {
-			result = CanonicalHash.of(this.encoded);
+			result = CanonicalMessagePackHash.of(this.encoded);
 			this.canonicalHash = result;
 		}
 		return result;

@@ -61,10 +61,10 @@ final class MessageReader {
 		this.rumorReader = new RumorReader(this.in, depth, uris);
 	}
 
-	DecodeResult read() {
+	PacketDecodeResult read() {
 		tuple(4);
 		if (!this.valid) {
-			return new DecodeResult.Dropped(DropReason.NOT_A_MESSAGE);
+			return new PacketDecodeResult.Dropped(DropReason.NOT_A_MESSAGE);
 		}
 		this.sender = this.uris.read(this.in);
 		MessageTypeCodec<?> codec = MessageTypeCodec.forName(this.in.text());
@@ -74,11 +74,12 @@ final class MessageReader {
 		if (!this.valid) {
 			// Without a sender, this is probably ciphertext that happens to start like a
 			// message
-			return new DecodeResult.Dropped((this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
+			return new PacketDecodeResult.Dropped(
+					(this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
 		}
 		this.in.rewind(data);
 		Message message = (codec != null) ? codec.reader().apply(this) : null;
-		return new DecodeResult.Success(
+		return new PacketDecodeResult.Success(
 				(message != null && this.valid) ? message : new Message.Unknown(this.sender, this.piggybackedRumors),
 				this.skipped);
 	}

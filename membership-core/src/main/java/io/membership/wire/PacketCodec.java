@@ -163,15 +163,15 @@ public final class PacketCodec implements WireFormat {
 	 * @param length the length of the packet
 	 * @return the message or the drop reason
 	 */
-	public DecodeResult decode(byte[] packet, int length) {
+	public PacketDecodeResult decode(byte[] packet, int length) {
 		if (length > MAX_PACKET_BYTES) {
-			return new DecodeResult.Dropped(DropReason.OVERSIZED);
+			return new PacketDecodeResult.Dropped(DropReason.OVERSIZED);
 		}
 		this.lastWindow = null;
-		DecodeResult decoded = read(this.packetCipher.decrypt(packet, length));
+		PacketDecodeResult decoded = read(this.packetCipher.decrypt(packet, length));
 		this.lastCipher = this.packetCipher.cipher();
 		for (int i = 0; i < this.otherAcceptedCiphers.size() && certainty(decoded) < CERTAIN; i++) {
-			DecodeResult alternative = read(this.otherAcceptedCiphers.get(i).decrypt(packet, length));
+			PacketDecodeResult alternative = read(this.otherAcceptedCiphers.get(i).decrypt(packet, length));
 			if (certainty(alternative) > certainty(decoded)) {
 				decoded = alternative;
 				this.lastCipher = this.otherAcceptedCiphers.get(i).cipher();
@@ -193,30 +193,30 @@ public final class PacketCodec implements WireFormat {
 	 * {@link #CERTAIN}. A message with an unknown type and no sender is rated in between,
 	 * because the wrong cipher can produce such a message by chance.
 	 */
-	private static int certainty(DecodeResult decoded) {
-		if (decoded instanceof DecodeResult.Dropped dropped) {
+	private static int certainty(PacketDecodeResult decoded) {
+		if (decoded instanceof PacketDecodeResult.Dropped dropped) {
 			return dropped.isUnreadable() ? 0 : CERTAIN;
 		}
-		Message message = ((DecodeResult.Success) decoded).message();
+		Message message = ((PacketDecodeResult.Success) decoded).message();
 		return (message instanceof Message.Unknown && message.sender() == null) ? 1 : CERTAIN;
 	}
 
-	private DecodeResult read(DecryptionResult decrypted) {
+	private PacketDecodeResult read(DecryptionResult decrypted) {
 		if (decrypted.window() != null) {
 			this.lastWindow = decrypted.window();
 		}
 		byte[] plaintext = decrypted.plaintext();
 		DropReason reason = decrypted.reason();
 		if (plaintext == null) {
-			return new DecodeResult.Dropped((reason != null) ? reason : DropReason.UNDECRYPTABLE);
+			return new PacketDecodeResult.Dropped((reason != null) ? reason : DropReason.UNDECRYPTABLE);
 		}
 		int depth = MessagePackValidator.depth(plaintext);
 		if (depth == MessagePackValidator.INVALID) {
-			return new DecodeResult.Dropped(DropReason.MALFORMED);
+			return new PacketDecodeResult.Dropped(DropReason.MALFORMED);
 		}
-		DecodeResult decoded = new MessageReader(plaintext, depth, this.uris).read();
-		return (reason != null && decoded instanceof DecodeResult.Success success)
-				? new DecodeResult.Dropped(reason, success.message().sender(), decrypted.clusterTag()) : decoded;
+		PacketDecodeResult decoded = new MessageReader(plaintext, depth, this.uris).read();
+		return (reason != null && decoded instanceof PacketDecodeResult.Success success)
+				? new PacketDecodeResult.Dropped(reason, success.message().sender(), decrypted.clusterTag()) : decoded;
 	}
 
 	@Override

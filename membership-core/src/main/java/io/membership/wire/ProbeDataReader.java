@@ -63,8 +63,8 @@ final class ProbeDataReader {
 		}
 		int start = this.in.position();
 		RawMessagePackValue encoded = encoded();
-		boolean introduction = ProbeData.SOURCE_ANNOUNCEMENT.equals(key) || ProbeData.TARGET_ANNOUNCEMENT.equals(key);
-		if (!introduction || this.in.position() - start > MAX_DECODED_COLLECTION_BYTES) {
+		boolean isAnnouncement = ProbeData.SOURCE_ANNOUNCEMENT.equals(key) || ProbeData.TARGET_ANNOUNCEMENT.equals(key);
+		if (!isAnnouncement || this.in.position() - start > MAX_DECODED_COLLECTION_BYTES) {
 			return encoded;
 		}
 		this.in.rewind(start);

@@ -15,11 +15,11 @@ class FirewallFaults {
 	@Test
 	void clusterWorksWhetherUdpIsDroppedRejectedOrCannotBeSent() throws Exception {
 		try (NamespaceCluster nodes = new NamespaceCluster()) {
-			Firewall.EVERYWHERE.apply(nodes.network(), 3, "output", "drop");
+			UdpFirewallLayout.EVERYWHERE.apply(nodes.network(), 3, "output", "drop");
 			nodes.start(3);
-			Firewall.EVERYWHERE.apply(nodes.network(), 3, "input", "reject");
+			UdpFirewallLayout.EVERYWHERE.apply(nodes.network(), 3, "input", "reject");
 			nodes.assertNoDeathsFor(Duration.ofSeconds(3));
-			Firewall.EVERYWHERE.apply(nodes.network(), 3, "input", "drop");
+			UdpFirewallLayout.EVERYWHERE.apply(nodes.network(), 3, "input", "drop");
 			nodes.output().await(NamespaceCluster.uri(nodes.host(2)), "open UDP port 3301", NamespaceCluster.TIMEOUT);
 
 			MemberUri victim = NamespaceCluster.uri(nodes.host(3));

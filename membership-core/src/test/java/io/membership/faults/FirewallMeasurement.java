@@ -27,7 +27,7 @@ class FirewallMeasurement {
 	@ParameterizedTest
 	@CsvSource({ "NOWHERE,drop,UDP", "NOWHERE,drop,AUTO", "PAIR,drop,AUTO", "HALVES,drop,AUTO", "EVERYWHERE,drop,AUTO",
 			"EVERYWHERE,reject,AUTO", "EVERYWHERE,drop,TCP" })
-	void measure(Firewall firewall, String verdict, String transport) throws Exception {
+	void measure(UdpFirewallLayout firewall, String verdict, String transport) throws Exception {
 		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			firewall.apply(nodes.network(), SIZE, "input", verdict);
 			for (int i = 1; i <= SIZE; i++) {

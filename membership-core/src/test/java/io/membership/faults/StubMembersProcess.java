@@ -19,9 +19,9 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.process.ParentProcessIo;
-import io.membership.wire.DecodeResult;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
 
 /**
  * Child process that simulates many members. Each has its own port and responds to PINGs,
@@ -97,7 +97,7 @@ final class StubMembersProcess {
 			InetSocketAddress from = (InetSocketAddress) channel.receive(this.buffer);
 			if (from != null
 					&& this.codec.decode(this.buffer.array(),
-							this.buffer.position()) instanceof DecodeResult.Success understood
+							this.buffer.position()) instanceof PacketDecodeResult.Success understood
 					&& understood.message() instanceof Message.Ping ping && self.equals(ping.data().target())) {
 				ProbeData data = ping.data();
 				ProbeData answered = new ProbeData(data.source(), data.target(), data.sentAt(),

@@ -39,7 +39,7 @@ final class LeakDetector {
 	}
 
 	private boolean grows(MetricTimeSeries process, String name) {
-		Trend trend = process.trend(name);
+		MetricTrend trend = process.trend(name);
 		return trend.isUp() && trend.slope() * HOURS > this.maxDailyGrowth * process.median(name);
 	}
 
@@ -70,9 +70,9 @@ final class LeakDetector {
 	/** Formats the range across all processes and the steepest trend. */
 	private String row(ResourceMetric figure) {
 		String name = figure.key();
-		Trend worst = this.processes.stream()
+		MetricTrend worst = this.processes.stream()
 			.map((process) -> process.trend(name))
-			.max(Comparator.comparingDouble(Trend::slope))
+			.max(Comparator.comparingDouble(MetricTrend::slope))
 			.orElseThrow();
 		return "| "
 				+ String.join(" | ", figure.title(), range(figure, (process) -> process.initialValue(name)),

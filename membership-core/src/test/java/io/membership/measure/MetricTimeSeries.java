@@ -38,8 +38,8 @@ final class MetricTimeSeries {
 	}
 
 	/** Returns a metric's trend in units per hour. */
-	Trend trend(String name) {
-		return Trend.of(this.hours.stream().mapToDouble(Double::doubleValue).toArray(), values(name));
+	MetricTrend trend(String name) {
+		return MetricTrend.of(this.hours.stream().mapToDouble(Double::doubleValue).toArray(), values(name));
 	}
 
 	/** Returns the median of the first 10% of the samples. */

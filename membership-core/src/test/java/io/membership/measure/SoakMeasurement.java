@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
-import io.membership.faults.Firewall;
 import io.membership.faults.NamespaceHost;
 import io.membership.faults.NamespaceNetwork;
+import io.membership.faults.UdpFirewallLayout;
 import io.membership.process.ChildProcess;
 import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * <li>{@code pause=5}: mean seconds between faults
  * <li>{@code growth=10}: allowed growth per day, in percent
  * <li>{@code strangers=on} or {@code off}: whether to fill the sender caches first
- * <li>{@code firewall=PAIR}: the {@link Firewall}, which forces some TCP traffic
+ * <li>{@code firewall=PAIR}: the {@link UdpFirewallLayout}, which forces some TCP traffic
  * <li>{@code seed=}: the random seed
  * </ul>
  */
@@ -80,7 +80,7 @@ final class SoakMeasurement {
 				+ Runtime.version());
 		Path directory = Files.createTempDirectory("membership-soak");
 		try (NamespaceNetwork network = new NamespaceNetwork()) {
-			Firewall.valueOf(this.settings.text("firewall")).apply(network, HOSTS, "input", "drop");
+			UdpFirewallLayout.valueOf(this.settings.text("firewall")).apply(network, HOSTS, "input", "drop");
 			startAll(network, directory);
 			if (this.settings.isOn("strangers")) {
 				fillSenderCaches(network.addNonMemberHost());

@@ -188,20 +188,20 @@ class PacketSourceFilterTests {
 
 		@Test
 		void fromVeryManySourcesUseBoundedMemory() {
-			SourceRateLimiter limits = new SourceRateLimiter();
-			for (int i = 0; i < 3 * SourceRateLimiter.MAX_SOURCES; i++) {
+			PacketSourceRateLimiter limits = new PacketSourceRateLimiter();
+			for (int i = 0; i < 3 * PacketSourceRateLimiter.MAX_SOURCES; i++) {
 				limits.markKnown(source(i, 1), PacketSourceFilterTests.this.now);
 			}
-			assertThat(limits.size()).isBetween(SourceRateLimiter.MAX_SOURCES * 99 / 100,
-					SourceRateLimiter.MAX_SOURCES);
+			assertThat(limits.size()).isBetween(PacketSourceRateLimiter.MAX_SOURCES * 99 / 100,
+					PacketSourceRateLimiter.MAX_SOURCES);
 		}
 
 		@Test
 		void fromManySourcesDoNotEvictAnActiveSource() {
-			SourceRateLimiter limits = new SourceRateLimiter();
+			PacketSourceRateLimiter limits = new PacketSourceRateLimiter();
 			limits.setLimit(LIMIT);
 			limits.markKnown(MEMBER, PacketSourceFilterTests.this.now);
-			for (int i = 0; i < 3 * SourceRateLimiter.MAX_SOURCES; i++) {
+			for (int i = 0; i < 3 * PacketSourceRateLimiter.MAX_SOURCES; i++) {
 				limits.markKnown(source(2 + i, 1), PacketSourceFilterTests.this.now);
 				limits.onInvalidPacket(source(2 + i, 2), PacketSourceFilterTests.this.now);
 				if (i % 1000 == 0) {

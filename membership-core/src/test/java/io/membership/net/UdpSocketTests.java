@@ -81,7 +81,9 @@ class UdpSocketTests {
 	@EnabledForJreRange(min = JRE.JAVA_22)
 	void allPortsAreMarkedCloseOnExecInTheBackground() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-		try (ChildProcess jvm = JavaCommand.of(ManyPorts.class).withOptions("-XX:OnError=true").start(lines::add)) {
+		try (ChildProcess jvm = JavaCommand.of(ManyTcpPortsMain.class)
+			.withOptions("-XX:OnError=true")
+			.start(lines::add)) {
 			jvm.await();
 		}
 		assertThat(lines).contains("marked 20");
@@ -128,7 +130,7 @@ class UdpSocketTests {
 	@Test
 	void ipv6AddressOnAnIpv4OnlyHostCausesAnIOException() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-		try (ChildProcess host = JavaCommand.of(Ipv4Host.class)
+		try (ChildProcess host = JavaCommand.of(Ipv4OnlyMain.class)
 			.withOptions("-Djava.net.preferIPv4Stack=true")
 			.start(lines::add)) {
 			host.await();
@@ -137,9 +139,9 @@ class UdpSocketTests {
 	}
 
 	/** The main class of a child JVM that supports only IPv4. */
-	static final class Ipv4Host {
+	static final class Ipv4OnlyMain {
 
-		private Ipv4Host() {
+		private Ipv4OnlyMain() {
 		}
 
 		public static void main(String[] arguments) throws IOException {
@@ -174,11 +176,11 @@ class UdpSocketTests {
 	 * The main class of a child JVM that opens many TCP ports and waits until all are
 	 * marked as close-on-exec.
 	 */
-	static final class ManyPorts {
+	static final class ManyTcpPortsMain {
 
 		private static final int O_CLOEXEC = 0x80000;
 
-		private ManyPorts() {
+		private ManyTcpPortsMain() {
 		}
 
 		public static void main(String[] arguments) throws IOException {
@@ -190,7 +192,7 @@ class UdpSocketTests {
 					.getLocalPort());
 			}
 			ports.forEach(CloseOnExec::markAsync);
-			List<Integer> descriptors = PortHolders.ownDescriptors(ports);
+			List<Integer> descriptors = PortOwnerProcessFinder.ownDescriptors(ports);
 			for (int descriptor : descriptors) {
 				Awaitility.await().pollDelay(Duration.ZERO).until(() -> {
 					String flags = Files.readAllLines(Path.of("/proc/self/fdinfo/" + descriptor)).get(1);

@@ -33,11 +33,11 @@ import io.membership.net.Platform;
 import io.membership.net.UdpSocket;
 import io.membership.node.events.ListenerRegistry;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.ownership.OwnershipRegistry;
-import io.membership.wire.DecodeResult;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -166,7 +166,7 @@ class RunningNodeTests {
 			DatagramPacket received = new DatagramPacket(new byte[2000], 2000);
 			peer.receive(received);
 			long pinged = System.nanoTime();
-			Message.Ping ping = (Message.Ping) ((DecodeResult.Success) codec.decode(received.getData(),
+			Message.Ping ping = (Message.Ping) ((PacketDecodeResult.Success) codec.decode(received.getData(),
 					received.getLength()))
 				.message();
 			byte[] unreadable = { (byte) 0xc1 };
@@ -204,8 +204,8 @@ class RunningNodeTests {
 		DatagramPacket packet = new DatagramPacket(new byte[2000], 2000);
 		socket.receive(packet);
 		byte[] bytes = Arrays.copyOf(packet.getData(), packet.getLength());
-		DecodeResult decoded = new PacketCodec(PacketCipher.aes256Cbc(KEY)).decode(bytes, bytes.length);
-		return ((DecodeResult.Success) decoded).message();
+		PacketDecodeResult decoded = new PacketCodec(PacketCipher.aes256Cbc(KEY)).decode(bytes, bytes.length);
+		return ((PacketDecodeResult.Success) decoded).message();
 	}
 
 	private RunningNode started(@Nullable EncryptionKey key) throws IOException {
@@ -235,7 +235,7 @@ class RunningNodeTests {
 				UdpSocket.bind(InetAddress.getLoopbackAddress(), 0),
 				new NodeAddressManager(Platform.REAL, null, 0, false, SELF.host(), SELF.port()), SELF,
 				MembershipOptions.DEFAULTS, encryption, "mesh", Set.of(), new SeedSettings(Set.of(), List.of(), 0),
-				new MemberView(self, 1),
+				new ReadableMemberList(self, 1),
 				new ListenerRegistry(observer, this.failures, Executors::newSingleThreadExecutor,
 						new OwnershipRegistry(Membership.builder().build(), System::nanoTime, () -> true)),
 				observer, this.failures);

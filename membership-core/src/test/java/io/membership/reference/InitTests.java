@@ -60,7 +60,7 @@ class InitTests {
 		observer.awaitStatus(otherHost, MemberStatus.ALIVE);
 
 		MemberUri otherPort = moveToAnyPort(moving, "127.0.0.1");
-		try (SilentPort left = new SilentPort(original.port())) {
+		try (SilentUdpPort left = new SilentUdpPort(original.port())) {
 			observer.awaitStatus(original, MemberStatus.DEAD);
 			observer.awaitStatus(otherHost, MemberStatus.DEAD);
 			observer.awaitStatus(otherPort, MemberStatus.ALIVE);
@@ -75,7 +75,7 @@ class InitTests {
 	private static MemberUri moveToAnyPort(Membership membership, String host) {
 		while (true) {
 			int port;
-			try (SilentPort free = new SilentPort(0)) {
+			try (SilentUdpPort free = new SilentUdpPort(0)) {
 				port = free.number();
 			}
 			try {

@@ -54,7 +54,7 @@ class PayloadTests {
 	 * server must drop the one with the invalid URI and gossip the other.
 	 */
 	private static void rumorWithANumberForPayload() throws IOException {
-		try (SilentPort sender = new SilentPort(0)) {
+		try (SilentUdpPort sender = new SilentUdpPort(0)) {
 			sender.send(deadWithPayload37(sender.uri(), "13301", sender.uri().toString()), servers.node(1).uri());
 
 			eventuallyIsSeen(sender.uri(), MemberStatus.DEAD, Map.of());

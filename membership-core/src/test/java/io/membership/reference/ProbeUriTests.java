@@ -41,7 +41,7 @@ class ProbeUriTests {
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();
 		LOGGER.addAppender(log);
-		try (SilentPort silent = new SilentPort(0)) {
+		try (SilentUdpPort silent = new SilentUdpPort(0)) {
 			server.assertReaches(server);
 			assertThat(server.probe(silent.uri())).isEqualTo(new ProbeResult.NoResponse());
 			assertThat(server.probe(MemberUri.of("127.0.0.1", server.port()))).isEqualTo(new ProbeResult.NoResponse());

@@ -82,7 +82,7 @@ class QuitTests {
 		servers.node(1).awaitStatus(servers.node(2), MemberStatus.LEFT);
 
 		assertThat(servers.node(1).membership().markLeft(servers.node(2).uri())).isFalse();
-		try (SilentPort unknown = new SilentPort(0)) {
+		try (SilentUdpPort unknown = new SilentUdpPort(0)) {
 			assertThat(servers.node(1).membership().markLeft(unknown.uri())).isFalse();
 		}
 	}
@@ -94,7 +94,7 @@ class QuitTests {
 	@Test
 	@Order(5)
 	void quitBeforeANameIsResolved() throws IOException {
-		try (SilentPort peer = new SilentPort(0)) {
+		try (SilentUdpPort peer = new SilentUdpPort(0)) {
 			servers.node(1).membership().addMember(peer.uri());
 
 			assertThat(servers.node(1).membership().leave()).isTrue();

@@ -24,7 +24,7 @@ class SyncTests {
 	@Test
 	@Order(1)
 	void testSync() {
-		try (SilentPort silent = new SilentPort(0)) {
+		try (SilentUdpPort silent = new SilentUdpPort(0)) {
 			servers.node(1).membership().addMember(silent.uri());
 			servers.node(1).awaitStatus(silent.uri(), MemberStatus.DEAD);
 

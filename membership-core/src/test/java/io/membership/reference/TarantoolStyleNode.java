@@ -53,7 +53,7 @@ final class TarantoolStyleNode {
 	private int unansweredProbes;
 
 	/** Holds the port while the node is stopped. */
-	private @Nullable SilentPort parked;
+	private @Nullable SilentUdpPort parked;
 
 	TarantoolStyleNode(String host, @Nullable String bindAddress) {
 		this.host = host;
@@ -92,7 +92,7 @@ final class TarantoolStyleNode {
 		int port = port();
 		this.membership.crash();
 		if (this.parked == null) {
-			this.parked = new SilentPort(port);
+			this.parked = new SilentUdpPort(port);
 		}
 	}
 

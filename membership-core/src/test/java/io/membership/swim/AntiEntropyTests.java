@@ -15,7 +15,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.swim.sync.RecentUpdates;
+import io.membership.swim.sync.RecentlyChangedMembers;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -293,7 +293,7 @@ class AntiEntropyTests {
 			joined.forEach((uri) -> peer().gossip(comparing.uri(), rumor(uri, MemberStatus.ALIVE, 1).withBootId(1)));
 			peer().answering();
 			assertThat(entriesSentWithin(Duration.ofSeconds(1), comparing)).containsAll(joined);
-			cluster().advance(RecentUpdates.LIFETIME.multipliedBy(2).plusSeconds(30));
+			cluster().advance(RecentlyChangedMembers.LIFETIME.multipliedBy(2).plusSeconds(30));
 			assertThat(entriesSentWithin(Duration.ofSeconds(1), comparing)).hasSizeLessThan(joined.size());
 			peer().gossip(comparing.uri(), peer().alive(100));
 			assertThat(entriesSentWithin(Duration.ofSeconds(1), comparing)).as("after the peer's restart")

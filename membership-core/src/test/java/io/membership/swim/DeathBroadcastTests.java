@@ -14,7 +14,7 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
 import io.membership.swim.gossip.DeathBroadcast;
-import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,7 +32,7 @@ class DeathBroadcastTests {
 
 	private final VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS);
 
-	private final Wiring parts = this.node.parts();
+	private final ProtocolWiring parts = this.node.parts();
 
 	private final List<FakePeer> peers = IntStream.range(2, 12).mapToObj(this.cluster::peer).toList();
 
@@ -187,7 +187,7 @@ class DeathBroadcastTests {
 		this.cluster.until("the end of the broadcast", Duration.ofSeconds(2),
 				() -> !this.parts.dissemination().isBroadcastingDeaths());
 		return dead.stream().filter((member) -> {
-			Dissemination.QueuedRumor pending = this.parts.dissemination().pendingAbout(member);
+			RumorDisseminator.QueuedRumor pending = this.parts.dissemination().pendingAbout(member);
 			return pending != null && pending.rumor().isGone();
 		}).toList();
 	}

@@ -16,8 +16,8 @@ import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 import io.membership.publication.EventBroadcaster;
-import io.membership.swim.state.Environment;
 import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.PacedSender;
 import io.membership.test.ManualClock;
@@ -226,19 +226,19 @@ class ErrorRecoveryTests {
 	 * An environment that throws errors on demand. Clocks, randomness and timers that are
 	 * already scheduled keep working.
 	 */
-	private static final class FaultyEnvironment implements Environment {
+	private static final class FaultyEnvironment implements ProtocolEnvironment {
 
-		private final Environment delegate;
+		private final ProtocolEnvironment delegate;
 
 		private boolean faulty;
 
 		private boolean timersFail;
 
-		FaultyEnvironment(Environment delegate) {
+		FaultyEnvironment(ProtocolEnvironment delegate) {
 			this.delegate = delegate;
 		}
 
-		private Environment orFail() {
+		private ProtocolEnvironment orFail() {
 			if (this.faulty) {
 				throw new StackOverflowError("on purpose");
 			}

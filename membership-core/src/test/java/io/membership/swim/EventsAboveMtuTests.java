@@ -14,7 +14,7 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Publication;
 import io.membership.message.RumorSupplement;
 import io.membership.publication.EventBroadcaster;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.wire.PacketCodec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,7 +127,7 @@ class EventsAboveMtuTests {
 	@Test
 	void lastEventsOfALeavingMemberTravelInSmallPackets() {
 		List<VirtualNode> nodes = settled(2);
-		limit(nodes.get(0), nodes.get(1), Environment.SAFE_BYTES);
+		limit(nodes.get(0), nodes.get(1), ProtocolEnvironment.SAFE_BYTES);
 		publish(nodes.get(0), 100, 10);
 		nodes.get(0).protocol().leave();
 		this.cluster.advance(SECOND);
@@ -175,7 +175,7 @@ class EventsAboveMtuTests {
 		older.send(node.uri(), new Message.EventRequest(older.uri(), ids, List.of()));
 		this.cluster.advance(Duration.ofMillis(1));
 		assertThat(received(older)).hasSize(8);
-		assertThat(older.sizes()).allMatch((size) -> size <= Environment.SAFE_BYTES);
+		assertThat(older.sizes()).allMatch((size) -> size <= ProtocolEnvironment.SAFE_BYTES);
 	}
 
 	/**

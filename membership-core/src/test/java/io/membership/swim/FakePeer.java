@@ -14,9 +14,9 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.wire.DecodeResult;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
 
 /**
  * A scripted endpoint in a {@link VirtualSwimCluster}. It records the messages that it
@@ -96,7 +96,7 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 
 	@Override
 	public void receive(byte[] packet, MemberUri from) {
-		Message message = ((DecodeResult.Success) this.codec.decode(packet, packet.length)).message();
+		Message message = ((PacketDecodeResult.Success) this.codec.decode(packet, packet.length)).message();
 		this.received.add(message);
 		this.sizes.add(packet.length);
 		if (this.answering && message instanceof Message.Ping ping && this.uri.equals(ping.data().target())) {

@@ -15,10 +15,10 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.state.MemberStore;
-import io.membership.wire.DecodeResult;
+import io.membership.swim.state.CompactMemberStorage;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.alive;
@@ -53,16 +53,16 @@ class MemberListDigestTests {
 	@Test
 	void digestIsIndependentOfInsertionOrder() {
 		List<Rumor> members = List.of(alive(1), rumor(uri(2), MemberStatus.SUSPECT, 3), alive(4));
-		MemberStore one = new MemberStore();
+		CompactMemberStorage one = new CompactMemberStorage();
 		members.forEach(one::put);
-		MemberStore other = new MemberStore();
+		CompactMemberStorage other = new CompactMemberStorage();
 		IntStream.of(2, 0, 1).forEach((i) -> other.put(members.get(i)));
 		assertThat(one.digest()).isEqualTo(other.digest()).isNotZero();
 	}
 
 	@Test
 	void emptyStoreHasDigestZero() {
-		MemberStore store = new MemberStore();
+		CompactMemberStorage store = new CompactMemberStorage();
 		assertThat(store.digest()).isZero();
 		store.put(alive(1));
 		store.remove(0);
@@ -71,7 +71,7 @@ class MemberListDigestTests {
 
 	@Test
 	void departedMembersDoNotAffectTheDigest() {
-		MemberStore store = new MemberStore();
+		CompactMemberStorage store = new CompactMemberStorage();
 		store.put(rumor(uri(1), MemberStatus.DEAD, 1));
 		store.put(rumor(uri(2), MemberStatus.LEFT, 1));
 		store.put(rumor(uri(3), MemberStatus.NON_DECRYPTABLE, 1));
@@ -88,13 +88,13 @@ class MemberListDigestTests {
 	void aStoreKeepsItsDigestUpToDate() {
 		long seed = 20;
 		SplittableRandom random = new SplittableRandom(seed);
-		MemberStore store = new MemberStore();
+		CompactMemberStorage store = new CompactMemberStorage();
 		for (int step = 0; step < 5000; step++) {
 			MemberUri uri = uri(random.nextInt(40));
 			int place = store.find(uri);
 			Rumor member = rumor(uri, STATUSES.get(random.nextInt(STATUSES.size())), random.nextInt(1, 100),
 					payload("k", random.nextInt(5)));
-			if (place == MemberStore.ABSENT) {
+			if (place == CompactMemberStorage.ABSENT) {
 				store.put(member);
 			}
 			else if (random.nextInt(4) == 0) {
@@ -147,7 +147,7 @@ class MemberListDigestTests {
 		System.arraycopy(with, 0, packet, 0, place);
 		System.arraycopy(payload, 0, packet, place, payload.length);
 		packet[packet.length - 1] = with[with.length - 1];
-		DecodeResult.Success understood = (DecodeResult.Success) codec.decode(packet, packet.length);
+		PacketDecodeResult.Success understood = (PacketDecodeResult.Success) codec.decode(packet, packet.length);
 		return understood.message().rumors().get(0).payload();
 	}
 

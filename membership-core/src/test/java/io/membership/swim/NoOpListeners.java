@@ -6,23 +6,23 @@ import java.util.function.Supplier;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DeathVerifier;
-import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.probe.IcmpRefusalFilter;
-import io.membership.swim.state.Environment;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.Suspicion;
 
 /**
  * Listeners that ignore every call, for classes that are tested alone.
  */
 public class NoOpListeners
-		implements PauseAwareClock.Listener, MemberTable.Listener, Suspicion.Listener, AddressValidation.Listener {
+		implements PauseAwareClock.Listener, MemberTable.Listener, Suspicion.Listener, AmplificationLimiter.Listener {
 
 	/** Returns a fixture in which every address is already validated. */
-	public static ProtocolFixture fixture(Environment environment, Supplier<MembershipOptions> options,
+	public static ProtocolFixture fixture(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
 			MemberUri self) {
 		ProtocolFixture fixture = new ProtocolFixture(environment, options, self, new NoOpListeners());
 		fixture.addresses().trustAll();
@@ -34,7 +34,7 @@ public class NoOpListeners
 	}
 
 	/** Returns a verifier whose pings and probes are never sent. */
-	public static DeathVerifier verifier(ProtocolFixture fixture, Dissemination dissemination) {
+	public static DeathVerifier verifier(ProtocolFixture fixture, RumorDisseminator dissemination) {
 		return fixture.newDeathVerifier(refusals(fixture), dissemination, new DeathVerifier.Requests() {
 
 			@Override

@@ -29,7 +29,7 @@ class OverloadTests {
 
 	private final VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS);
 
-	private final Wiring parts = this.node.parts();
+	private final ProtocolWiring parts = this.node.parts();
 
 	private final List<FakePeer> peers = IntStream.range(2, 102).mapToObj(this.cluster::peer).toList();
 

@@ -11,32 +11,32 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DeathVerifier;
-import io.membership.swim.gossip.Dissemination;
 import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
-import io.membership.swim.gossip.LocalMember;
+import io.membership.swim.gossip.LocalMemberAnnouncer;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.gossip.PingQueue;
-import io.membership.swim.gossip.SuspicionVerifier;
+import io.membership.swim.gossip.RumorDisseminator;
+import io.membership.swim.gossip.TarantoolSuspicionVerifier;
+import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.probe.InflightProbes;
 import io.membership.swim.probe.LifelineMonitor;
 import io.membership.swim.probe.ProbeRouting;
 import io.membership.swim.probe.ProbeSchedule;
-import io.membership.swim.probe.ReplayProtection;
-import io.membership.swim.probe.InflightProbes;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.CompactMemberStorage;
 import io.membership.swim.state.LocalHealth;
-import io.membership.swim.state.MemberStore;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.Suspicion;
 import io.membership.swim.sync.AntiEntropyScheduler;
-import io.membership.swim.sync.DivergenceTracker;
+import io.membership.swim.sync.MemberListDivergenceTracker;
 import io.membership.swim.sync.PushPullExchange;
 
 /**
@@ -45,7 +45,7 @@ import io.membership.swim.sync.PushPullExchange;
  */
 public final class ProtocolFixture {
 
-	private final Environment environment;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -55,24 +55,24 @@ public final class ProtocolFixture {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
-	public ProtocolFixture(Environment environment, Supplier<MembershipOptions> options, MemberUri self,
+	public ProtocolFixture(ProtocolEnvironment environment, Supplier<MembershipOptions> options, MemberUri self,
 			NoOpListeners listeners) {
 		this.environment = environment;
 		this.options = options;
 		this.health = new LocalHealth(this.environment, this.environment, this.options);
 		this.clock = new PauseAwareClock(this.environment, this.environment, this.options, this.health, listeners);
-		MemberStore members = new MemberStore();
+		CompactMemberStorage members = new CompactMemberStorage();
 		this.table = new MemberTable(this.environment, this.environment, this.environment, this.options, this.clock,
 				members, self, listeners, listeners);
-		this.capabilities = new Capabilities(this.environment, this.environment, this.environment, this.options,
+		this.capabilities = new CapabilityNegotiator(this.environment, this.environment, this.environment, this.options,
 				this.table);
-		this.addresses = new AddressValidation(this.environment, this.environment, this.options, this.clock,
+		this.addresses = new AmplificationLimiter(this.environment, this.environment, this.options, this.clock,
 				this.health, this.table, this.capabilities, members,
-				new SuspicionVerifier(options, this.clock, (member, onAnswered) -> {
+				new TarantoolSuspicionVerifier(options, this.clock, (member, onAnswered) -> {
 				}), listeners);
 	}
 
@@ -93,20 +93,20 @@ public final class ProtocolFixture {
 		return this.table;
 	}
 
-	public Capabilities capabilities() {
+	public CapabilityNegotiator capabilities() {
 		return this.capabilities;
 	}
 
-	public AddressValidation addresses() {
+	public AmplificationLimiter addresses() {
 		return this.addresses;
 	}
 
-	public Dissemination newDissemination() {
-		return new Dissemination(this.environment, this.environment, this.environment, this.options, this.clock,
+	public RumorDisseminator newDissemination() {
+		return new RumorDisseminator(this.environment, this.environment, this.environment, this.options, this.clock,
 				this.health, this.table, this.capabilities, this.addresses);
 	}
 
-	public PiggybackSender newPiggybackSender(Dissemination dissemination) {
+	public PiggybackSender newPiggybackSender(RumorDisseminator dissemination) {
 		return new PiggybackSender(this.health, this.table, this.capabilities, this.addresses, dissemination);
 	}
 
@@ -124,9 +124,9 @@ public final class ProtocolFixture {
 				this.health, this.table, this.capabilities, this.addresses);
 	}
 
-	public DivergenceTracker newDivergenceTracker(PushPullExchange exchange) {
-		return new DivergenceTracker(this.environment, this.options, this.clock, this.table, this.capabilities,
-				exchange);
+	public MemberListDivergenceTracker newDivergenceTracker(PushPullExchange exchange) {
+		return new MemberListDivergenceTracker(this.environment, this.options, this.clock, this.table,
+				this.capabilities, exchange);
 	}
 
 	public ProbeSchedule newProbeSchedule() {
@@ -143,17 +143,17 @@ public final class ProtocolFixture {
 				this.capabilities);
 	}
 
-	public ReplayProtection newReplayProtection(LongSupplier roundTripNanos) {
-		return new ReplayProtection(this.environment, this.environment, this.options, this.clock, this.table,
+	public EventReplayProtection newReplayProtection(LongSupplier roundTripNanos) {
+		return new EventReplayProtection(this.environment, this.environment, this.options, this.clock, this.table,
 				this.capabilities, this.addresses, roundTripNanos);
 	}
 
-	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, Dissemination dissemination,
+	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
 			DeathVerifier.Requests requests) {
 		return new DeathVerifier(this.options, this.table, this.capabilities, refusals, dissemination, requests);
 	}
 
-	public ForeignClusterFilter newForeignClusterFilter(Dissemination dissemination, Consumer<MemberUri> contact) {
+	public ForeignClusterFilter newForeignClusterFilter(RumorDisseminator dissemination, Consumer<MemberUri> contact) {
 		return new ForeignClusterFilter(this.environment, this.environment, this.environment, this.options, this.clock,
 				this.table, this.capabilities, dissemination, contact);
 	}
@@ -164,8 +164,8 @@ public final class ProtocolFixture {
 				this.capabilities, this.addresses, isSeed, ping, onAbilitiesChanged);
 	}
 
-	public GossipHandler newGossipHandler(Dissemination dissemination, LocalMember self, DeathVerifier verifier,
-			ForeignClusterFilter foreignClusterFilter, MemberAdmission admission) {
+	public GossipHandler newGossipHandler(RumorDisseminator dissemination, LocalMemberAnnouncer self,
+			DeathVerifier verifier, ForeignClusterFilter foreignClusterFilter, MemberAdmission admission) {
 		return new GossipHandler(this.clock, this.table, this.capabilities, dissemination, self, verifier,
 				foreignClusterFilter, admission);
 	}
@@ -176,12 +176,12 @@ public final class ProtocolFixture {
 				});
 	}
 
-	public LocalMember newLocalMember(Dissemination dissemination) {
-		return new LocalMember(this.environment, this.environment, this.environment, this.options, this.health,
+	public LocalMemberAnnouncer newLocalMember(RumorDisseminator dissemination) {
+		return new LocalMemberAnnouncer(this.environment, this.environment, this.environment, this.options, this.health,
 				this.table, this.capabilities, dissemination, newDuplicateUriDetector());
 	}
 
-	public AntiEntropyScheduler newAntiEntropyScheduler(Dissemination dissemination,
+	public AntiEntropyScheduler newAntiEntropyScheduler(RumorDisseminator dissemination,
 			BiConsumer<Rumor, Evidence> onRumor) {
 		PushPullExchange exchange = newPushPullExchange();
 		return new AntiEntropyScheduler(this.environment, this.environment, this.environment, this.options, this.clock,

@@ -15,10 +15,10 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.support.UriIndex;
-import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.sync.PushPullExchange;
-import io.membership.swim.sync.RecentUpdates;
+import io.membership.swim.sync.RecentlyChangedMembers;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.payload;
@@ -63,12 +63,12 @@ class RemoteStateLimitsTests {
 
 	@Test
 	void pendingRumorsAreCountedInBytes() {
-		Dissemination pending = NoOpListeners
+		RumorDisseminator pending = NoOpListeners
 			.fixture(VirtualEnvironment.isolated(), () -> MembershipOptions.DEFAULTS, uri(1))
 			.newDissemination();
 		for (int round = 0; round < 2; round++) {
 			IntStream.range(0, 600).forEach((i) -> pending.add(rumor(uri(i / 2), MemberStatus.ALIVE, 1, LARGE)));
-			assertThat(pending.size()).isBetween(120, Dissemination.MAX_BYTES / LARGE.bytes());
+			assertThat(pending.size()).isBetween(120, RumorDisseminator.MAX_BYTES / LARGE.bytes());
 			pending.removeAll((any) -> true);
 		}
 	}
@@ -77,7 +77,7 @@ class RemoteStateLimitsTests {
 	void longHostNamesCountMoreTowardTheLimits() {
 		MemberUri name = MemberUri.of("x".repeat(250), 1);
 		Evidence accused = SwimTestData.EVIDENCE.accusedBy(List.of(name), List.of(name));
-		RecentUpdates updates = new RecentUpdates();
+		RecentlyChangedMembers updates = new RecentlyChangedMembers();
 		MemberTable table = NoOpListeners
 			.fixture(VirtualEnvironment.isolated(), () -> MembershipOptions.DEFAULTS, uri(1))
 			.table();

@@ -29,7 +29,7 @@ public final class ScriptedCluster {
 
 	public final VirtualNode node = this.network.node(1, OPTIONS);
 
-	final Wiring parts = this.node.parts();
+	final ProtocolWiring parts = this.node.parts();
 
 	private final Map<MemberUri, LifelineListener> lifelines = this.node.environment().withLifelines();
 

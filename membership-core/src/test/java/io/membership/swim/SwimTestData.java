@@ -16,7 +16,7 @@ import io.membership.message.Payload;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.swim.gossip.MemberAdmission;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 
@@ -83,7 +83,7 @@ public final class SwimTestData {
 	}
 
 	/** Returns a fixture for member 1 with the default options. */
-	public static ProtocolFixture fixture(Environment environment) {
+	public static ProtocolFixture fixture(ProtocolEnvironment environment) {
 		return NoOpListeners.fixture(environment, () -> MembershipOptions.DEFAULTS, uri(1));
 	}
 

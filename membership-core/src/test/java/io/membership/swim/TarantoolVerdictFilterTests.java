@@ -16,8 +16,8 @@ import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.gossip.SuspicionVerifier;
-import io.membership.swim.gossip.TarantoolVerdictFilter;
+import io.membership.swim.gossip.TarantoolDeathRumorFilter;
+import io.membership.swim.gossip.TarantoolSuspicionVerifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,9 +31,9 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link TarantoolVerdictFilter} and {@link SuspicionVerifier}. The protocol
- * period is a minute, so a peer receives only what a test sends and what follows from
- * that.
+ * Tests for {@link TarantoolDeathRumorFilter} and {@link TarantoolSuspicionVerifier}. The
+ * protocol period is a minute, so a peer receives only what a test sends and what follows
+ * from that.
  */
 class TarantoolVerdictFilterTests {
 
@@ -59,7 +59,7 @@ class TarantoolVerdictFilterTests {
 
 	private final VirtualNode node = this.cluster.node(1, IDENTIFYING).begin();
 
-	private final Wiring parts = this.node.parts();
+	private final ProtocolWiring parts = this.node.parts();
 
 	private final FakePeer recipient = this.cluster.peer(2).answering();
 
@@ -132,8 +132,8 @@ class TarantoolVerdictFilterTests {
 	@Test
 	void aMessageThatNeedsNoChangeIsNotCopied() {
 		begin(IDENTIFYING);
-		TarantoolVerdictFilter filter = new TarantoolVerdictFilter(this.parts.table(), this.parts.capabilities(),
-				new SuspicionVerifier(() -> IDENTIFYING, this.parts.clock(),
+		TarantoolDeathRumorFilter filter = new TarantoolDeathRumorFilter(this.parts.table(), this.parts.capabilities(),
+				new TarantoolSuspicionVerifier(() -> IDENTIFYING, this.parts.clock(),
 						(member, onAnswered) -> this.node.protocol().call(member, member, onAnswered)),
 				this.parts.addresses()::send);
 		Message message = new Message.SyncAck(uri(1), List.of(rumor(uri(3), ALIVE, 1)),
@@ -330,7 +330,7 @@ class TarantoolVerdictFilterTests {
 		reported(DEAD);
 		this.recipient.answering();
 		assertThat(reported(DEAD)).isEmpty();
-		this.cluster.advance(IDENTIFYING.protocolPeriod().multipliedBy(SuspicionVerifier.CHECK_PERIODS));
+		this.cluster.advance(IDENTIFYING.protocolPeriod().multipliedBy(TarantoolSuspicionVerifier.CHECK_PERIODS));
 		assertThat(reported(DEAD)).containsOnly(SUSPECT);
 	}
 
@@ -346,7 +346,7 @@ class TarantoolVerdictFilterTests {
 	void theNumberOfChecksIsLimited() {
 		begin(IDENTIFYING);
 		send(IntStream.range(10, 60).mapToObj((number) -> adopt(rumor(uri(number), DEAD, 1))).toArray(Rumor[]::new));
-		assertThat(this.recipient.received(Message.Ping.class)).hasSize(SuspicionVerifier.MAX_CHECKS);
+		assertThat(this.recipient.received(Message.Ping.class)).hasSize(TarantoolSuspicionVerifier.MAX_CHECKS);
 	}
 
 	@Test

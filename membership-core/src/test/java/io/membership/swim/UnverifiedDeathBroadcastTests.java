@@ -7,7 +7,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.gossip.Dissemination;
+import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.EVIDENCE;
@@ -23,7 +23,7 @@ class UnverifiedDeathBroadcastTests {
 
 	private final ScriptedCluster cluster = new ScriptedCluster();
 
-	private final Dissemination dissemination = this.cluster.parts.dissemination();
+	private final RumorDisseminator dissemination = this.cluster.parts.dissemination();
 
 	private final FakePeer target = this.cluster.add(uri(2));
 

@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.membership.MemberUri;
 import io.membership.support.UriIndex;
-import io.membership.swim.state.MemberStore;
+import io.membership.swim.state.CompactMemberStorage;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -57,7 +57,7 @@ class UriIndexPropertyTests {
 	}
 
 	private void assertFindsWhatAMapFinds(MemberUri uri) {
-		assertThat(this.index.find(uri)).isEqualTo(this.expected.getOrDefault(uri, MemberStore.ABSENT));
+		assertThat(this.index.find(uri)).isEqualTo(this.expected.getOrDefault(uri, CompactMemberStorage.ABSENT));
 	}
 
 	private void toggle(MemberUri uri) {

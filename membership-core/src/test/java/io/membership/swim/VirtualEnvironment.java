@@ -23,8 +23,8 @@ import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
 import io.membership.message.WireFormat;
-import io.membership.swim.state.Environment;
 import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
 import io.membership.wire.PacketCipher;
@@ -32,11 +32,11 @@ import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single-threaded {@link Environment} for one protocol instance, with virtual time,
- * seeded randomness and real message encoding. It records all output of the protocol for
- * assertions.
+ * A single-threaded {@link ProtocolEnvironment} for one protocol instance, with virtual
+ * time, seeded randomness and real message encoding. It records all output of the
+ * protocol for assertions.
  */
-public final class VirtualEnvironment implements Environment {
+public final class VirtualEnvironment implements ProtocolEnvironment {
 
 	private final ManualClock time;
 

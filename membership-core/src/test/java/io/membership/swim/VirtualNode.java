@@ -13,7 +13,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.publication.EventBroadcaster;
 import io.membership.swim.state.SendResult;
-import io.membership.wire.DecodeResult;
+import io.membership.wire.PacketDecodeResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,10 +75,10 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 
 	@Override
 	public void receive(byte[] packet, MemberUri from) {
-		DecodeResult decoded = this.protocol.inbox().isOversized(packet.length)
-				? new DecodeResult.Dropped(DropReason.OVERSIZED)
+		PacketDecodeResult decoded = this.protocol.inbox().isOversized(packet.length)
+				? new PacketDecodeResult.Dropped(DropReason.OVERSIZED)
 				: this.environment.codec().decode(packet, packet.length);
-		if (decoded instanceof DecodeResult.Success understood) {
+		if (decoded instanceof PacketDecodeResult.Success understood) {
 			this.protocol.inbox().credit(understood.message().sender(), packet.length);
 			this.protocol.inbox().receive(understood.message());
 		}
@@ -96,7 +96,7 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 		return this.protocol;
 	}
 
-	Wiring parts() {
+	ProtocolWiring parts() {
 		return this.protocol.wiring();
 	}
 

@@ -11,7 +11,7 @@ import io.membership.MemberUri;
 /**
  * Adapts the simulated network of {@code membership-test}, which identifies members by
  * number, to member URIs. This class is in the simulator's package because
- * {@link PacketDelivery} is not public.
+ * {@link SimulatedPacketDelivery} is not public.
  */
 public final class UriNetworkAdapter {
 
@@ -21,10 +21,10 @@ public final class UriNetworkAdapter {
 
 	private final Map<MemberUri, Integer> numbers = new HashMap<>();
 
-	private final PacketDelivery delivery;
+	private final SimulatedPacketDelivery delivery;
 
 	public UriNetworkAdapter(ManualClock time, SplittableRandom random) {
-		this.delivery = new PacketDelivery(time.time, this.network, random);
+		this.delivery = new SimulatedPacketDelivery(time.time, this.network, random);
 	}
 
 	/** Sets the latency of all links, including links with their own loss rate. */

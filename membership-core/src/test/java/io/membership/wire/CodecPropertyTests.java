@@ -57,14 +57,14 @@ class CodecPropertyTests {
 		for (PacketCodec codec : List.of(this.plain, this.encrypted)) {
 			byte[] packet = codec.encode(message);
 
-			assertThat(codec.decode(packet, packet.length)).isEqualTo(new DecodeResult.Success(message, 0));
+			assertThat(codec.decode(packet, packet.length)).isEqualTo(new PacketDecodeResult.Success(message, 0));
 		}
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void probeDataIsReencodedUnchanged(@ForAll("probes") Message probe) {
 		byte[] packet = this.plain.encode(probe);
-		DecodeResult.Success success = (DecodeResult.Success) this.plain.decode(packet, packet.length);
+		PacketDecodeResult.Success success = (PacketDecodeResult.Success) this.plain.decode(packet, packet.length);
 
 		assertThat(this.plain.encode(success.message())).isEqualTo(packet);
 	}
@@ -111,10 +111,10 @@ class CodecPropertyTests {
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void arbitraryDataNeverThrows(@ForAll("types") String type, @ForAll("wireValues") Object data,
 			@ForAll("wireValues") Object event) {
-		DecodeResult decoded = TestPackets
+		PacketDecodeResult decoded = TestPackets
 			.decode(array(SENDER, type, data, array(event, array("a:1", event, data, data, event), data)));
 
-		assertThat(decoded).isInstanceOf(DecodeResult.Success.class);
+		assertThat(decoded).isInstanceOf(PacketDecodeResult.Success.class);
 		MalformedPacketTests.assertUsable(decoded);
 	}
 
@@ -135,7 +135,7 @@ class CodecPropertyTests {
 		int length = Math.floorMod(place, packet.length);
 
 		assertThat(TestPackets.decode(Arrays.copyOf(packet, length)))
-			.isEqualTo(new DecodeResult.Dropped(DropReason.MALFORMED));
+			.isEqualTo(new PacketDecodeResult.Dropped(DropReason.MALFORMED));
 	}
 
 	@Provide

@@ -63,7 +63,7 @@ class DecodingAllocationTests {
 	private DynamicTest test(byte[] packet) {
 		String name = HEX.formatHex(packet, 0, Math.min(48, packet.length)) + ", " + packet.length;
 		return DynamicTest.dynamicTest(name, () -> {
-			assertThat(decode(packet)).isInstanceOf(DecodeResult.Success.class);
+			assertThat(decode(packet)).isInstanceOf(PacketDecodeResult.Success.class);
 			// The first run fills the URI cache, so take the minimum
 			long minAllocated = IntStream.range(0, 20).mapToLong((i) -> allocatedFor(packet)).min().orElseThrow();
 			assertThat(minAllocated).isLessThan(Math.max(FLOOR, FACTOR * packet.length));

@@ -157,7 +157,7 @@ class ExtensionMessageTests {
 	@MethodSource("invalidPublications")
 	void invalidPublishedEventIsSkipped(Object invalid) {
 		Object valid = array("a:3301", 1, 1, 0, Map.of("name", 5));
-		DecodeResult.Success understood = decodeValid(array(SENDER, "EVENTS", array(invalid, valid), array()));
+		PacketDecodeResult.Success understood = decodeValid(array(SENDER, "EVENTS", array(invalid, valid), array()));
 		assertThat(((Message.Published) understood.message()).published()).singleElement()
 			.satisfies((event) -> assertThat(event.content().toMap()).isEqualTo(Map.of("name", 5L)));
 		assertThat(understood.skipped()).isEqualTo(1);
@@ -179,7 +179,7 @@ class ExtensionMessageTests {
 	}
 
 	private Message decode(byte[] packet) {
-		return ((DecodeResult.Success) this.codec.decode(packet, packet.length)).message();
+		return ((PacketDecodeResult.Success) this.codec.decode(packet, packet.length)).message();
 	}
 
 }

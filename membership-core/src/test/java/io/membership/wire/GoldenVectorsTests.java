@@ -41,7 +41,7 @@ class GoldenVectorsTests {
 	@TestFactory
 	Stream<DynamicTest> decodesToTheValuesThatTarantoolReports() {
 		return vectors().map((vector) -> test(vector, (json) -> {
-			DecodeResult.Success decoded = decode(json);
+			PacketDecodeResult.Success decoded = decode(json);
 
 			assertDecodedAs(decoded, json.get("decoded"));
 		}));
@@ -110,14 +110,14 @@ class GoldenVectorsTests {
 				: PacketCipher.none();
 	}
 
-	private static DecodeResult.Success decode(JsonNode vector) {
+	private static PacketDecodeResult.Success decode(JsonNode vector) {
 		byte[] packet = bytes(vector, "hex");
-		DecodeResult decoded = new PacketCodec(cipher(vector)).decode(packet, packet.length);
-		assertThat(decoded).isInstanceOf(DecodeResult.Success.class);
-		return (DecodeResult.Success) decoded;
+		PacketDecodeResult decoded = new PacketCodec(cipher(vector)).decode(packet, packet.length);
+		assertThat(decoded).isInstanceOf(PacketDecodeResult.Success.class);
+		return (PacketDecodeResult.Success) decoded;
 	}
 
-	private static void assertDecodedAs(DecodeResult.Success decoded, JsonNode json) {
+	private static void assertDecodedAs(PacketDecodeResult.Success decoded, JsonNode json) {
 		Message message = decoded.message();
 		assertThat(message.sender()).hasToString(json.get(0).asString());
 		assertThat(message.type()).hasToString(json.get(1).asString());

@@ -60,7 +60,7 @@ class MalformedPacketTests {
 				decode(bytes);
 				long before = allocated();
 
-				DecodeResult decoded = decode(bytes);
+				PacketDecodeResult decoded = decode(bytes);
 
 				assertThat(allocated() - before).isLessThan(200_000);
 				assertThat(decoded).isEqualTo(dropped(DropReason.MALFORMED));
@@ -75,7 +75,7 @@ class MalformedPacketTests {
 
 		for (String nested : List.of(array, map)) {
 			assertThat(decode(array(SENDER, "LEAVE", hex(nested + "91c0"), array())))
-				.isInstanceOf(DecodeResult.Success.class);
+				.isInstanceOf(PacketDecodeResult.Success.class);
 			assertThat(decode(array(SENDER, "LEAVE", hex(nested + "9190"), array())))
 				.isEqualTo(dropped(DropReason.MALFORMED));
 			assertThat(decode(array(SENDER, "LEAVE", hex(nested + "9180"), array())))
@@ -103,8 +103,8 @@ class MalformedPacketTests {
 		}
 	}
 
-	private static void assertForwardable(DecodeResult decoded) {
-		if (!(decoded instanceof DecodeResult.Success success)) {
+	private static void assertForwardable(PacketDecodeResult decoded) {
+		if (!(decoded instanceof PacketDecodeResult.Success success)) {
 			assertThat(decoded).isEqualTo(dropped(DropReason.MALFORMED));
 			return;
 		}
@@ -115,7 +115,7 @@ class MalformedPacketTests {
 		for (Message other : List.of(new Message.Leave(TestPackets.SENDER_URI, rumors),
 				new Message.SyncAck(TestPackets.SENDER_URI, rumors, List.of()),
 				new Message.SyncRange(TestPackets.SENDER_URI, 0, 1, true, rumors, List.of()))) {
-			assertThat(decode(TestPackets.encode(other))).isEqualTo(new DecodeResult.Success(other, 0));
+			assertThat(decode(TestPackets.encode(other))).isEqualTo(new PacketDecodeResult.Success(other, 0));
 		}
 	}
 
@@ -166,8 +166,8 @@ class MalformedPacketTests {
 	 * Asserts that everything that was decoded can be read by the application and encoded
 	 * again.
 	 */
-	static void assertUsable(DecodeResult decoded) {
-		if (!(decoded instanceof DecodeResult.Success success)) {
+	static void assertUsable(PacketDecodeResult decoded) {
+		if (!(decoded instanceof PacketDecodeResult.Success success)) {
 			assertThat(decoded).isIn(dropped(DropReason.MALFORMED), dropped(DropReason.NOT_A_MESSAGE),
 					dropped(DropReason.INCOMPLETE));
 			return;
@@ -179,7 +179,7 @@ class MalformedPacketTests {
 			}
 		}
 		if (message.sender() != null && !(message instanceof Message.Unknown)) {
-			assertThat(decode(TestPackets.encode(message))).isEqualTo(new DecodeResult.Success(message, 0));
+			assertThat(decode(TestPackets.encode(message))).isEqualTo(new PacketDecodeResult.Success(message, 0));
 		}
 	}
 

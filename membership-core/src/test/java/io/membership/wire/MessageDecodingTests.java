@@ -49,7 +49,7 @@ class MessageDecodingTests {
 	@ValueSource(strings = { "PING", "ACK", "SYNC_REQ", "SYNC_ACK", "LEAVE", "GOSSIP" })
 	void rumorsAreReadRegardlessOfTheType(String type) {
 		for (Object data : array(PROBE, array(), null, 1)) {
-			DecodeResult.Success decoded = decodeValid(array(SENDER, type, data, array(ALICE_RUMOR)));
+			PacketDecodeResult.Success decoded = decodeValid(array(SENDER, type, data, array(ALICE_RUMOR)));
 
 			assertThat(decoded.message().rumors()).containsExactly(ALICE);
 			assertThat(decoded.message().sender()).isEqualTo(SENDER_URI);
@@ -102,7 +102,7 @@ class MessageDecodingTests {
 	@Test
 	void invalidSenderIsReadAsNull() {
 		for (Object sender : array("", "localhost", "a:0", "a:01", "a b:1", ":1", null, 1, array(SENDER), Map.of())) {
-			DecodeResult.Success decoded = decodeValid(array(sender, "LEAVE", null, array(ALICE_RUMOR)));
+			PacketDecodeResult.Success decoded = decodeValid(array(sender, "LEAVE", null, array(ALICE_RUMOR)));
 
 			assertThat(decoded.message()).isEqualTo(new Message.Leave(null, List.of(ALICE)));
 		}
@@ -112,7 +112,7 @@ class MessageDecodingTests {
 	void binIsAcceptedInPlaceOfStr() {
 		Binary sender = bin(SENDER);
 
-		DecodeResult.Success decoded = decodeValid(
+		PacketDecodeResult.Success decoded = decodeValid(
 				array(sender, bin("LEAVE"), null, array(array(bin("alice:1"), bin("2"), 7, null, 2))));
 
 		assertThat(decoded.message()).isEqualTo(new Message.Leave(SENDER_URI, List.of(ALICE)));
@@ -137,7 +137,7 @@ class MessageDecodingTests {
 	void mapOfRumorsIsReadAsEmpty() {
 		for (Object rumors : array(Map.of(), Map.of(1, ALICE_RUMOR), array())) {
 			assertThat(decodeValid(array(SENDER, "LEAVE", null, rumors)))
-				.isEqualTo(new DecodeResult.Success(new Message.Leave(SENDER_URI, List.of()), 0));
+				.isEqualTo(new PacketDecodeResult.Success(new Message.Leave(SENDER_URI, List.of()), 0));
 		}
 	}
 
@@ -168,7 +168,7 @@ class MessageDecodingTests {
 		byte[] longer = Arrays.copyOf(packet, packet.length + 3);
 		Arrays.fill(longer, packet.length, longer.length, (byte) 0xc1);
 
-		assertThat(decode(longer)).isEqualTo(decode(packet)).isInstanceOf(DecodeResult.Success.class);
+		assertThat(decode(longer)).isEqualTo(decode(packet)).isInstanceOf(PacketDecodeResult.Success.class);
 	}
 
 	@Test
@@ -182,7 +182,7 @@ class MessageDecodingTests {
 	@ParameterizedTest
 	@MethodSource("invalidRumors")
 	void invalidRumorIsSkippedAndCounted(Object bad) {
-		DecodeResult.Success decoded = decodeValid(
+		PacketDecodeResult.Success decoded = decodeValid(
 				array(SENDER, "LEAVE", null, array(bad, ALICE_RUMOR, bad, ALICE_RUMOR)));
 
 		assertThat(decoded.message().rumors()).containsExactly(ALICE, ALICE);
@@ -192,7 +192,7 @@ class MessageDecodingTests {
 	@ParameterizedTest
 	@MethodSource("invalidRumors")
 	void invalidEntryIsSkippedAndCountedWithTheRumors(Object bad) {
-		DecodeResult.Success decoded = decodeValid(
+		PacketDecodeResult.Success decoded = decodeValid(
 				array(SENDER, "SYNC_ACK", array(ALICE_RUMOR, bad), array(bad, ALICE_RUMOR)));
 
 		assertThat(((Message.SyncAck) decoded.message()).entries()).hasSize(1);
@@ -205,7 +205,7 @@ class MessageDecodingTests {
 	}
 
 	private static Message message(Object type, Object data) {
-		DecodeResult.Success decoded = decodeValid(array(SENDER, type, data, array(ALICE_RUMOR)));
+		PacketDecodeResult.Success decoded = decodeValid(array(SENDER, type, data, array(ALICE_RUMOR)));
 		assertThat(decoded.skipped()).isZero();
 		return decoded.message();
 	}

@@ -97,7 +97,7 @@ class PacketCipherTests {
 		byte[] packet = HexFormat.of().parseHex("94a3613a31a5504c454156c090");
 
 		assertThat(new PacketCodec(this.cipher).decode(packet, packet.length))
-			.isEqualTo(new DecodeResult.Dropped(DropReason.UNDECRYPTABLE));
+			.isEqualTo(new PacketDecodeResult.Dropped(DropReason.UNDECRYPTABLE));
 	}
 
 	@Test
@@ -105,7 +105,7 @@ class PacketCipherTests {
 		byte[] packet = encrypt(
 				TestPackets.pack(TestPackets.array(TestPackets.SENDER, "LEAVE", null, TestPackets.array())));
 
-		assertThat(TestPackets.decode(packet)).isInstanceOf(DecodeResult.Dropped.class);
+		assertThat(TestPackets.decode(packet)).isInstanceOf(PacketDecodeResult.Dropped.class);
 	}
 
 	private byte[] encrypt(byte[] plaintext) {

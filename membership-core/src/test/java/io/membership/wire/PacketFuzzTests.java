@@ -43,13 +43,13 @@ class PacketFuzzTests {
 	@MethodSource("packets")
 	@FuzzTest(maxDuration = "20m")
 	void isDecodedOrDropped(byte[] packet) {
-		DecodeResult decoded = this.plain.decode(packet, packet.length);
-		if (decoded instanceof DecodeResult.Success success && success.message().sender() != null
+		PacketDecodeResult decoded = this.plain.decode(packet, packet.length);
+		if (decoded instanceof PacketDecodeResult.Success success && success.message().sender() != null
 				&& !(success.message() instanceof Message.Unknown)) {
 			byte[] encoded = this.plain.encode(success.message());
 			assertThat(this.plain.sizeOf(success.message())).isEqualTo(encoded.length);
 			assertThat(this.plain.decode(encoded, encoded.length))
-				.isEqualTo(new DecodeResult.Success(success.message(), 0));
+				.isEqualTo(new PacketDecodeResult.Success(success.message(), 0));
 		}
 	}
 
@@ -58,11 +58,11 @@ class PacketFuzzTests {
 	@FuzzTest(maxDuration = "20m")
 	void isDecryptedOrDropped(byte[] packet) {
 		assertThat(this.all.decode(packet, packet.length)).isNotNull();
-		DecodeResult expected = this.plain.decode(packet, packet.length);
+		PacketDecodeResult expected = this.plain.decode(packet, packet.length);
 		for (PacketCipher cipher : new PacketCipher[] { PacketCipher.aes256Cbc(KEY), this.gcm }) {
 			byte[] encrypted = cipher.encrypt(packet, SELF);
-			DecodeResult decoded = this.all.decode(encrypted, encrypted.length);
-			if (expected instanceof DecodeResult.Success) {
+			PacketDecodeResult decoded = this.all.decode(encrypted, encrypted.length);
+			if (expected instanceof PacketDecodeResult.Success) {
 				assertThat(decoded).isEqualTo(expected);
 			}
 		}

@@ -191,7 +191,8 @@ class PayloadValueTests {
 		for (Message message : List.of(new Message.Leave(TestPackets.SENDER_URI, rumors),
 				new Message.SyncAck(TestPackets.SENDER_URI, rumors, List.of()),
 				new Message.SyncRange(TestPackets.SENDER_URI, 0, 1, true, rumors, List.of()))) {
-			assertThat(TestPackets.decode(TestPackets.encode(message))).isEqualTo(new DecodeResult.Success(message, 0));
+			assertThat(TestPackets.decode(TestPackets.encode(message)))
+				.isEqualTo(new PacketDecodeResult.Success(message, 0));
 		}
 	}
 

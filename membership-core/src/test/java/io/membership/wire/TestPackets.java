@@ -59,22 +59,22 @@ final class TestPackets {
 		return CODEC.encode(message);
 	}
 
-	static DecodeResult decode(byte[] packet) {
+	static PacketDecodeResult decode(byte[] packet) {
 		return CODEC.decode(packet, packet.length);
 	}
 
-	static DecodeResult decode(Object value) {
+	static PacketDecodeResult decode(Object value) {
 		return decode(pack(value));
 	}
 
-	static DecodeResult.Success decodeValid(Object value) {
-		DecodeResult decoded = decode(value);
-		assertThat(decoded).isInstanceOf(DecodeResult.Success.class);
-		return (DecodeResult.Success) decoded;
+	static PacketDecodeResult.Success decodeValid(Object value) {
+		PacketDecodeResult decoded = decode(value);
+		assertThat(decoded).isInstanceOf(PacketDecodeResult.Success.class);
+		return (PacketDecodeResult.Success) decoded;
 	}
 
-	static DecodeResult dropped(DropReason reason) {
-		return new DecodeResult.Dropped(reason);
+	static PacketDecodeResult dropped(DropReason reason) {
+		return new PacketDecodeResult.Dropped(reason);
 	}
 
 	/** Decodes one rumor, or returns {@code null} if it is skipped. */
@@ -90,7 +90,7 @@ final class TestPackets {
 				(message) -> ((Message.SyncAck) message).entries());
 	}
 
-	private static Rumor only(DecodeResult.Success decoded, Function<Message, List<Rumor>> list) {
+	private static Rumor only(PacketDecodeResult.Success decoded, Function<Message, List<Rumor>> list) {
 		List<Rumor> rumors = list.apply(decoded.message());
 		assertThat(rumors.size() + decoded.skipped()).isEqualTo(1);
 		return rumors.isEmpty() ? null : rumors.get(0);

@@ -6,31 +6,31 @@ import java.util.SplittableRandom;
 import io.membership.Membership;
 
 /**
- * Checks the documented guarantees of one feature while a {@link ScenarioCluster} runs. A
- * failed check throws a {@link SimulationError}.
+ * Checks the documented guarantees of one feature while a {@link FaultScenarioCluster}
+ * runs. A failed check throws a {@link SimulationError}.
  */
 interface GuaranteeChecker {
 
 	/** Enables the feature and registers listeners on a node, before the node starts. */
-	default void attach(ScenarioNode node) {
+	default void attach(FaultScenarioNode node) {
 	}
 
 	/**
 	 * Called before a duplicate process starts, which advertises the same URI and has the
 	 * same options as a running member.
 	 */
-	default void attachDuplicate(ScenarioNode original, Membership duplicate) {
+	default void attachDuplicate(FaultScenarioNode original, Membership duplicate) {
 	}
 
 	/** Called when a member has started, restarted or changed its URI. */
-	default void onStarted(ScenarioNode node) {
+	default void onStarted(FaultScenarioNode node) {
 	}
 
 	/**
 	 * Called when a member that ran the plain Tarantool protocol enables a protocol
 	 * extension.
 	 */
-	default void onExtensionsEnabled(ScenarioNode node) {
+	default void onExtensionsEnabled(FaultScenarioNode node) {
 	}
 
 	/**

@@ -58,7 +58,7 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 	 * can be injected in any cluster state, so a scenario stays valid when other faults
 	 * are removed to minimize a failure.
 	 */
-	void injectInto(ScenarioCluster cluster) {
+	void injectInto(FaultScenarioCluster cluster) {
 		cluster.run(Duration.ofMillis(this.pauseMillis));
 		cluster.log(toString());
 		SplittableRandom exerciseRandom = new SplittableRandom(~this.seed);
@@ -68,8 +68,8 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		cluster.checkers().forEach(GuaranteeChecker::checkInvariants);
 	}
 
-	private void injectInto(ScenarioCluster cluster, OutageInjector outages, SplittableRandom random) {
-		List<ScenarioNode> targets = cluster.randomNodes(random);
+	private void injectInto(FaultScenarioCluster cluster, OutageInjector outages, SplittableRandom random) {
+		List<FaultScenarioNode> targets = cluster.randomNodes(random);
 		MiddleboxFaultInjector middleboxes = new MiddleboxFaultInjector(cluster);
 		switch (this.kind) {
 			case JOIN -> cluster.join(random.nextInt(1, 2 + cluster.running().size()));
@@ -112,7 +112,7 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 			case STUTTER_AND_CUT -> {
 				outages.pauseRepeatedly(targets, random);
 				outages.isolate(targets);
-				cluster.run(ScenarioCluster.randomDuration(60_000, random));
+				cluster.run(FaultScenarioCluster.randomDuration(60_000, random));
 			}
 			case CLOCK -> outages.setClocks(targets, random);
 			case PAYLOAD -> cluster.setPayloads(targets, random);

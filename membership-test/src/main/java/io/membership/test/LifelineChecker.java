@@ -17,7 +17,7 @@ import io.membership.MemberStatus;
  *
  * @param cluster the cluster to check
  */
-record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
+record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker {
 
 	private static final int PARTNERS = 4;
 
@@ -33,13 +33,13 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 	 */
 	private static final Duration RECONNECT_TIMEOUT = VirtualLifelines.KEEP_ALIVE.plusSeconds(70);
 
-	static InetSocketAddress address(ScenarioNode node) {
+	static InetSocketAddress address(FaultScenarioNode node) {
 		return Objects.requireNonNull(node.membership().state().boundAddress());
 	}
 
 	@Override
 	public void checkInvariants() {
-		for (ScenarioNode node : this.cluster.running()) {
+		for (FaultScenarioNode node : this.cluster.running()) {
 			if (lifelines().sockets(address(node)) > (hasLifelines(node) ? PARTNERS : 0)) {
 				throw this.cluster.failure("Lifelines: too many lifelines at " + node);
 			}
@@ -50,16 +50,16 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 		return this.cluster.network().lifelines();
 	}
 
-	private static boolean hasLifelines(ScenarioNode node) {
+	private static boolean hasLifelines(FaultScenarioNode node) {
 		return node.options().lifelines() && !node.options().extensions().isEmpty();
 	}
 
 	@Override
 	public void checkAfterRecovery(SplittableRandom random) {
-		List<ScenarioNode> living = this.cluster.running();
-		if (this.cluster.isStandardSetup() && living.size() > 2
-				&& living.stream().allMatch(LifelineChecker::hasLifelines)) {
-			ScenarioNode node = kill(this.cluster.randomNode(random));
+		List<FaultScenarioNode> running = this.cluster.running();
+		if (this.cluster.isStandardSetup() && running.size() > 2
+				&& running.stream().allMatch(LifelineChecker::hasLifelines)) {
+			FaultScenarioNode node = kill(this.cluster.randomNode(random));
 			// Kill the restarted process too, to check that it has lifelines again
 			closeConnections(kill(node));
 		}
@@ -67,7 +67,7 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 
 	private void awaitLifelines() {
 		Duration limit = this.cluster.network().elapsed().plus(RECONNECT_TIMEOUT);
-		for (ScenarioNode node : this.cluster.running()) {
+		for (FaultScenarioNode node : this.cluster.running()) {
 			while (lifelines().partners(address(node)).size() < Math.min(PARTNERS, this.cluster.running().size() - 1)) {
 				if (this.cluster.network().elapsed().compareTo(limit) > 0) {
 					throw this.cluster.failure("Lifelines: too few lifelines at " + node);
@@ -82,26 +82,28 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 	 * the crash immediately. Gossip must then inform all other members within one
 	 * protocol period.
 	 */
-	private ScenarioNode kill(ScenarioNode node) {
+	private FaultScenarioNode kill(FaultScenarioNode node) {
 		awaitLifelines();
-		boolean refuses = this.cluster.network().hasRefusalsLeft(node.host().address()) && !wasUdpBlocked();
+		boolean sendsPortUnreachable = this.cluster.network().hasRefusalsLeft(node.host().address())
+				&& !wasUdpBlocked();
 		this.cluster.log("lifelines: " + node + " is killed");
 		this.cluster.crash(node);
 		// A member verifies a broken lifeline with a ping, which can take an ack timeout.
 		// If the host answers with ICMP port unreachable, the node is declared dead
 		// quickly. Otherwise, the full suspect timeout must pass.
-		this.cluster.run(refuses ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
-				: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
+		this.cluster
+			.run(sendsPortUnreachable ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
+					: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
 		if (this.cluster.running().stream().noneMatch((other) -> knowsOfDeath(other, node))) {
 			throw this.cluster.failure("Lifelines: no member immediately detected the crash of " + node);
 		}
 		this.cluster.run(node.options().protocolPeriod());
-		for (ScenarioNode other : this.cluster.running()) {
+		for (FaultScenarioNode other : this.cluster.running()) {
 			if (!knowsOfDeath(other, node)) {
 				throw this.cluster.failure("Lifelines: the crash of " + node + " was not detected by " + other);
 			}
 		}
-		ScenarioNode successor = this.cluster.startAgain(node, node.address());
+		FaultScenarioNode successor = this.cluster.startAgain(node, node.address());
 		this.cluster.recovery().awaitStable(CONNECT_TIME);
 		return successor;
 	}
@@ -111,7 +113,7 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 	 * observer no longer lists the crashed member, because it may already have reaped the
 	 * dead entry.
 	 */
-	private static boolean knowsOfDeath(ScenarioNode observer, ScenarioNode dead) {
+	private static boolean knowsOfDeath(FaultScenarioNode observer, FaultScenarioNode dead) {
 		return observer.sees(dead, MemberStatus.DEAD) || observer.membership().member(dead.uri()).isEmpty();
 	}
 
@@ -127,7 +129,7 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 			.anyMatch(this.cluster::hasFault);
 	}
 
-	private void closeConnections(ScenarioNode node) {
+	private void closeConnections(FaultScenarioNode node) {
 		awaitLifelines();
 		this.cluster.log("lifelines: the lifelines of " + node + " are reset and then disabled");
 		lifelines().reset(address(node));
@@ -138,7 +140,7 @@ record LifelineChecker(ScenarioCluster cluster) implements GuaranteeChecker {
 		this.cluster.recovery().awaitStable(CONNECT_TIME);
 	}
 
-	private void assertNotSuspected(ScenarioNode node) {
+	private void assertNotSuspected(FaultScenarioNode node) {
 		long incarnation = node.membership().myself().incarnation();
 		this.cluster.run(CONNECT_TIME);
 		if (node.membership().myself().incarnation() != incarnation) {

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import io.membership.test.MiddleboxRules.Verdict;
 
 /**
- * Injects random firewall and proxy faults into a {@link ScenarioCluster}. A middlebox is
- * in front of a machine, so it affects all members that share an address.
+ * Injects random firewall and proxy faults into a {@link FaultScenarioCluster}. A
+ * middlebox is in front of a machine, so it affects all members that share an address.
  *
  * @param cluster the cluster
  */
-record MiddleboxFaultInjector(ScenarioCluster cluster) {
+record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 
 	/**
 	 * The longest wait between blocking UDP and restarting the proxy. It is long enough
@@ -31,7 +31,7 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 	 * @param resetsLifelines whether the firewall also resets open lifelines (idle TCP
 	 * connections for crash detection)
 	 */
-	void reject(List<ScenarioNode> targets, boolean resetsLifelines, SplittableRandom random) {
+	void reject(List<FaultScenarioNode> targets, boolean resetsLifelines, SplittableRandom random) {
 		List<VirtualHost> inside = machinesOf(targets);
 		List<VirtualHost> outside = without(inside,
 				machinesOf(random.nextInt(3) > 0 ? this.cluster.running() : this.cluster.randomNodes(random)));
@@ -46,14 +46,14 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 	}
 
 	/** Restarts the proxy in front of the machines of some members, up to three times. */
-	void restartProxy(List<ScenarioNode> targets, SplittableRandom random) {
+	void restartProxy(List<FaultScenarioNode> targets, SplittableRandom random) {
 		List<VirtualHost> behind = machinesOf(targets);
 		for (int left = random.nextBoolean() ? 1 : random.nextInt(2, 4); left > 0; left--) {
 			Duration downtime = randomDuration(random);
 			this.cluster.log("the proxy of " + behind + " is down for " + downtime);
 			network().restartProxy(behind, downtime);
 			this.cluster.run(downtime);
-			this.cluster.run(ScenarioCluster.randomDuration(5000, random));
+			this.cluster.run(FaultScenarioCluster.randomDuration(5000, random));
 		}
 	}
 
@@ -62,8 +62,8 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 	 * is blocked either for the machines behind the proxy or between all machines, and
 	 * stays blocked until the network is healed.
 	 */
-	void restartProxyWithoutUdp(List<ScenarioNode> targets, Verdict udp, SplittableRandom random) {
-		List<ScenarioNode> living = this.cluster.running();
+	void restartProxyWithoutUdp(List<FaultScenarioNode> targets, Verdict udp, SplittableRandom random) {
+		List<FaultScenarioNode> living = this.cluster.running();
 		List<VirtualHost> all = machinesOf(living);
 		if (random.nextInt(3) == 0) {
 			network().middleboxes().filter(udp, MiddleboxRules.betweenMachines(all));
@@ -73,7 +73,7 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 			List<VirtualHost> behind = machinesOf(targets);
 			filter(udp, behind, without(behind, all), random);
 		}
-		this.cluster.run(ScenarioCluster.randomDuration(MAX_FALLBACK_MILLIS, random));
+		this.cluster.run(FaultScenarioCluster.randomDuration(MAX_FALLBACK_MILLIS, random));
 		restartProxy(targets, random);
 	}
 
@@ -105,15 +105,15 @@ record MiddleboxFaultInjector(ScenarioCluster cluster) {
 	 * suspicion), or long after them.
 	 */
 	private static Duration randomDuration(SplittableRandom random) {
-		return ScenarioCluster.randomDuration(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);
+		return FaultScenarioCluster.randomDuration(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);
 	}
 
-	private List<VirtualHost> machinesOf(List<ScenarioNode> targets) {
-		Set<String> addresses = targets.stream().map(ScenarioNode::address).collect(Collectors.toSet());
+	private List<VirtualHost> machinesOf(List<FaultScenarioNode> targets) {
+		Set<String> addresses = targets.stream().map(FaultScenarioNode::address).collect(Collectors.toSet());
 		return this.cluster.running()
 			.stream()
 			.filter((node) -> addresses.contains(node.address()))
-			.map(ScenarioNode::host)
+			.map(FaultScenarioNode::host)
 			.toList();
 	}
 

@@ -30,7 +30,7 @@ import io.membership.MembershipPreset;
  * @param settings the deviations from the default configuration
  * @param faults the faults, in order of injection
  */
-record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
+record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> settings,
 		List<InjectedFault> faults) implements FaultScenario {
 
 	static final String PREFIX = "nodes/";
@@ -76,14 +76,15 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 		boolean isLarge = random.nextInt(ONE_LARGE_IN) == 0;
 		int size = isLarge ? logUniform(MAX_MEMBERS_IF_SMALL, MAX_MEMBERS, random)
 				: logUniform(2, MAX_MEMBERS_IF_SMALL, random);
-		Set<ScenarioSetting> settings = EnumSet.noneOf(ScenarioSetting.class);
-		addRandomSetting(random, settings, 6, ScenarioSetting.WAN, ScenarioSetting.LOCAL);
-		addRandomSetting(random, settings, 6, ScenarioSetting.HALF, ScenarioSetting.SOME, ScenarioSetting.TARANTOOL);
-		addRandomSetting(random, settings, 4, ScenarioSetting.GCM, ScenarioSetting.CBC);
-		addRandomSetting(random, settings, 4, ScenarioSetting.NAMED, ScenarioSetting.LOOKED_UP);
-		addRandomSetting(random, settings, 8, ScenarioSetting.TIGHT, ScenarioSetting.CROWDED);
-		addRandomSetting(random, settings, 3, ScenarioSetting.FORGETFUL);
-		addRandomSetting(random, settings, 8, ScenarioSetting.RESTRICTED);
+		Set<FaultScenarioSetting> settings = EnumSet.noneOf(FaultScenarioSetting.class);
+		addRandomSetting(random, settings, 6, FaultScenarioSetting.WAN, FaultScenarioSetting.LOCAL);
+		addRandomSetting(random, settings, 6, FaultScenarioSetting.HALF, FaultScenarioSetting.SOME,
+				FaultScenarioSetting.TARANTOOL);
+		addRandomSetting(random, settings, 4, FaultScenarioSetting.GCM, FaultScenarioSetting.CBC);
+		addRandomSetting(random, settings, 4, FaultScenarioSetting.NAMED, FaultScenarioSetting.LOOKED_UP);
+		addRandomSetting(random, settings, 8, FaultScenarioSetting.TIGHT, FaultScenarioSetting.CROWDED);
+		addRandomSetting(random, settings, 3, FaultScenarioSetting.FORGETFUL);
+		addRandomSetting(random, settings, 8, FaultScenarioSetting.RESTRICTED);
 		List<InjectedFault> faults = new ArrayList<>();
 		int count = random.nextInt(1, (isLarge ? MAX_FAULTS_IF_LARGE : MAX_FAULTS) + 1);
 		for (int i = 0; i < count; i++) {
@@ -92,13 +93,15 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 			faults.add(new InjectedFault(kinds.get(random.nextInt(kinds.size())), random.nextInt(100_000),
 					random.nextBoolean() ? random.nextInt(MAX_DELAY_MILLIS) : 0));
 		}
-		addRandomSetting(random, settings, 4, ScenarioSetting.LIFELINES, ScenarioSetting.LIFELINES,
-				ScenarioSetting.LIFELINES);
-		addRandomSetting(random, settings, 4, ScenarioSetting.EVENTS, ScenarioSetting.EVENTS, ScenarioSetting.EVENTS);
-		addRandomSetting(random, settings, 4, ScenarioSetting.OWNERS, ScenarioSetting.OWNERS, ScenarioSetting.OWNERS);
-		addRandomSetting(random, settings, 4, ScenarioSetting.ONE_SEED);
-		addRandomSetting(random, settings, 3, ScenarioSetting.ONE_BY_ONE);
-		addRandomSetting(random, settings, 3, ScenarioSetting.SHARED_HOSTS);
+		addRandomSetting(random, settings, 4, FaultScenarioSetting.LIFELINES, FaultScenarioSetting.LIFELINES,
+				FaultScenarioSetting.LIFELINES);
+		addRandomSetting(random, settings, 4, FaultScenarioSetting.EVENTS, FaultScenarioSetting.EVENTS,
+				FaultScenarioSetting.EVENTS);
+		addRandomSetting(random, settings, 4, FaultScenarioSetting.OWNERS, FaultScenarioSetting.OWNERS,
+				FaultScenarioSetting.OWNERS);
+		addRandomSetting(random, settings, 4, FaultScenarioSetting.ONE_SEED);
+		addRandomSetting(random, settings, 3, FaultScenarioSetting.ONE_BY_ONE);
+		addRandomSetting(random, settings, 3, FaultScenarioSetting.SHARED_HOSTS);
 		return new NodeFaultScenario(seed, size, List.copyOf(settings), List.copyOf(faults));
 	}
 
@@ -110,8 +113,8 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 	 * Adds at most one of the given alternative settings. Each alternative is chosen with
 	 * a probability of 1 in {@code outOf}.
 	 */
-	private static void addRandomSetting(SplittableRandom random, Set<ScenarioSetting> settings, int outOf,
-			ScenarioSetting... alternatives) {
+	private static void addRandomSetting(SplittableRandom random, Set<FaultScenarioSetting> settings, int outOf,
+			FaultScenarioSetting... alternatives) {
 		int drawn = random.nextInt(outOf);
 		if (drawn < alternatives.length) {
 			settings.add(alternatives[drawn]);
@@ -126,7 +129,7 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 					+ PREFIX + "42/5/wan,gcm/crash:7+500");
 		}
 		return new NodeFaultScenario(Long.parseLong(parts[1]), Integer.parseInt(parts[2]),
-				list(parts[3], (setting) -> ScenarioSetting.valueOf(setting.toUpperCase(Locale.ROOT))),
+				list(parts[3], (setting) -> FaultScenarioSetting.valueOf(setting.toUpperCase(Locale.ROOT))),
 				list(parts[4], InjectedFault::parse));
 	}
 
@@ -134,23 +137,23 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 		return text.isEmpty() ? List.of() : Arrays.stream(text.split(",", -1)).map(parse).toList();
 	}
 
-	boolean has(ScenarioSetting setting) {
+	boolean has(FaultScenarioSetting setting) {
 		return this.settings.contains(setting);
 	}
 
 	/** Returns the options of a process, given its position in the start order. */
 	MembershipOptions options(int number) {
-		MembershipOptions preset = (has(ScenarioSetting.WAN) ? MembershipPreset.WAN
-				: has(ScenarioSetting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)
+		MembershipOptions preset = (has(FaultScenarioSetting.WAN) ? MembershipPreset.WAN
+				: has(FaultScenarioSetting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)
 			.options();
 		MembershipOptions.Builder options = preset.toBuilder()
 			.extensions(extensions(number))
-			.lifelines(has(ScenarioSetting.LIFELINES));
-		if (has(ScenarioSetting.FORGETFUL)) {
+			.lifelines(has(FaultScenarioSetting.LIFELINES));
+		if (has(FaultScenarioSetting.FORGETFUL)) {
 			options.forgetAfter(Duration.ofSeconds(20));
 		}
-		if (has(ScenarioSetting.TIGHT) || has(ScenarioSetting.CROWDED)) {
-			options.maxMembers(Math.max(2, this.size + (has(ScenarioSetting.TIGHT) ? 2 : -2)));
+		if (has(FaultScenarioSetting.TIGHT) || has(FaultScenarioSetting.CROWDED)) {
+			options.maxMembers(Math.max(2, this.size + (has(FaultScenarioSetting.TIGHT) ? 2 : -2)));
 		}
 		return options.build();
 	}
@@ -165,11 +168,11 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 	}
 
 	private Set<MembershipExtension> extensions(int number) {
-		if (has(ScenarioSetting.HALF) && number % 2 == 1) {
+		if (has(FaultScenarioSetting.HALF) && number % 2 == 1) {
 			return Set.of();
 		}
 		Set<MembershipExtension> extensions = EnumSet.allOf(MembershipExtension.class);
-		if (has(ScenarioSetting.SOME)) {
+		if (has(FaultScenarioSetting.SOME)) {
 			SplittableRandom random = new SplittableRandom(this.seed + number);
 			extensions.removeIf((extension) -> random.nextInt(4) == 0);
 		}
@@ -184,7 +187,7 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 	public FaultScenario shrink(Predicate<FaultScenario> fails) {
 		List<InjectedFault> fewerFaults = FailingInputShrinker.shrink(this.faults,
 				(fewer) -> fails.test(new NodeFaultScenario(this.seed, this.size, this.settings, fewer)));
-		List<ScenarioSetting> fewerSettings = FailingInputShrinker.shrink(this.settings,
+		List<FaultScenarioSetting> fewerSettings = FailingInputShrinker.shrink(this.settings,
 				(fewer) -> fails.test(new NodeFaultScenario(this.seed, this.size, fewer, fewerFaults)));
 		return Stream.of(2, 3, 4, 6, 10, 20, 50, 100)
 			.filter((smaller) -> smaller < this.size)
@@ -196,11 +199,11 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 
 	@Override
 	public Duration run(Consumer<String> log) {
-		try (ScenarioCluster cluster = new ScenarioCluster(this, log)) {
+		try (FaultScenarioCluster cluster = new FaultScenarioCluster(this, log)) {
 			List<Duration> times = new ArrayList<>();
 			for (InjectedFault fault : this.faults) {
 				fault.injectInto(cluster);
-				if (has(ScenarioSetting.ONE_BY_ONE)) {
+				if (has(FaultScenarioSetting.ONE_BY_ONE)) {
 					cluster.run(Duration.ofMillis(fault.pauseMillis()));
 					times.add(recover(cluster, fault.seed()));
 				}
@@ -209,7 +212,7 @@ record NodeFaultScenario(long seed, int size, List<ScenarioSetting> settings,
 		}
 	}
 
-	private static Duration recover(ScenarioCluster cluster, long seed) {
+	private static Duration recover(FaultScenarioCluster cluster, long seed) {
 		cluster.recover();
 		Duration took = cluster.recovery().awaitRecovery();
 		cluster.checkers().forEach((checker) -> checker.checkAfterRecovery(new SplittableRandom(seed)));

@@ -15,21 +15,21 @@ import java.util.function.Consumer;
  *
  * @param cluster the cluster
  */
-record OutageInjector(ScenarioCluster cluster) {
+record OutageInjector(FaultScenarioCluster cluster) {
 
 	/**
 	 * Drops packets from one group of nodes to another. The opposite direction is not
 	 * affected.
 	 */
-	void cut(List<ScenarioNode> from, List<ScenarioNode> to) {
+	void cut(List<FaultScenarioNode> from, List<FaultScenarioNode> to) {
 		from.forEach((one) -> to.stream()
 			.filter((other) -> !from.contains(other) || from.size() == 1)
 			.filter((other) -> other != one)
 			.forEach((other) -> this.cluster.network().faults().cut(one.host().number(), other.host().number())));
 	}
 
-	void isolate(List<ScenarioNode> partition) {
-		this.cluster.network().isolate(partition.stream().map(ScenarioNode::host).toList());
+	void isolate(List<FaultScenarioNode> partition) {
+		this.cluster.network().isolate(partition.stream().map(FaultScenarioNode::host).toList());
 	}
 
 	/**
@@ -37,20 +37,22 @@ record OutageInjector(ScenarioCluster cluster) {
 	 * time.
 	 */
 	void partitionAll(int size, SplittableRandom random) {
-		List<ScenarioNode> all = ScenarioCluster.sample(this.cluster.running(), this.cluster.running().size(), random);
+		List<FaultScenarioNode> all = FaultScenarioCluster.sample(this.cluster.running(), this.cluster.running().size(),
+				random);
 		for (int i = 0; i < all.size(); i += size) {
 			isolate(all.subList(i, Math.min(all.size(), i + size)));
 		}
-		this.cluster.run(ScenarioCluster.randomDuration(300_000, random));
+		this.cluster.run(FaultScenarioCluster.randomDuration(300_000, random));
 	}
 
-	void breakLifelines(List<ScenarioNode> targets, boolean untilHealed) {
+	void breakLifelines(List<FaultScenarioNode> targets, boolean untilHealed) {
 		this.cluster.network().lifelines().block(untilHealed);
 		targets.forEach((node) -> this.cluster.network().lifelines().reset(LifelineChecker.address(node)));
 	}
 
 	void blockUdpBetweenHalves(SplittableRandom random) {
-		List<ScenarioNode> all = ScenarioCluster.sample(this.cluster.running(), this.cluster.running().size(), random);
+		List<FaultScenarioNode> all = FaultScenarioCluster.sample(this.cluster.running(), this.cluster.running().size(),
+				random);
 		blockUdp(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()), random);
 	}
 
@@ -59,20 +61,20 @@ record OutageInjector(ScenarioCluster cluster) {
 	 * has the standard configuration, half of the calls also test the TCP fallback: they
 	 * first let the cluster converge, and then fail if blocking UDP causes any suspicion.
 	 */
-	void blockUdp(List<ScenarioNode> targets, List<ScenarioNode> others, SplittableRandom random) {
+	void blockUdp(List<FaultScenarioNode> targets, List<FaultScenarioNode> others, SplittableRandom random) {
 		boolean expectsNoSuspicion = random.nextBoolean() && this.cluster.isStandardSetup();
 		if (expectsNoSuspicion) {
 			this.cluster.recover();
 			this.cluster.recovery().awaitRecovery();
 		}
-		List<VirtualHost> here = targets.stream().map(ScenarioNode::host).toList();
-		List<VirtualHost> there = others.stream().map(ScenarioNode::host).toList();
+		List<VirtualHost> here = targets.stream().map(FaultScenarioNode::host).toList();
+		List<VirtualHost> there = others.stream().map(FaultScenarioNode::host).toList();
 		this.cluster.network().blockUdp(here, there);
 		if (random.nextInt(4) > 0) {
 			this.cluster.network().blockUdp(there, here);
 		}
 		List<Long> before = incarnations();
-		this.cluster.run(ScenarioCluster.randomDuration(60_000, random));
+		this.cluster.run(FaultScenarioCluster.randomDuration(60_000, random));
 		if (expectsNoSuspicion
 				&& !(before.equals(incarnations()) && this.cluster.recovery().agreement().getAsBoolean())) {
 			throw this.cluster.failure("Transport: a member was suspected although TCP was not blocked");
@@ -93,11 +95,11 @@ record OutageInjector(ScenarioCluster cluster) {
 	 * Drops all packets to the given nodes from other nodes. Their outbound packets still
 	 * arrive.
 	 */
-	void dropInbound(List<ScenarioNode> targets) {
+	void dropInbound(List<FaultScenarioNode> targets) {
 		cut(this.cluster.running().stream().filter((node) -> !targets.contains(node)).toList(), targets);
 	}
 
-	void freeze(List<ScenarioNode> targets, Consumer<VirtualHost> pauseAction, SplittableRandom random) {
+	void freeze(List<FaultScenarioNode> targets, Consumer<VirtualHost> pauseAction, SplittableRandom random) {
 		pause(targets, pauseAction, randomDuration(random));
 	}
 
@@ -105,13 +107,13 @@ record OutageInjector(ScenarioCluster cluster) {
 	 * Stops the virtual machines of the nodes for a random time. The wall clock and the
 	 * monotonic clock stop too, so the nodes cannot detect the pause.
 	 */
-	void stop(List<ScenarioNode> targets, SplittableRandom random) {
+	void stop(List<FaultScenarioNode> targets, SplittableRandom random) {
 		Duration duration = randomDuration(random);
 		stop(targets, duration);
 		this.cluster.checkers().forEach((checker) -> checker.onHostsStopped(duration));
 	}
 
-	void stop(List<ScenarioNode> targets, Duration duration) {
+	void stop(List<FaultScenarioNode> targets, Duration duration) {
 		pause(targets, (host) -> {
 			long ahead = host.wallMicros() - this.cluster.network().wallMicros();
 			host.suspend();
@@ -120,28 +122,28 @@ record OutageInjector(ScenarioCluster cluster) {
 	}
 
 	private static Duration randomDuration(SplittableRandom random) {
-		return ScenarioCluster.randomDuration(random.nextBoolean() ? 20_000 : 120_000, random);
+		return FaultScenarioCluster.randomDuration(random.nextBoolean() ? 20_000 : 120_000, random);
 	}
 
 	/**
 	 * Pauses the nodes briefly many times in a row. The nodes then miss acks, which
 	 * worsens their Lifeguard local health score.
 	 */
-	void pauseRepeatedly(List<ScenarioNode> targets, SplittableRandom random) {
+	void pauseRepeatedly(List<FaultScenarioNode> targets, SplittableRandom random) {
 		long period = this.cluster.slowestOptions().protocolPeriod().toMillis();
 		for (int left = random.nextInt(10, 50); left > 0; left--) {
 			pause(targets, VirtualHost::freeze, Duration.ofMillis(random.nextLong(period / 2, period)));
-			this.cluster.run(ScenarioCluster.randomDuration(period / 10, random));
+			this.cluster.run(FaultScenarioCluster.randomDuration(period / 10, random));
 		}
 	}
 
-	private void pause(List<ScenarioNode> targets, Consumer<VirtualHost> pauseAction, Duration duration) {
+	private void pause(List<FaultScenarioNode> targets, Consumer<VirtualHost> pauseAction, Duration duration) {
 		targets.forEach((node) -> pauseAction.accept(node.host()));
 		this.cluster.run(duration);
 		targets.forEach((node) -> node.host().thaw());
 	}
 
-	void setClocks(List<ScenarioNode> targets, SplittableRandom random) {
+	void setClocks(List<FaultScenarioNode> targets, SplittableRandom random) {
 		targets.forEach((node) -> node.host().setClock(Duration.ofSeconds(random.nextInt(-100_000, 100_000))));
 	}
 
@@ -149,18 +151,20 @@ record OutageInjector(ScenarioCluster cluster) {
 	 * Returns the node and all nodes that it can exchange packets with, directly or
 	 * indirectly.
 	 */
-	Set<ScenarioNode> partitionOf(ScenarioNode node) {
+	Set<FaultScenarioNode> partitionOf(FaultScenarioNode node) {
 		Network faults = this.cluster.network().faults();
-		Set<ScenarioNode> side = reached(node, (from, to) -> !faults.isCut(from.host().number(), to.host().number()));
+		Set<FaultScenarioNode> side = reached(node,
+				(from, to) -> !faults.isCut(from.host().number(), to.host().number()));
 		side.retainAll(reached(node, (to, from) -> !faults.isCut(from.host().number(), to.host().number())));
 		return side;
 	}
 
-	private Set<ScenarioNode> reached(ScenarioNode first, BiPredicate<ScenarioNode, ScenarioNode> hasPath) {
-		List<ScenarioNode> reached = new ArrayList<>(List.of(first));
-		List<ScenarioNode> others = new ArrayList<>(this.cluster.running());
+	private Set<FaultScenarioNode> reached(FaultScenarioNode first,
+			BiPredicate<FaultScenarioNode, FaultScenarioNode> hasPath) {
+		List<FaultScenarioNode> reached = new ArrayList<>(List.of(first));
+		List<FaultScenarioNode> others = new ArrayList<>(this.cluster.running());
 		for (int i = 0; i < reached.size() && !others.isEmpty(); i++) {
-			ScenarioNode from = reached.get(i);
+			FaultScenarioNode from = reached.get(i);
 			others.removeIf((other) -> hasPath.test(from, other) && reached.add(other));
 		}
 		return new HashSet<>(reached);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records the injected faults of a {@link ScenarioCluster}, to determine whether two
+ * Records the injected faults of a {@link FaultScenarioCluster}, to determine whether two
  * members could exchange packets directly during a given time. A pair is evaluated only
  * on request, so the cost does not grow with the square of the cluster size.
  */
@@ -22,7 +22,7 @@ final class ReachabilityHistory {
 	 * For each member, the end time of the last fault of the member itself, such as a
 	 * pause or a wrong DNS record.
 	 */
-	private final Map<ScenarioNode, Duration> impairedUntil = new HashMap<>();
+	private final Map<FaultScenarioNode, Duration> impairedUntil = new HashMap<>();
 
 	ReachabilityHistory(VirtualNetwork network) {
 		this.network = network;
@@ -34,7 +34,7 @@ final class ReachabilityHistory {
 	 * still.
 	 * @param end the time until which the network is about to run
 	 */
-	void record(List<ScenarioNode> running, Duration end) {
+	void record(List<FaultScenarioNode> running, Duration end) {
 		Network faults = this.network.faults();
 		MiddleboxRules middleboxes = this.network.middleboxes();
 		State last = this.history.isEmpty() ? null : this.history.get(this.history.size() - 1);
@@ -42,20 +42,20 @@ final class ReachabilityHistory {
 				|| last.middleboxes().version() != middleboxes.version()) {
 			this.history.add(new State(this.network.elapsed(), faults.copy(), middleboxes.copy()));
 		}
-		for (ScenarioNode node : running) {
+		for (FaultScenarioNode node : running) {
 			if (node.host().isFrozen() || !isNameCorrect(node)) {
 				impair(node, end);
 			}
 		}
 	}
 
-	private boolean isNameCorrect(ScenarioNode node) {
+	private boolean isNameCorrect(FaultScenarioNode node) {
 		String name = node.name();
 		return name == null || List.of(this.network.names().lookUp(name)).contains(node.host().address());
 	}
 
 	/** Records that a member is not reliably reachable until the given time. */
-	void impair(ScenarioNode node, Duration until) {
+	void impair(FaultScenarioNode node, Duration until) {
 		this.impairedUntil.merge(node, until, (one, other) -> (one.compareTo(other) > 0) ? one : other);
 	}
 
@@ -63,7 +63,7 @@ final class ReachabilityHistory {
 	 * Returns whether two members could reach each other in both directions, over UDP or
 	 * TCP, at all times from {@code since} until now.
 	 */
-	boolean isMutual(ScenarioNode one, ScenarioNode other, Duration since) {
+	boolean isMutual(FaultScenarioNode one, FaultScenarioNode other, Duration since) {
 		if (isImpaired(one, since) || isImpaired(other, since) || one.keyGeneration() != other.keyGeneration()) {
 			return false;
 		}
@@ -85,7 +85,7 @@ final class ReachabilityHistory {
 		return true;
 	}
 
-	private boolean isImpaired(ScenarioNode node, Duration since) {
+	private boolean isImpaired(FaultScenarioNode node, Duration since) {
 		Duration until = this.impairedUntil.get(node);
 		return until != null && until.compareTo(since) >= 0;
 	}

@@ -26,12 +26,12 @@ import io.membership.node.MemberChangeLogger;
 import io.membership.publication.EventBroadcaster;
 import io.membership.swim.Cancellable;
 import io.membership.swim.SwimProtocol;
-import io.membership.swim.state.Environment;
 import io.membership.swim.state.MemberSnapshot;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
-import io.membership.wire.DecodeResult;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
 import io.membership.wire.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * real protocol and wire encoding, and provides them with virtual time and a simulated
  * network.
  */
-final class SimulatedMember implements Environment {
+final class SimulatedMember implements ProtocolEnvironment {
 
 	private final SimulationContext world;
 
@@ -60,7 +60,7 @@ final class SimulatedMember implements Environment {
 
 	private final SimulatedMemberList memberList;
 
-	private final PacketCipherContext sealing;
+	private final PacketCipherContext cipherContext;
 
 	private Encryption encryption = Encryption.NONE;
 
@@ -78,8 +78,8 @@ final class SimulatedMember implements Environment {
 		this.clock = world.clock(number);
 		this.random = random;
 		this.codec = world.plainCodec();
-		this.sealing = new PacketCipherContext(clusterName, List.of(), () -> this.uri, random, new SenderReplayCache(),
-				this::nowMicros, this::nanoTime);
+		this.cipherContext = new PacketCipherContext(clusterName, List.of(), () -> this.uri, random,
+				new SenderReplayCache(), this::nowMicros, this::nanoTime);
 		this.memberList = new SimulatedMemberList(world.size());
 		this.eventLoop = new SimulatedEventLoop(world.time(), bufferSize, this::read, this::execute);
 		this.protocol = new SwimProtocol(this, options, this.uri, EventBroadcaster::new);
@@ -193,7 +193,8 @@ final class SimulatedMember implements Environment {
 	 */
 	void setEncryption(Encryption changed) {
 		this.encryption = changed;
-		this.codec = changed.equals(Encryption.NONE) ? this.world.plainCodec() : PacketCodec.of(changed, this.sealing);
+		this.codec = changed.equals(Encryption.NONE) ? this.world.plainCodec()
+				: PacketCodec.of(changed, this.cipherContext);
 		if (this.started) {
 			execute(this.protocol::encryptionChanged);
 		}
@@ -202,16 +203,16 @@ final class SimulatedMember implements Environment {
 	private void read(InboundPacket packet) {
 		MembershipObserver observer = observer();
 		byte[] bytes = packet.bytes();
-		DecodeResult decoded = this.protocol.inbox().isOversized(bytes.length)
-				? new DecodeResult.Dropped(DropReason.OVERSIZED) : this.codec.decode(bytes, bytes.length);
-		if (decoded instanceof DecodeResult.Success understood) {
-			this.protocol.inbox().credit(understood.message().sender(), packet.bytes().length);
-			for (int i = 0; i < understood.skipped(); i++) {
+		PacketDecodeResult decoded = this.protocol.inbox().isOversized(bytes.length)
+				? new PacketDecodeResult.Dropped(DropReason.OVERSIZED) : this.codec.decode(bytes, bytes.length);
+		if (decoded instanceof PacketDecodeResult.Success success) {
+			this.protocol.inbox().credit(success.message().sender(), packet.bytes().length);
+			for (int i = 0; i < success.skipped(); i++) {
 				observer.dropped(DropReason.BAD_EVENT);
 			}
-			this.protocol.inbox().receive(understood.message());
+			this.protocol.inbox().receive(success.message());
 		}
-		else if (decoded instanceof DecodeResult.Dropped dropped) {
+		else if (decoded instanceof PacketDecodeResult.Dropped dropped) {
 			observer.dropped(dropped.reason());
 			if (dropped.isUnreadable()) {
 				this.protocol.receiveUnreadable(this.world.directory().uri(packet.from()));
@@ -233,7 +234,7 @@ final class SimulatedMember implements Environment {
 
 	@Override
 	public long cluster() {
-		return this.sealing.clusterTag();
+		return this.cipherContext.clusterTag();
 	}
 
 	@Override
@@ -309,8 +310,8 @@ final class SimulatedMember implements Environment {
 	}
 
 	@Override
-	public void publishMember(MemberSnapshot sighting) {
-		Rumor after = sighting.state();
+	public void publishMember(MemberSnapshot snapshot) {
+		Rumor after = snapshot.state();
 		int subject = this.world.directory().number(after.uri());
 		Rumor before = this.memberList.put(subject, after);
 		// Do not record the initial member list as changes: a large cluster would have
@@ -328,8 +329,8 @@ final class SimulatedMember implements Environment {
 	}
 
 	@Override
-	public void unpublishMember(MemberUri hidden) {
-		int subject = this.world.directory().number(hidden);
+	public void unpublishMember(MemberUri removedUri) {
+		int subject = this.world.directory().number(removedUri);
 		this.memberList.remove(subject);
 		this.world.changed(this.number, subject, null);
 	}

@@ -50,14 +50,14 @@ public final class SimulatedMesh {
 
 	private final Views views;
 
-	private final MemberStarter starter;
+	private final SimulatedMemberStarter starter;
 
 	SimulatedMesh(SimulatedMeshBuilder setup) {
 		this.setup = setup;
 		SplittableRandom random = new SplittableRandom(setup.seed);
 		this.world = new SimulationContext(setup, random.split());
 		this.views = new Views(this.world);
-		this.starter = new MemberStarter(setup, this.world, random);
+		this.starter = new SimulatedMemberStarter(setup, this.world, random);
 	}
 
 	/**

@@ -193,10 +193,10 @@ public final class SimulatedMeshBuilder {
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder uriLength(int characters) {
-		if (characters < MemberDirectory.MIN_URI_LENGTH || characters > MemberDirectory.MAX_URI_LENGTH) {
+		if (characters < MemberUriNumbering.MIN_URI_LENGTH || characters > MemberUriNumbering.MAX_URI_LENGTH) {
 			throw new IllegalArgumentException(
-					"'uriLength' (the length of each member URI) must be from " + MemberDirectory.MIN_URI_LENGTH
-							+ " to " + MemberDirectory.MAX_URI_LENGTH + " characters, but was " + characters);
+					"'uriLength' (the length of each member URI) must be from " + MemberUriNumbering.MIN_URI_LENGTH
+							+ " to " + MemberUriNumbering.MAX_URI_LENGTH + " characters, but was " + characters);
 		}
 		this.uriLength = characters;
 		return this;

@@ -26,11 +26,11 @@ final class SimulationContext {
 
 	private final VirtualTime time = new VirtualTime();
 
-	private final MemberDirectory directory;
+	private final MemberUriNumbering directory;
 
 	private final Network network;
 
-	private final PacketRouter router;
+	private final SimulatedPacketRouter router;
 
 	private final PacketCodec plainCodec = new PacketCodec(PacketCipher.none());
 
@@ -62,9 +62,9 @@ final class SimulationContext {
 		this.seed = setup.seed;
 		this.replay = setup.replay.apply(setup.seed);
 		this.size = setup.size + setup.newcomers;
-		this.directory = new MemberDirectory(this.size, setup.uriLength);
+		this.directory = new MemberUriNumbering(this.size, setup.uriLength);
 		this.network = new Network(setup.link, this::onFaultChanged);
-		this.router = new PacketRouter(this, random);
+		this.router = new SimulatedPacketRouter(this, random);
 		this.invariants = new InvariantChecker(this);
 		this.members = new SimulatedMember[this.size + 1];
 		this.clocks = new MemberClock[this.size + 1];
@@ -88,7 +88,7 @@ final class SimulationContext {
 		return this.time;
 	}
 
-	MemberDirectory directory() {
+	MemberUriNumbering directory() {
 		return this.directory;
 	}
 
@@ -96,7 +96,7 @@ final class SimulationContext {
 		return this.network;
 	}
 
-	PacketRouter router() {
+	SimulatedPacketRouter router() {
 		return this.router;
 	}
 

@@ -36,7 +36,7 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 	 */
 	static final Duration SUSPECT_TIMEOUT = Duration.ofSeconds(20);
 
-	private final ScenarioCluster cluster;
+	private final FaultScenarioCluster cluster;
 
 	private final Set<MemberUri> javaUris = new HashSet<>();
 
@@ -48,17 +48,17 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 	 */
 	private @Nullable String violation;
 
-	TarantoolTimeoutChecker(ScenarioCluster cluster) {
+	TarantoolTimeoutChecker(FaultScenarioCluster cluster) {
 		this.cluster = cluster;
 	}
 
 	@Override
-	public void attach(ScenarioNode node) {
+	public void attach(FaultScenarioNode node) {
 		attachDuplicate(node, node.membership());
 	}
 
 	@Override
-	public void attachDuplicate(ScenarioNode original, Membership duplicate) {
+	public void attachDuplicate(FaultScenarioNode original, Membership duplicate) {
 		if (original.isTarantool()) {
 			Map<MemberUri, Duration> suspectedAt = new HashMap<>();
 			duplicate.subscribe((event) -> {
@@ -70,13 +70,13 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 	}
 
 	@Override
-	public void onStarted(ScenarioNode node) {
+	public void onStarted(FaultScenarioNode node) {
 		if (!node.isTarantool()) {
 			this.javaUris.add(node.uri());
 		}
 	}
 
-	private void onChange(ScenarioNode observer, Map<MemberUri, Duration> suspectedAt,
+	private void onChange(FaultScenarioNode observer, Map<MemberUri, Duration> suspectedAt,
 			MemberStatusChangedEvent change) {
 		MemberUri subject = change.member().uri();
 		Duration now = this.cluster.now();

@@ -73,7 +73,7 @@ public final class VirtualNetwork {
 	private final Network faults = new Network(Link.LAN, (host) -> {
 	});
 
-	private final PacketDelivery carrier;
+	private final SimulatedPacketDelivery delivery;
 
 	private final VirtualLifelines lifelines = new VirtualLifelines(this);
 
@@ -129,7 +129,7 @@ public final class VirtualNetwork {
 	VirtualNetwork(long seed, Instant start) {
 		this.random = new SplittableRandom(seed);
 		this.tcpRandom = new SplittableRandom(~seed);
-		this.carrier = new PacketDelivery(this.time, this.faults, this.random);
+		this.delivery = new SimulatedPacketDelivery(this.time, this.faults, this.random);
 		this.startMicros = ChronoUnit.MICROS.between(Instant.EPOCH, start);
 	}
 
@@ -403,7 +403,7 @@ public final class VirtualNetwork {
 		}
 		else if (!this.middleboxes.dropsUdp(sender.host(), recipient.host())) {
 			int generationAtSend = this.lossGeneration;
-			this.carrier.send(sender.host(), recipient.host(), packet, (arriving) -> {
+			this.delivery.send(sender.host(), recipient.host(), packet, (arriving) -> {
 				if (this.lossGeneration == generationAtSend) {
 					arrive(from, to, arriving, onRefused);
 				}
@@ -502,7 +502,7 @@ public final class VirtualNetwork {
 		}
 		VirtualUdpPort sender = port(from);
 		if (mayRefuse(to.getAddress(), from.getAddress()) && sender != null) {
-			this.carrier.sendRefusal(recipient.host(), sender.host(), onRefused);
+			this.delivery.sendRefusal(recipient.host(), sender.host(), onRefused);
 		}
 	}
 
@@ -546,7 +546,7 @@ public final class VirtualNetwork {
 		VirtualUdpPort sender = port(from);
 		VirtualUdpPort recipient = port(to);
 		return sender != null && recipient != null && !this.middleboxes.blocksTcp(sender.host(), recipient.host())
-				&& this.carrier.sendReliably(sender.host(), recipient.host(), onArrival);
+				&& this.delivery.sendReliably(sender.host(), recipient.host(), onArrival);
 	}
 
 	/**

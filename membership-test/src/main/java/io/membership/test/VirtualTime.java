@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  */
 final class VirtualTime {
 
-	private final EventQueue queue = new EventQueue();
+	private final SimulationEventQueue queue = new SimulationEventQueue();
 
 	private long nanos;
 

@@ -39,7 +39,7 @@ class DeterminismTests {
 
 	@Test
 	void eventsDueAtTheSameTimeRunInInsertionOrder() {
-		EventQueue queue = new EventQueue();
+		SimulationEventQueue queue = new SimulationEventQueue();
 		List<Integer> executed = new ArrayList<>();
 		for (int i = 0; i < 5000; i++) {
 			int event = i;

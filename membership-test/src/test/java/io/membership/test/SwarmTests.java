@@ -73,7 +73,7 @@ class SwarmTests {
 
 	/**
 	 * In each of these scenarios, the older release 3414fb0f fails the checks of
-	 * {@link AccuracyChecker}.
+	 * {@link FalseDeathChecker}.
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "reject:1+0", "reject_and_reset:3+0", "reject_and_reset:7+0", "proxy_udp_dropped:2+0",

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
+import io.membership.benchmark.engine.BenchmarkProcessController;
 import io.membership.benchmark.engine.BenchmarkedEngine;
-import io.membership.benchmark.engine.EngineProcess;
 import io.membership.benchmark.engine.NodeEventCollector;
 
 /**
@@ -49,11 +49,11 @@ final class BenchmarkCluster implements AutoCloseable {
 
 	private final NodeEventCollector events = new NodeEventCollector(System::nanoTime);
 
-	private final Map<EngineProcess, List<Integer>> mainGroup = new LinkedHashMap<>();
+	private final Map<BenchmarkProcessController, List<Integer>> mainGroup = new LinkedHashMap<>();
 
-	private final Map<EngineProcess, List<Integer>> tenth = new LinkedHashMap<>();
+	private final Map<BenchmarkProcessController, List<Integer>> tenth = new LinkedHashMap<>();
 
-	private final Map<EngineProcess, List<Integer>> single = new LinkedHashMap<>();
+	private final Map<BenchmarkProcessController, List<Integer>> single = new LinkedHashMap<>();
 
 	private int lastPort = FIRST_PORT + (int) (ProcessHandle.current().pid() % OFFSETS);
 
@@ -95,11 +95,11 @@ final class BenchmarkCluster implements AutoCloseable {
 		launch(this.mainGroup, 0, nodes - inTenth - 1);
 		launch(this.tenth, 1, inTenth);
 		launch(this.single, 2, 1);
-		Map.Entry<EngineProcess, List<Integer>> first = this.mainGroup.entrySet().iterator().next();
+		Map.Entry<BenchmarkProcessController, List<Integer>> first = this.mainGroup.entrySet().iterator().next();
 		int seed = first.getValue().get(0);
 		first.getKey().start(List.of(seed), List.of());
 		awaitResponses("the first node starts", 1);
-		for (Map.Entry<EngineProcess, List<Integer>> process : processes()) {
+		for (Map.Entry<BenchmarkProcessController, List<Integer>> process : processes()) {
 			List<Integer> others = process.getValue().stream().filter((port) -> port != seed).toList();
 			if (!others.isEmpty()) {
 				process.getKey().start(others, List.of(seed));
@@ -109,7 +109,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		awaitResponses("all nodes start", nodes - 1);
 	}
 
-	private void launch(Map<EngineProcess, List<Integer>> group, int host, int nodes)
+	private void launch(Map<BenchmarkProcessController, List<Integer>> group, int host, int nodes)
 			throws IOException, InterruptedException, TimeoutException {
 		int left = nodes;
 		while (left > 0) {
@@ -118,7 +118,7 @@ final class BenchmarkCluster implements AutoCloseable {
 			for (int i = 0; i < count; i++) {
 				ports.add(freePort());
 			}
-			EngineProcess peer = this.engine.launch(this.hosts.site(host), this.events::read);
+			BenchmarkProcessController peer = this.engine.launch(this.hosts.site(host), this.events::read);
 			group.put(peer, List.copyOf(ports));
 			peer.sample();
 			awaitResponses("a process begins", 1);
@@ -147,7 +147,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
 	/** Replaces the node that has its own process. */
 	void replaceSingle() throws IOException, InterruptedException, TimeoutException {
-		this.single.keySet().forEach(EngineProcess::close);
+		this.single.keySet().forEach(BenchmarkProcessController::close);
 		this.single.clear();
 		launch(this.single, 2, 1);
 		single().start(List.of(singlePort()), List.of(seed()));
@@ -161,7 +161,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		if (missing > 0) {
 			List<Integer> running = new ArrayList<>(ports());
 			launch(this.tenth, 1, missing);
-			for (Map.Entry<EngineProcess, List<Integer>> process : this.tenth.entrySet()) {
+			for (Map.Entry<BenchmarkProcessController, List<Integer>> process : this.tenth.entrySet()) {
 				List<Integer> ports = process.getValue();
 				for (int first = 0; first < ports.size(); first += JOIN_BATCH_SIZE) {
 					List<Integer> next = ports.subList(first, Math.min(first + JOIN_BATCH_SIZE, ports.size()));
@@ -182,7 +182,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		return Stream.of(this.mainGroup, this.tenth, this.single)
 			.filter((group) -> this.hosts.usesNamespaces())
 			.flatMap((group) -> group.keySet().stream().limit(1))
-			.map(EngineProcess::pid)
+			.map(BenchmarkProcessController::pid)
 			.toList();
 	}
 
@@ -202,7 +202,7 @@ final class BenchmarkCluster implements AutoCloseable {
 	}
 
 	/** Returns all processes with the ports of their nodes. */
-	private List<Map.Entry<EngineProcess, List<Integer>>> processes() {
+	private List<Map.Entry<BenchmarkProcessController, List<Integer>>> processes() {
 		return Stream.of(this.mainGroup, this.tenth, this.single)
 			.flatMap((group) -> group.entrySet().stream())
 			.toList();
@@ -226,7 +226,7 @@ final class BenchmarkCluster implements AutoCloseable {
 		return this.mainGroup.values().iterator().next().get(0);
 	}
 
-	EngineProcess single() {
+	BenchmarkProcessController single() {
 		return this.single.keySet().iterator().next();
 	}
 
@@ -241,7 +241,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
 	/** Returns the thread count and memory usage of each process in the main group. */
 	List<String> sample() throws IOException, InterruptedException, TimeoutException {
-		for (EngineProcess peer : this.mainGroup.keySet()) {
+		for (BenchmarkProcessController peer : this.mainGroup.keySet()) {
 			peer.sample();
 		}
 		this.events.require("all tell what they need", this.timeout,
@@ -257,7 +257,7 @@ final class BenchmarkCluster implements AutoCloseable {
 	/** Kills one tenth of the nodes at once and returns their ports. */
 	List<Integer> killTenth() {
 		List<Integer> killed = this.tenth.values().stream().flatMap(List::stream).toList();
-		this.tenth.keySet().forEach(EngineProcess::close);
+		this.tenth.keySet().forEach(BenchmarkProcessController::close);
 		this.tenth.clear();
 		return killed;
 	}

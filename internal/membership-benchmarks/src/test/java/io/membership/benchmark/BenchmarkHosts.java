@@ -3,7 +3,7 @@ package io.membership.benchmark;
 import java.io.IOException;
 import java.util.List;
 
-import io.membership.benchmark.engine.EngineHost;
+import io.membership.benchmark.engine.BenchmarkHost;
 import io.membership.faults.NamespaceHost;
 import io.membership.faults.NamespaceNetwork;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +32,12 @@ final class BenchmarkHosts implements AutoCloseable {
 	}
 
 	/** Returns a host by its index. The seed node runs on host 0. */
-	EngineHost site(int number) throws IOException {
+	BenchmarkHost site(int number) throws IOException {
 		if (this.network == null) {
-			return new EngineHost(List.of(), "127.0.0.1", "127.0.0.1");
+			return new BenchmarkHost(List.of(), "127.0.0.1", "127.0.0.1");
 		}
 		NamespaceHost host = this.network.host(number + 1);
-		return new EngineHost(host.prefix(), host.address(), this.network.host(1).address());
+		return new BenchmarkHost(host.prefix(), host.address(), this.network.host(1).address());
 	}
 
 	@Override

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 
 import io.membership.benchmark.engine.BenchmarkedEngine;
 import io.membership.benchmark.engine.BenchmarkedEngines;
-import io.membership.test.report.Distribution;
 import io.membership.test.report.ExperimentResults;
 import io.membership.test.report.LinePlot;
 import io.membership.test.report.MarkdownPageBuilder;
 import io.membership.test.report.ReportNumberFormat;
+import io.membership.test.report.SampleDistribution;
 
 /**
  * Writes the Markdown benchmark report and its plots from the saved results.
@@ -202,7 +202,7 @@ final class BenchmarkReport {
 		}
 		List<String> remarks = new ArrayList<>();
 		measured.forEach((nodes, results) -> {
-			Distribution idle = results.sample(nodes + " nodes", BenchmarkScenarios.IDLE);
+			SampleDistribution idle = results.sample(nodes + " nodes", BenchmarkScenarios.IDLE);
 			if (!idle.isEmpty() && idle.median() < IdleMachineWaiter.MIN_IDLE_FRACTION) {
 				remarks.add("the machine was busy before it ran " + nodes + " nodes (" + Math.round(idle.median() * 100)
 						+ " % idle)");
@@ -219,7 +219,7 @@ final class BenchmarkReport {
 		results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
 			String group = nodes + " nodes";
 			measured.metrics(group).forEach((metric) -> {
-				Distribution sample = measured.sample(group, metric);
+				SampleDistribution sample = measured.sample(group, metric);
 				lines.add(String.join("\t", id, nodes.toString(), metric, plain(sample.median()), plain(sample.min()),
 						plain(sample.max()), String.valueOf(sample.size())));
 			});
@@ -302,7 +302,7 @@ final class BenchmarkReport {
 			Map<String, Map<Integer, Double>> medians = new LinkedHashMap<>();
 			Set<Integer> columns = new TreeSet<>();
 			results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
-				Distribution sample = measured.sample(nodes + " nodes", this.metric);
+				SampleDistribution sample = measured.sample(nodes + " nodes", this.metric);
 				if (!sample.isEmpty()) {
 					medians.computeIfAbsent(id, (engine) -> new TreeMap<>()).put(nodes, sample.median());
 					columns.add(nodes);

@@ -9,10 +9,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 import io.membership.benchmark.engine.BenchmarkedEngines;
-import io.membership.test.report.Distribution;
 import io.membership.test.report.ExperimentResults;
 import io.membership.test.report.MarkdownPageBuilder;
 import io.membership.test.report.ReportNumberFormat;
+import io.membership.test.report.SampleDistribution;
 
 /**
  * Compares the measured medians with this library's performance goals. Goals without
@@ -70,16 +70,16 @@ final class PerformanceGoals {
 		remote("heap-contacted", "heap per remote member that was talked to", NodeFootprintScenario.CONTACTED, remote);
 	}
 
-	private Distribution sample(String engine, int nodes, String metric) {
+	private SampleDistribution sample(String engine, int nodes, String metric) {
 		ExperimentResults measured = this.results.getOrDefault(engine, Map.of()).get(nodes);
-		return (measured != null) ? measured.sample(nodes + " nodes", metric) : Distribution.of(List.of());
+		return (measured != null) ? measured.sample(nodes + " nodes", metric) : SampleDistribution.of(List.of());
 	}
 
 	/** Returns an engine's medians by cluster size. */
 	private Map<Integer, Double> medians(String engine, String metric) {
 		Map<Integer, Double> medians = new TreeMap<>();
 		this.results.getOrDefault(engine, Map.of()).keySet().forEach((nodes) -> {
-			Distribution sample = sample(engine, nodes, metric);
+			SampleDistribution sample = sample(engine, nodes, metric);
 			if (!sample.isEmpty()) {
 				medians.put(nodes, sample.median());
 			}
@@ -99,7 +99,7 @@ final class PerformanceGoals {
 
 	private void fastest(String key, String description, int nodes, String event, double limit) {
 		String metric = event + BenchmarkScenarios.LAST;
-		Distribution own = sample(SUBJECT, nodes, metric);
+		SampleDistribution own = sample(SUBJECT, nodes, metric);
 		if (own.isEmpty()) {
 			return;
 		}
@@ -142,7 +142,7 @@ final class PerformanceGoals {
 	}
 
 	private void addStartupGoal() {
-		Distribution own = sample(SUBJECT, 100, BenchmarkScenarios.ALL_FROM_LAST);
+		SampleDistribution own = sample(SUBJECT, 100, BenchmarkScenarios.ALL_FROM_LAST);
 		if (!own.isEmpty()) {
 			this.rows.add(new Row("start-100", "100 members started back to back: all see all", "≤ 3 s after the last",
 					text(own.median(), SECONDS), best(peers(100, BenchmarkScenarios.ALL_FROM_LAST), SECONDS),
@@ -151,7 +151,7 @@ final class PerformanceGoals {
 	}
 
 	private void addLargeClusterGoal() {
-		Distribution missed = sample(SUBJECT, BenchmarkScenarios.LARGE, BenchmarkScenarios.WATCHED_FALSE);
+		SampleDistribution missed = sample(SUBJECT, BenchmarkScenarios.LARGE, BenchmarkScenarios.WATCHED_FALSE);
 		if (missed.isEmpty()) {
 			return;
 		}
@@ -221,7 +221,7 @@ final class PerformanceGoals {
 	}
 
 	private void remote(String key, String description, String when, ExperimentResults remote) {
-		Distribution bytes = remote.sample(NodeFootprintScenario.GROUP, when);
+		SampleDistribution bytes = remote.sample(NodeFootprintScenario.GROUP, when);
 		if (!bytes.isEmpty()) {
 			this.rows.add(new Row(key, description, "≤ 200 bytes", text(Math.rint(bytes.median()), "bytes"), NONE,
 					bytes.median() <= 200));

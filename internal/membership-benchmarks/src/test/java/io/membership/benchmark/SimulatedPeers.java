@@ -25,9 +25,9 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.wire.DecodeResult;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,7 +191,7 @@ final class SimulatedPeers implements AutoCloseable {
 		SocketAddress from = channel.receive(this.buffer);
 		while (from != null) {
 			if (this.decoder.decode(this.buffer.array(),
-					this.buffer.position()) instanceof DecodeResult.Success understood) {
+					this.buffer.position()) instanceof PacketDecodeResult.Success understood) {
 				Message answer = answer(understood.message(), self);
 				if (answer != null) {
 					channel.send(ByteBuffer.wrap(this.ackEncoder.encode(answer, this.nodeUri)), from);

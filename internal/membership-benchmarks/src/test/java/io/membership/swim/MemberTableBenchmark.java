@@ -10,7 +10,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.swim.gossip.PiggybackSender;
-import io.membership.swim.state.MemberStore;
+import io.membership.swim.state.CompactMemberStorage;
 import io.membership.swim.state.MemberTable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -32,9 +32,9 @@ public class MemberTableBenchmark {
 	@Param({ "10", "1000", "10000" })
 	int members;
 
-	private final StubEnvironment environment = new StubEnvironment();
+	private final StubProtocolEnvironment environment = new StubProtocolEnvironment();
 
-	private final MemberStore store = new MemberStore();
+	private final CompactMemberStorage store = new CompactMemberStorage();
 
 	private MemberTable table;
 

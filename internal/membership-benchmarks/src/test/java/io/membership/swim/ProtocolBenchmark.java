@@ -11,7 +11,7 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.publication.EventBroadcaster;
-import io.membership.wire.DecodeResult;
+import io.membership.wire.PacketDecodeResult;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -34,7 +34,7 @@ public class ProtocolBenchmark {
 	@Param({ "10", "1000", "10000" })
 	int members;
 
-	private final StubEnvironment environment = new StubEnvironment();
+	private final StubProtocolEnvironment environment = new StubProtocolEnvironment();
 
 	private SwimProtocol extended;
 
@@ -89,7 +89,8 @@ public class ProtocolBenchmark {
 	}
 
 	private byte[] answer(SwimProtocol protocol, byte[] packet) {
-		DecodeResult.Success decoded = (DecodeResult.Success) this.environment.codec().decode(packet, packet.length);
+		PacketDecodeResult.Success decoded = (PacketDecodeResult.Success) this.environment.codec()
+			.decode(packet, packet.length);
 		protocol.inbox().receive(decoded.message());
 		return this.environment.lastSent();
 	}

@@ -62,7 +62,7 @@ public class CodecBenchmark {
 	}
 
 	@Benchmark
-	public DecodeResult decode() {
+	public PacketDecodeResult decode() {
 		return this.codec.decode(this.packet, this.packet.length);
 	}
 

@@ -48,7 +48,7 @@ public class EncryptionBenchmark {
 
 	private long number;
 
-	private PacketCipher sealing;
+	private PacketCipher packetCipher;
 
 	private Cipher encryption;
 
@@ -60,7 +60,7 @@ public class EncryptionBenchmark {
 		PacketCipherContext context = new PacketCipherContext("default", () -> RECIPIENT, new SecureRandom(),
 				new SenderReplayCache());
 		boolean authenticated = this.cipher.equals("gcm");
-		this.sealing = authenticated ? PacketCipher.aes256Gcm(List.of(shared), context)
+		this.packetCipher = authenticated ? PacketCipher.aes256Gcm(List.of(shared), context)
 				: PacketCipher.aes256Cbc(shared);
 		String transformation = authenticated ? "AES/GCM/NoPadding" : "AES/CBC/PKCS5Padding";
 		this.encryption = Cipher.getInstance(transformation);
@@ -69,13 +69,13 @@ public class EncryptionBenchmark {
 
 	@Benchmark
 	public byte[] seal() {
-		return this.sealing.encrypt(this.plain, RECIPIENT);
+		return this.packetCipher.encrypt(this.plain, RECIPIENT);
 	}
 
 	@Benchmark
 	public DecryptionResult sealAndOpen() {
-		byte[] packet = this.sealing.encrypt(this.plain, RECIPIENT);
-		return this.sealing.decrypt(packet, packet.length);
+		byte[] packet = this.packetCipher.encrypt(this.plain, RECIPIENT);
+		return this.packetCipher.decrypt(packet, packet.length);
 	}
 
 	@Benchmark

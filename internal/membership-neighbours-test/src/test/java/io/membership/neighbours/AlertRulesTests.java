@@ -19,8 +19,8 @@ class AlertRulesTests {
 
 	@Test
 	void eachFaultRaisesTheExpectedAlert(@TempDir Path folder) throws IOException, InterruptedException {
-		Prometheus.assumeInstalled("promtool");
-		Files.copy(Prometheus.RULES, folder.resolve("alerts.yml"));
+		PrometheusProcess.assumeInstalled("promtool");
+		Files.copy(PrometheusProcess.RULES, folder.resolve("alerts.yml"));
 		Files.copy(Path.of("src", "test", "resources", "alerts-tests.yml"), folder.resolve("alerts-tests.yml"));
 
 		Process promtool = new ProcessBuilder("promtool", "test", "rules", "alerts-tests.yml")

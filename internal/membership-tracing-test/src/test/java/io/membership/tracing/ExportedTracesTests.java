@@ -22,7 +22,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.observation.Observation;
@@ -139,7 +139,7 @@ class ExportedTracesTests {
 				"autoconfigure-16db160.jar");
 				ConfigurableApplicationContext earlier = run(released.loadClass(Shop.class.getName()), seed())) {
 			assertThat(earlier.getBeanNamesForType(Membership.class)).isEmpty();
-			assertThat(released.getResource(ClusterTracing.class.getName().replace('.', '/') + ".class")).isNull();
+			assertThat(released.getResource(ClusterEventTracing.class.getName().replace('.', '/') + ".class")).isNull();
 			awaitDelivery(this.sender, earlier);
 			awaitSpans(sendAllEventTypes(this.sender, earlier, "new"), "membership.cache process",
 					"membership.bus.shop process");

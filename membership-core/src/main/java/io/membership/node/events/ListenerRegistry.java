@@ -41,19 +41,19 @@ public final class ListenerRegistry {
 
 	private final Consumer<Runnable> ownershipExecutor;
 
-	private final OwnershipRegistry work;
+	private final OwnershipRegistry ownershipRegistry;
 
 	private int unflushed;
 
 	/**
 	 * Creates an empty registry whose threads are not started yet.
 	 * @param executorFactory creates a single-thread executor from a thread factory
-	 * @param work computes the owners of keys. It receives each event before any listener
-	 * does, directly on the thread that reports the event.
+	 * @param ownershipRegistry computes the owners of keys. It receives each event before
+	 * any listener does, directly on the thread that reports the event.
 	 */
 	public ListenerRegistry(MembershipObserver observer, ErrorReporter failures,
-			Function<ThreadFactory, ExecutorService> executorFactory, OwnershipRegistry work) {
-		this.work = work;
+			Function<ThreadFactory, ExecutorService> executorFactory, OwnershipRegistry ownershipRegistry) {
+		this.ownershipRegistry = ownershipRegistry;
 		this.prompt = new EventDispatcher(observer, failures, executorFactory, null);
 		this.regular = new EventDispatcher(observer, failures, executorFactory, this.prompt);
 		this.published = new PublishedEventDispatcher(observer, failures, executorFactory,
@@ -89,7 +89,7 @@ public final class ListenerRegistry {
 	 * is called. This method and {@code flush()} must not be called concurrently.
 	 */
 	public void publish(MembershipEvent event) {
-		this.work.onMembershipEvent(event);
+		this.ownershipRegistry.onMembershipEvent(event);
 		this.prompt.publish(event);
 		this.regular.publish(event);
 		if (++this.unflushed >= MAX_BATCH_SIZE) {
@@ -129,7 +129,7 @@ public final class ListenerRegistry {
 	 * @return whether the owners may have changed
 	 */
 	public boolean checkOwners() {
-		return this.work.checkOwners(this.ownershipExecutor);
+		return this.ownershipRegistry.checkOwners(this.ownershipExecutor);
 	}
 
 }

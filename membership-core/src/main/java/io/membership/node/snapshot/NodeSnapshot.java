@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 
 /**
  * The state that a node persists in order to rejoin its cluster after a restart: its
@@ -44,7 +44,7 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 	 * rejoined its cluster yet. The snapshot then also keeps the members from the
 	 * previous snapshot, so that they are not forgotten.
 	 */
-	public static NodeSnapshot of(MemberView view, Collection<MemberUri> earlier) {
+	public static NodeSnapshot of(ReadableMemberList view, Collection<MemberUri> earlier) {
 		Map<MemberUri, Member> known = view.snapshot();
 		Member self = view.self();
 		List<Member> others = known.values()

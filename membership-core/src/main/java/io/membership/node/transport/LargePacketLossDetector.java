@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.message.Message;
 import io.membership.support.BoundedMap;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LargePacketLossDetector {
 
-	static final int SAFE_BYTES = Environment.SAFE_BYTES;
+	static final int SAFE_BYTES = ProtocolEnvironment.SAFE_BYTES;
 
 	/**
 	 * A warning is logged only after more than this many consecutive losses. Fewer may be

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.net.LifelinePort;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.support.Backoff;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
@@ -58,7 +58,7 @@ public final class LifelineHandshake {
 
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final LifelinePort port;
 
@@ -74,7 +74,7 @@ public final class LifelineHandshake {
 	private int lastAddressChanges;
 
 	public LifelineHandshake(ProtocolScheduler scheduler, BiConsumer<MemberUri, Message> sender,
-			Function<MemberUri, @Nullable InetSocketAddress> addressOf, MemberView view, LifelinePort port,
+			Function<MemberUri, @Nullable InetSocketAddress> addressOf, ReadableMemberList view, LifelinePort port,
 			Supplier<InetSocketAddress> boundAddress) {
 		this.scheduler = scheduler;
 		this.sender = sender;

@@ -14,7 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
 import io.membership.message.WireFormat;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.SenderReplayCache;
@@ -29,7 +29,7 @@ public final class NodeEncryption {
 
 	private final PacketCipherContext context;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final long clusterTag;
 
@@ -42,7 +42,7 @@ public final class NodeEncryption {
 
 	private PacketCodec codec;
 
-	public NodeEncryption(Encryption settings, PacketCipherContext context, MemberView view) {
+	public NodeEncryption(Encryption settings, PacketCipherContext context, ReadableMemberList view) {
 		this.context = context;
 		this.view = view;
 		this.clusterTag = context.clusterTag();

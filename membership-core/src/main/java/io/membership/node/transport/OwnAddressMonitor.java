@@ -8,7 +8,7 @@ import io.membership.MemberUri;
 import io.membership.net.AddressBook;
 import io.membership.net.HostAddressSnapshot;
 import io.membership.net.NodeAddressManager;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 
 /**
  * Detects that the IP address of this node has changed, and keeps the entry for this node
@@ -22,14 +22,14 @@ public final class OwnAddressMonitor {
 
 	private final HostAddressSnapshot.Refresher scanner;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final BooleanSupplier isTarantoolMode;
 
 	private final Listener listener;
 
 	public OwnAddressMonitor(NodeAddressManager address, AddressBook addresses, HostAddressSnapshot.Refresher scanner,
-			MemberView view, BooleanSupplier isTarantoolMode, Listener listener) {
+			ReadableMemberList view, BooleanSupplier isTarantoolMode, Listener listener) {
 		this.address = address;
 		this.addresses = addresses;
 		this.scanner = scanner;

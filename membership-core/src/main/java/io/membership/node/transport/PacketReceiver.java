@@ -15,9 +15,9 @@ import io.membership.net.NodeAddressManager;
 import io.membership.net.PacketSourceFilter;
 import io.membership.net.ProtocolThread;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.swim.SwimProtocol;
-import io.membership.wire.DecodeResult;
+import io.membership.wire.PacketDecodeResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public final class PacketReceiver {
 
 	private final BooleanSupplier isTarantoolMode;
 
-	private final PacketSourceFilter gate;
+	private final PacketSourceFilter sourceFilter;
 
 	private final NodeEncryption encryption;
 
@@ -53,22 +53,23 @@ public final class PacketReceiver {
 
 	private final AddressBook addresses;
 
-	private final AddressLearner addressLearner;
+	private final PeerAddressLearner addressLearner;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final MembershipObserver observer;
 
 	private final ErrorReporter failures;
 
-	public PacketReceiver(Supplier<SwimProtocol> protocol, BooleanSupplier isTarantoolMode, PacketSourceFilter gate,
-			NodeEncryption encryption, MultipathDuplicateDetector duplicates, DroppedPacketLog drops,
-			RejectedSenderTracker rejectedSenders, LargePacketLossDetector lossDetector, TcpFallback tcpFallback,
-			LifelineHandshake lifelines, NodeAddressManager ownAddress, AddressBook addresses,
-			AddressLearner addressLearner, MemberView view, MembershipObserver observer, ErrorReporter failures) {
+	public PacketReceiver(Supplier<SwimProtocol> protocol, BooleanSupplier isTarantoolMode,
+			PacketSourceFilter sourceFilter, NodeEncryption encryption, MultipathDuplicateDetector duplicates,
+			DroppedPacketLog drops, RejectedSenderTracker rejectedSenders, LargePacketLossDetector lossDetector,
+			TcpFallback tcpFallback, LifelineHandshake lifelines, NodeAddressManager ownAddress, AddressBook addresses,
+			PeerAddressLearner addressLearner, ReadableMemberList view, MembershipObserver observer,
+			ErrorReporter failures) {
 		this.protocol = protocol;
 		this.isTarantoolMode = isTarantoolMode;
-		this.gate = gate;
+		this.sourceFilter = sourceFilter;
 		this.encryption = encryption;
 		this.duplicates = duplicates;
 		this.drops = drops;
@@ -118,7 +119,7 @@ public final class PacketReceiver {
 			return receive(buffer, length, from, origin);
 		}
 		catch (Throwable ex) {
-			this.gate.onInvalidPacket(from);
+			this.sourceFilter.onInvalidPacket(from);
 			this.failures.report("handling a packet of " + length + " bytes from " + from, ex);
 			return false;
 		}
@@ -126,25 +127,25 @@ public final class PacketReceiver {
 
 	private boolean receive(byte[] buffer, int length, InetSocketAddress from, @Nullable InetSocketAddress origin) {
 		this.observer.receivedBytes(length);
-		DropReason rejection = this.gate.dropReason(from);
+		DropReason rejection = this.sourceFilter.dropReason(from);
 		if (rejection != null) {
 			this.drops.dropped(rejection, from);
 			return false;
 		}
-		DecodeResult decoded = this.protocol.get().inbox().isOversized(length)
-				? new DecodeResult.Dropped(DropReason.OVERSIZED) : this.encryption.codec().decode(buffer, length);
-		if (decoded instanceof DecodeResult.Dropped dropped) {
+		PacketDecodeResult decoded = this.protocol.get().inbox().isOversized(length)
+				? new PacketDecodeResult.Dropped(DropReason.OVERSIZED) : this.encryption.codec().decode(buffer, length);
+		if (decoded instanceof PacketDecodeResult.Dropped dropped) {
 			if (dropped.reason() != DropReason.REPLAYED || !this.duplicates.isDuplicate(buffer, length, from)) {
 				drop(dropped, from);
 			}
 		}
-		else if (decoded instanceof DecodeResult.Success valid) {
+		else if (decoded instanceof PacketDecodeResult.Success valid) {
 			if (this.encryption.codec().lastCipher() == MembershipCipher.AES_256_GCM) {
 				this.duplicates.accepted(buffer, length, from);
 			}
 			Message message = (origin != null || this.isTarantoolMode.getAsBoolean()) ? valid.message()
-					: LookupSenderRewriter.withObservedSender(valid.message(), from, this.view::contains);
-			this.gate.onValidPacket(from);
+					: NatSenderAddressRewriter.withObservedSender(valid.message(), from, this.view::contains);
+			this.sourceFilter.onValidPacket(from);
 			this.protocol.get().inbox().credit(message.sender(), length);
 			this.rejectedSenders.recordValid(from);
 			this.observer.received(message.type());
@@ -154,7 +155,7 @@ public final class PacketReceiver {
 			}
 			dispatch(message, (origin != null) ? origin : from, origin != null);
 		}
-		return decoded instanceof DecodeResult.Success;
+		return decoded instanceof PacketDecodeResult.Success;
 	}
 
 	private void dispatch(Message message, InetSocketAddress from, boolean byTcp) {
@@ -169,8 +170,8 @@ public final class PacketReceiver {
 		}
 	}
 
-	private void drop(DecodeResult.Dropped dropped, InetSocketAddress from) {
-		this.gate.onInvalidPacket(from);
+	private void drop(PacketDecodeResult.Dropped dropped, InetSocketAddress from) {
+		this.sourceFilter.onInvalidPacket(from);
 		if (dropped.reason() == DropReason.OTHER_CLUSTER) {
 			recordOtherCluster(dropped.sender(), dropped.cluster());
 			return;

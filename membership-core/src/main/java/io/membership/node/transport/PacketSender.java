@@ -43,7 +43,7 @@ public final class PacketSender {
 
 	private final LargePacketLossDetector lossDetector;
 
-	private final PacketSourceFilter gate;
+	private final PacketSourceFilter sourceFilter;
 
 	private final Predicate<MemberUri> isAlive;
 
@@ -61,14 +61,15 @@ public final class PacketSender {
 	/**
 	 * Creates a sender.
 	 * @param lossDetector notified of sent packets and send failures
-	 * @param gate notified of each destination, so that the responses pass its rate limit
+	 * @param sourceFilter notified of each destination, so that the responses pass its
+	 * rate limit
 	 * @param isAlive tests whether a member is alive, in which case its name is not
 	 * resolved again
 	 * @param undeliverable notified if a message was reported as sent but failed later
 	 */
 	public PacketSender(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize,
 			BooleanSupplier isTarantoolMode, AddressBook addresses, TcpFallback tcpFallback,
-			MembershipObserver observer, LargePacketLossDetector lossDetector, PacketSourceFilter gate,
+			MembershipObserver observer, LargePacketLossDetector lossDetector, PacketSourceFilter sourceFilter,
 			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> undeliverable) {
 		this.encode = encode;
 		this.maxPacketSize = maxPacketSize;
@@ -77,7 +78,7 @@ public final class PacketSender {
 		this.tcpFallback = tcpFallback;
 		this.observer = observer;
 		this.lossDetector = lossDetector;
-		this.gate = gate;
+		this.sourceFilter = sourceFilter;
 		this.isAlive = isAlive;
 		this.undeliverable = undeliverable;
 	}
@@ -208,7 +209,7 @@ public final class PacketSender {
 		}
 
 		private boolean transmit(InetSocketAddress address) {
-			PacketSender.this.gate.onPacketSent(address);
+			PacketSender.this.sourceFilter.onPacketSent(address);
 			try {
 				PacketSender.this.tcpFallback.send(nextPacket(), address,
 						retryablePing(this.to, this.message, this.packet));

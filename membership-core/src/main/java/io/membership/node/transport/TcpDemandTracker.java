@@ -9,7 +9,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.net.AddressBook;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ public final class TcpDemandTracker {
 
 	private final LongSupplier nanoTime;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final AddressBook addresses;
 
@@ -41,7 +41,7 @@ public final class TcpDemandTracker {
 	/** When a PING by UDP to each peer last timed out. */
 	private final Map<InetSocketAddress, Long> timedOut = new BoundedMap<>(MAX_PEERS);
 
-	public TcpDemandTracker(LongSupplier nanoTime, MemberView view, AddressBook addresses) {
+	public TcpDemandTracker(LongSupplier nanoTime, ReadableMemberList view, AddressBook addresses) {
 		this.nanoTime = nanoTime;
 		this.view = view;
 		this.addresses = addresses;

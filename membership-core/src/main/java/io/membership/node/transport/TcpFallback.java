@@ -21,7 +21,7 @@ import io.membership.message.Message;
 import io.membership.net.DatagramPort;
 import io.membership.net.RefusalDetector;
 import io.membership.net.StreamPort;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.support.BoundedMap;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ public final class TcpFallback {
 
 	private final Supplier<MembershipOptions> options;
 
-	private final MemberView view;
+	private final ReadableMemberList view;
 
 	private final Supplier<DatagramPort> socket;
 
@@ -99,7 +99,7 @@ public final class TcpFallback {
 	private boolean isLogged;
 
 	public TcpFallback(MembershipTransport transport, ProtocolScheduler scheduler, MembershipObserver observer,
-			Supplier<MembershipOptions> options, MemberView view, Supplier<DatagramPort> socket,
+			Supplier<MembershipOptions> options, ReadableMemberList view, Supplier<DatagramPort> socket,
 			RefusalDetector refusals, StreamPort streams, TcpPortBinder port) {
 		this.transport = transport;
 		this.scheduler = scheduler;

@@ -15,7 +15,7 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.Durations;
 import io.membership.support.RandomOrderIterator;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -59,9 +59,9 @@ public final class DeathBroadcast {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
 	private final ArrayList<Rumor> deaths = new ArrayList<>(0);
 
@@ -82,7 +82,7 @@ public final class DeathBroadcast {
 	private final PauseAwareClock.Timer finishTimer;
 
 	DeathBroadcast(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health,
-			MemberTable table, Capabilities capabilities, Dissemination dissemination) {
+			MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator dissemination) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.health = health;
@@ -163,7 +163,7 @@ public final class DeathBroadcast {
 			.findFirst()
 			.ifPresent((next) -> this.recipients.putIfAbsent(next, 0));
 		this.dissemination
-			.selectRecipients(Dissemination.FANOUT - this.recipients.size(), true,
+			.selectRecipients(RumorDisseminator.FANOUT - this.recipients.size(), true,
 					(known) -> isEligibleRecipient(known.uri()) && !this.recipients.containsKey(known.uri()))
 			.forEach((known) -> this.recipients.put(known.uri(), 0));
 		this.recipients.replaceAll(this::sendDeaths);
@@ -175,9 +175,9 @@ public final class DeathBroadcast {
 	}
 
 	private int sendDeaths(MemberUri recipient, int alreadySent) {
-		Dissemination.OutgoingPacket packet = this.dissemination.newPacket(recipient);
+		RumorDisseminator.OutgoingPacket packet = this.dissemination.newPacket(recipient);
 		for (Rumor death : this.deaths.subList(alreadySent, this.deaths.size())) {
-			Rumor copy = Dissemination.gossipCopyOf(death);
+			Rumor copy = RumorDisseminator.gossipCopyOf(death);
 			if (isCurrent(death) && !packet.builder().add(copy) && !packet.builder().isEmpty()) {
 				this.dissemination.send(packet);
 				packet = this.dissemination.newPacket(recipient);

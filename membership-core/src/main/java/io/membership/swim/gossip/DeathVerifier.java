@@ -14,7 +14,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
@@ -62,11 +62,11 @@ public final class DeathVerifier {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final LocalEvidence localEvidence;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
 	private final Requests requests;
 
@@ -94,8 +94,8 @@ public final class DeathVerifier {
 
 	private int bytes;
 
-	public DeathVerifier(Supplier<MembershipOptions> options, MemberTable table, Capabilities capabilities,
-			LocalEvidence localEvidence, Dissemination dissemination, Requests requests) {
+	public DeathVerifier(Supplier<MembershipOptions> options, MemberTable table, CapabilityNegotiator capabilities,
+			LocalEvidence localEvidence, RumorDisseminator dissemination, Requests requests) {
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;

@@ -11,7 +11,7 @@ import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
 import io.membership.support.Backoff;
 import io.membership.support.BoundedMap;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
@@ -56,7 +56,7 @@ public final class DuplicateUriDetector {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final Backoff refutationBackoff;
 
@@ -70,7 +70,7 @@ public final class DuplicateUriDetector {
 	private boolean hasDuplicate;
 
 	public DuplicateUriDetector(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options,
-			MemberTable table, Capabilities capabilities) {
+			MemberTable table, CapabilityNegotiator capabilities) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.table = table;
@@ -109,9 +109,9 @@ public final class DuplicateUriDetector {
 	/**
 	 * Returns whether a message may be a replay of a packet that this node sent to itself
 	 * before it restarted. Other senders prove that they are running by answering a ping
-	 * (see {@code ReplayProtection}), but a ping to this URI may reach this node itself.
-	 * The message therefore counts as recent only if it has a higher incarnation, or a
-	 * timestamp after this process started.
+	 * (see {@code EventReplayProtection}), but a ping to this URI may reach this node
+	 * itself. The message therefore counts as recent only if it has a higher incarnation,
+	 * or a timestamp after this process started.
 	 */
 	private boolean mayBeReplayed(Message message, Rumor aboutSelf) {
 		return this.transport.format().isAuthenticated() && aboutSelf.incarnation() <= this.table.self().incarnation()

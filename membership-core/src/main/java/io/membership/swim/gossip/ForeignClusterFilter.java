@@ -17,10 +17,10 @@ import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.support.Backoff;
 import io.membership.support.BoundedMap;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.EventSink;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -55,15 +55,15 @@ public final class ForeignClusterFilter {
 
 	private final Transport transport;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
 	private final PingQueue pingQueue;
 
@@ -85,9 +85,9 @@ public final class ForeignClusterFilter {
 	 * Creates the filter of one node.
 	 * @param ping pings a URI
 	 */
-	public ForeignClusterFilter(Scheduler scheduler, Transport transport, EventSink events,
-			Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table, Capabilities capabilities,
-			Dissemination dissemination, Consumer<MemberUri> ping) {
+	public ForeignClusterFilter(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table,
+			CapabilityNegotiator capabilities, RumorDisseminator dissemination, Consumer<MemberUri> ping) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.events = events;
@@ -139,7 +139,7 @@ public final class ForeignClusterFilter {
 			return true;
 		}
 		if (sender != null && this.table.flags(sender).isForeign()) {
-			this.table.updateFlags(sender, (notes) -> notes.setForeign(false));
+			this.table.updateFlags(sender, (flags) -> flags.setForeign(false));
 		}
 		this.foreignUris.remove(sender);
 		this.verifiedSender = sender;
@@ -161,7 +161,7 @@ public final class ForeignClusterFilter {
 	private void markForeign(MemberUri foreignUri) {
 		if (this.capabilities.isCapable(foreignUri) || this.table.flags(foreignUri).isForeign()) {
 			this.table.recordPeerData(foreignUri, 0);
-			this.table.updateFlags(foreignUri, (notes) -> notes.setForeign(true));
+			this.table.updateFlags(foreignUri, (flags) -> flags.setForeign(true));
 			return;
 		}
 		if (this.foreignUris.size() < MAX_TRACKED) {

@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Suspicion;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Processes rumors (gossiped member states), both received and created locally (SWIM
  * §4.2). A rumor that supersedes the known state is applied to the member table and
- * gossiped. A rumor about this node is passed to {@link LocalMember}, which refutes it if
- * necessary.
+ * gossiped. A rumor about this node is passed to {@link LocalMemberAnnouncer}, which
+ * refutes it if necessary.
  */
 public final class GossipHandler {
 
@@ -41,11 +41,11 @@ public final class GossipHandler {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
-	private final LocalMember localMember;
+	private final LocalMemberAnnouncer localMember;
 
 	private final DeathVerifier verifier;
 
@@ -62,8 +62,8 @@ public final class GossipHandler {
 	 */
 	private @Nullable Long leavesMissedSinceNanos;
 
-	public GossipHandler(PauseAwareClock clock, MemberTable table, Capabilities capabilities,
-			Dissemination dissemination, LocalMember localMember, DeathVerifier verifier,
+	public GossipHandler(PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities,
+			RumorDisseminator dissemination, LocalMemberAnnouncer localMember, DeathVerifier verifier,
 			ForeignClusterFilter clusterFilter, MemberAdmission admission) {
 		this.table = table;
 		this.capabilities = capabilities;
@@ -106,7 +106,7 @@ public final class GossipHandler {
 	/** Creates, applies and gossips a rumor that originates on this node. */
 	public void originate(MemberUri subject, MemberStatus status, long incarnation, @Nullable Payload payload,
 			Evidence evidence) {
-		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
+		int timeToLive = RumorDisseminator.initialTimeToLive(this.table.size());
 		RumorSupplement supplement = this.table.isSelf(subject) ? this.capabilities.ownSupplement()
 				: RumorSupplement.NONE;
 		applyAndGossip(new Rumor(subject, status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload, timeToLive,
@@ -153,7 +153,7 @@ public final class GossipHandler {
 	 * the death.
 	 */
 	private boolean addsWitnesses(Rumor rumor) {
-		Dissemination.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
+		RumorDisseminator.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
 				? this.dissemination.pendingAbout(rumor.uri()) : null;
 		return queued != null && !DeathBroadcast.isCrashReport(queued.rumor()) && !queued.rumor().supersedes(rumor)
 				&& queued.rumor().isGone();

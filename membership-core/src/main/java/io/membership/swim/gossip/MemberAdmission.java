@@ -22,11 +22,11 @@ import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.support.Backoff;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
-import io.membership.swim.state.EventSink;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +76,7 @@ public final class MemberAdmission {
 
 	private final Scheduler scheduler;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -84,9 +84,9 @@ public final class MemberAdmission {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	private final Predicate<MemberUri> isSeed;
 
@@ -132,8 +132,8 @@ public final class MemberAdmission {
 	 * @param onCapabilitiesChanged called when this node starts or stops comparing member
 	 * list digests
 	 */
-	public MemberAdmission(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, Capabilities capabilities, AddressValidation addresses,
+	public MemberAdmission(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
 			Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
 			Runnable onCapabilitiesChanged) {
 		this.scheduler = scheduler;

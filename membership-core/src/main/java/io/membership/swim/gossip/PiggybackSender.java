@@ -10,9 +10,9 @@ import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.support.RandomOrderIterator;
-import io.membership.swim.gossip.Dissemination.OutgoingPacket;
-import io.membership.swim.gossip.Dissemination.QueuedRumor;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.gossip.RumorDisseminator.OutgoingPacket;
+import io.membership.swim.gossip.RumorDisseminator.QueuedRumor;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
@@ -33,14 +33,14 @@ public final class PiggybackSender {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
-	public PiggybackSender(LocalHealth health, MemberTable table, Capabilities capabilities,
-			AddressValidation addresses, Dissemination dissemination) {
+	public PiggybackSender(LocalHealth health, MemberTable table, CapabilityNegotiator capabilities,
+			AmplificationLimiter addresses, RumorDisseminator dissemination) {
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;

@@ -10,7 +10,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.support.Durations;
 import io.membership.swim.gossip.GossipHandler;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 
@@ -37,7 +37,7 @@ public final class DeadMemberReaper {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final GossipHandler gossip;
 
@@ -46,7 +46,7 @@ public final class DeadMemberReaper {
 	private final PauseAwareClock.Timer timer;
 
 	public DeadMemberReaper(Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table,
-			Capabilities capabilities, GossipHandler gossip, ClusterJoiner joiner) {
+			CapabilityNegotiator capabilities, GossipHandler gossip, ClusterJoiner joiner) {
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;

@@ -16,7 +16,7 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 import io.membership.swim.gossip.GossipHandler;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -56,14 +56,14 @@ public final class LeaveAnnouncer {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final GossipHandler gossip;
 
 	private final ClusterJoiner joiner;
 
 	public LeaveAnnouncer(Transport transport, Supplier<MembershipOptions> options, MemberTable table,
-			Capabilities capabilities, GossipHandler gossip, ClusterJoiner joiner) {
+			CapabilityNegotiator capabilities, GossipHandler gossip, ClusterJoiner joiner) {
 		this.transport = transport;
 		this.options = options;
 		this.table = table;

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.join.IsolationDetector;
 import io.membership.swim.state.AddressResolver;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -45,9 +45,9 @@ public final class AckHandler {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	private final InflightProbes probes;
 
@@ -60,7 +60,7 @@ public final class AckHandler {
 	private long roundTripNanos;
 
 	public AckHandler(Scheduler scheduler, Transport transport, AddressResolver resolver, PauseAwareClock clock,
-			LocalHealth health, MemberTable table, Capabilities capabilities, AddressValidation addresses,
+			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
 			InflightProbes probes, ProbeRouting routing, IsolationDetector isolation,
 			AntiEntropyScheduler antiEntropy) {
 		this.scheduler = scheduler;
@@ -105,7 +105,7 @@ public final class AckHandler {
 	/**
 	 * Returns whether the ACK lacks the member state of its sender. The sender withholds
 	 * its state until this node has answered one of its pings, see
-	 * {@link AddressValidation}.
+	 * {@link AmplificationLimiter}.
 	 */
 	private static boolean omitsSenderState(Message.Ack ack) {
 		return ack.data().extra().containsKey(ProbeData.TARGET_ANNOUNCEMENT)

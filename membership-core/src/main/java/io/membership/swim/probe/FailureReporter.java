@@ -12,10 +12,10 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.gossip.Dissemination;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.PiggybackSender;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.gossip.RumorDisseminator;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
@@ -48,7 +48,7 @@ public final class FailureReporter {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final GossipHandler gossip;
 
@@ -65,7 +65,7 @@ public final class FailureReporter {
 	private final Map<MemberUri, Integer> pendingPenalties = new HashMap<>();
 
 	public FailureReporter(Scheduler scheduler, Supplier<MembershipOptions> options, LocalHealth health,
-			MemberTable table, Capabilities capabilities, GossipHandler gossip, PiggybackSender piggyback,
+			MemberTable table, CapabilityNegotiator capabilities, GossipHandler gossip, PiggybackSender piggyback,
 			IcmpRefusalFilter refusals, SelfReachabilityCheck selfCheck) {
 		this.scheduler = scheduler;
 		this.options = options;
@@ -129,7 +129,7 @@ public final class FailureReporter {
 			return;
 		}
 		IndirectProbe indirect = probe.indirect();
-		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
+		int timeToLive = RumorDisseminator.initialTimeToLive(this.table.size());
 		boolean namesSuspectingMembers = this.capabilities.reportsSuspectingMembers();
 		RumorSupplement proof = namesSuspectingMembers ? proofOfCrash(probe) : null;
 		if (proof != null) {

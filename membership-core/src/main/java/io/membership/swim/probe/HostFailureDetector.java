@@ -14,7 +14,7 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
 import io.membership.support.RandomOrderIterator;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
@@ -50,7 +50,7 @@ public final class HostFailureDetector {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final InflightProbes probes;
 
@@ -63,7 +63,8 @@ public final class HostFailureDetector {
 	private final Map<String, Long> refusingHosts = new BoundedMap<>(MAX_REFUSAL_PROBES);
 
 	public HostFailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			MemberTable table, Capabilities capabilities, InflightProbes probes, Consumer<MemberUri> startProbe) {
+			MemberTable table, CapabilityNegotiator capabilities, InflightProbes probes,
+			Consumer<MemberUri> startProbe) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.clock = clock;

@@ -14,7 +14,7 @@ import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
 import io.membership.swim.gossip.DeathVerifier;
 import io.membership.swim.state.AddressResolver;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
@@ -60,7 +60,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final LifelineMonitor lifelines;
 
@@ -76,7 +76,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	private long localFaultUntilNanos;
 
 	public IcmpRefusalFilter(Scheduler scheduler, Transport transport, AddressResolver resolver,
-			Supplier<MembershipOptions> options, MemberTable table, Capabilities capabilities,
+			Supplier<MembershipOptions> options, MemberTable table, CapabilityNegotiator capabilities,
 			LifelineMonitor lifelines) {
 		this.scheduler = scheduler;
 		this.transport = transport;

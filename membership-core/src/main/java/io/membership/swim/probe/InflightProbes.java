@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 import io.membership.MemberUri;
 import io.membership.message.ProbeData;
-import io.membership.swim.gossip.AddressValidation;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +37,9 @@ public final class InflightProbes {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	private final Probe.Factory factory;
 
@@ -51,8 +51,8 @@ public final class InflightProbes {
 
 	private int lastSequence = -1;
 
-	public InflightProbes(Scheduler scheduler, MemberTable table, Capabilities capabilities,
-			AddressValidation addresses, Probe.Factory factory) {
+	public InflightProbes(Scheduler scheduler, MemberTable table, CapabilityNegotiator capabilities,
+			AmplificationLimiter addresses, Probe.Factory factory) {
 		this.scheduler = scheduler;
 		this.table = table;
 		this.capabilities = capabilities;

@@ -18,8 +18,8 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message.Capability;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
-import io.membership.swim.gossip.AddressValidation;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Transport;
@@ -51,9 +51,9 @@ public final class LifelineMonitor {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	private final BiConsumer<MemberUri, @Nullable MemberUri> onBroken;
 
@@ -70,7 +70,7 @@ public final class LifelineMonitor {
 	 * had a lifeline to it, if any
 	 */
 	public LifelineMonitor(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			MemberTable table, Capabilities capabilities, AddressValidation addresses,
+			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
 			BiConsumer<MemberUri, @Nullable MemberUri> onBroken) {
 		this.transport = transport;
 		this.options = options;

@@ -4,11 +4,11 @@ import java.util.function.Consumer;
 
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.RunState;
+import io.membership.swim.state.ProtocolRunState;
 import io.membership.swim.state.SendResult;
 
 /**
@@ -25,16 +25,16 @@ public final class OneShotPinger {
 
 	private final MemberTable table;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
-	private final RunState runState;
+	private final ProtocolRunState runState;
 
 	private final InflightProbes probes;
 
 	private final PiggybackSender piggyback;
 
-	public OneShotPinger(AddressResolver resolver, MemberTable table, AddressValidation addresses, RunState runState,
-			InflightProbes probes, PiggybackSender piggyback) {
+	public OneShotPinger(AddressResolver resolver, MemberTable table, AmplificationLimiter addresses,
+			ProtocolRunState runState, InflightProbes probes, PiggybackSender piggyback) {
 		this.resolver = resolver;
 		this.table = table;
 		this.addresses = addresses;
@@ -81,7 +81,7 @@ public final class OneShotPinger {
 	 */
 	public void pingVia(MemberUri uri, MemberUri via, Runnable onAnswered) {
 		if (this.runState.enter()) {
-			this.probes.create(Probe.Reason.ROLL_CALL, uri, (probe, result) -> {
+			this.probes.create(Probe.Reason.REACHABILITY_CHECK, uri, (probe, result) -> {
 				if (result instanceof ProbeResult.Alive) {
 					onAnswered.run();
 				}

@@ -16,10 +16,10 @@ import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.support.BoundedMap;
 import io.membership.swim.gossip.PiggybackSender;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.EventSink;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.AntiEntropyScheduler;
@@ -72,7 +72,7 @@ public final class PingHandler {
 
 	private final Scheduler scheduler;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -80,7 +80,7 @@ public final class PingHandler {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final PiggybackSender piggyback;
 
@@ -102,8 +102,8 @@ public final class PingHandler {
 
 	private long windowStartNanos;
 
-	public PingHandler(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, Capabilities capabilities, PiggybackSender piggyback,
+	public PingHandler(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, PiggybackSender piggyback,
 			ProbeRouting routing, AntiEntropyScheduler antiEntropy, InflightProbes probes) {
 		this.scheduler = scheduler;
 		this.events = events;

@@ -15,14 +15,14 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.state.AddressResolver;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.EventSink;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.AntiEntropyScheduler;
@@ -49,7 +49,7 @@ public final class Probe {
 
 	private final AddressResolver resolver;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -57,9 +57,9 @@ public final class Probe {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	private final PiggybackSender piggyback;
 
@@ -118,10 +118,11 @@ public final class Probe {
 
 	private @Nullable ProbeResult result;
 
-	public Probe(Scheduler scheduler, AddressResolver resolver, EventSink events, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, LocalHealth health, MemberTable table, Capabilities capabilities,
-			AddressValidation addresses, PiggybackSender piggyback, ProbeRouting routing,
-			AntiEntropyScheduler antiEntropy, InflightProbes probes, Reason reason, ProbeData data, Listener listener) {
+	public Probe(Scheduler scheduler, AddressResolver resolver, ProtocolEventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
+			CapabilityNegotiator capabilities, AmplificationLimiter addresses, PiggybackSender piggyback,
+			ProbeRouting routing, AntiEntropyScheduler antiEntropy, InflightProbes probes, Reason reason,
+			ProbeData data, Listener listener) {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
 		this.events = events;
@@ -162,8 +163,8 @@ public final class Probe {
 	}
 
 	/**
-	 * Sets the preferred indirect prober. If the reason is {@link Reason#ROLL_CALL}, the
-	 * ping is sent only through this member.
+	 * Sets the preferred indirect prober. If the reason is
+	 * {@link Reason#REACHABILITY_CHECK}, the ping is sent only through this member.
 	 */
 	Probe via(@Nullable MemberUri member) {
 		this.via = member;
@@ -181,7 +182,7 @@ public final class Probe {
 			case LIFELINE_BROKEN -> probeRefusalTwice();
 			case SAME_HOST -> probeRefusalNow(SendResult.SENT);
 			case REQUESTED, FINAL_PING -> onSendResult(sendFullPing());
-			case ROLL_CALL ->
+			case REACHABILITY_CHECK ->
 				this.piggyback.pingWithoutGossip(Objects.requireNonNullElse(this.via, this.target), this.data);
 			case VALIDATION -> this.addresses.send(this.target, minimalPing());
 		}
@@ -412,7 +413,7 @@ public final class Probe {
 	void timeOut() {
 		boolean isUnanswered = !isCompleted();
 		this.timedOut |= isUnanswered;
-		if (isUnanswered && (this.reason == Reason.REQUESTED || this.reason == Reason.ROLL_CALL)) {
+		if (isUnanswered && (this.reason == Reason.REQUESTED || this.reason == Reason.REACHABILITY_CHECK)) {
 			this.resolver.recheckAddress(this.target);
 		}
 		close();
@@ -498,7 +499,8 @@ public final class Probe {
 	 * could produce a matching ACK.
 	 */
 	boolean isKnownOnlyToTarget() {
-		return isDirect() && (this.reason != Reason.ROLL_CALL || this.via == null || this.via.equals(this.target));
+		return isDirect()
+				&& (this.reason != Reason.REACHABILITY_CHECK || this.via == null || this.via.equals(this.target));
 	}
 
 	/**
@@ -574,7 +576,7 @@ public final class Probe {
 		 * A reachability check, sent directly or through a given member. The probe ends
 		 * after one protocol period.
 		 */
-		ROLL_CALL(false),
+		REACHABILITY_CHECK(false),
 
 		/**
 		 * A minimal PING that checks whether the target's address is genuine, before this

@@ -21,7 +21,7 @@ import io.membership.support.RandomOrderIterator;
 import io.membership.support.RecentDurations;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.state.AddressResolver;
-import io.membership.swim.state.Capabilities;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PeerMeasurements;
@@ -75,7 +75,7 @@ public final class ProbeRouting {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final PiggybackSender piggyback;
 
@@ -84,7 +84,7 @@ public final class ProbeRouting {
 	private final RecentDurations roundTrips = new RecentDurations();
 
 	public ProbeRouting(Transport transport, AddressResolver resolver, Supplier<MembershipOptions> options,
-			LocalHealth health, MemberTable table, Capabilities capabilities, PiggybackSender piggyback,
+			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, PiggybackSender piggyback,
 			IcmpRefusalFilter refusals) {
 		this.transport = transport;
 		this.resolver = resolver;

@@ -13,7 +13,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
@@ -54,7 +54,7 @@ public final class ProbeSchedule {
 
 	private final MemberTable table;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	/**
 	 * The members of the current round. Those from index {@link #position} on have not
@@ -70,7 +70,7 @@ public final class ProbeSchedule {
 	private int probesSinceDead = PROBES_PER_DEAD;
 
 	public ProbeSchedule(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options,
-			MemberTable table, AddressValidation addresses) {
+			MemberTable table, AmplificationLimiter addresses) {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
 		this.options = options;

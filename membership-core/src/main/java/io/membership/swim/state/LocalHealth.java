@@ -22,7 +22,7 @@ public final class LocalHealth {
 
 	private final Scheduler scheduler;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -30,7 +30,7 @@ public final class LocalHealth {
 
 	private long lastReceivedNanos;
 
-	public LocalHealth(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options) {
+	public LocalHealth(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options) {
 		this.scheduler = scheduler;
 		this.events = events;
 		this.options = options;

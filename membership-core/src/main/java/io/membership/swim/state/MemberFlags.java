@@ -58,7 +58,7 @@ public final class MemberFlags {
 
 	/**
 	 * The time since which the member's list has differed from this node's member list,
-	 * see {@code DivergenceTracker}.
+	 * see {@code MemberListDivergenceTracker}.
 	 */
 	private @Nullable Long divergedSinceNanos;
 

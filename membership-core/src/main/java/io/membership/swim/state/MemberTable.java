@@ -63,11 +63,11 @@ public final class MemberTable {
 
 	private final Scheduler scheduler;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
-	private final MemberStore members;
+	private final CompactMemberStorage members;
 
 	private final SupplementInterner supplements = new SupplementInterner();
 
@@ -91,8 +91,8 @@ public final class MemberTable {
 
 	private MemberUri self;
 
-	public MemberTable(Scheduler scheduler, AddressResolver resolver, EventSink events,
-			Supplier<MembershipOptions> options, PauseAwareClock clock, MemberStore members, MemberUri self,
+	public MemberTable(Scheduler scheduler, AddressResolver resolver, ProtocolEventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, CompactMemberStorage members, MemberUri self,
 			Listener listener, Suspicion.Listener suspicionListener) {
 		this.scheduler = scheduler;
 		this.events = events;
@@ -142,8 +142,8 @@ public final class MemberTable {
 
 	/** Returns the state of a member, or {@code null} for a non-member. */
 	public @Nullable Rumor get(@Nullable MemberUri uri) {
-		int slot = (uri != null) ? this.members.find(uri) : MemberStore.ABSENT;
-		return (slot != MemberStore.ABSENT) ? this.members.at(slot) : null;
+		int slot = (uri != null) ? this.members.find(uri) : CompactMemberStorage.ABSENT;
+		return (slot != CompactMemberStorage.ABSENT) ? this.members.at(slot) : null;
 	}
 
 	/** Returns whether a URI belongs to a member with the given status. */
@@ -327,7 +327,8 @@ public final class MemberTable {
 	 * payloads.
 	 */
 	public boolean hasRoomForPayload(Rumor rumor) {
-		int more = MemberStore.excessPayloadBytesOf(rumor) - MemberStore.excessPayloadBytesOf(get(rumor.uri()));
+		int more = CompactMemberStorage.excessPayloadBytesOf(rumor)
+				- CompactMemberStorage.excessPayloadBytesOf(get(rumor.uri()));
 		return more <= 0 || this.members.excessPayloadBytes() + more <= MAX_EXCESS_PAYLOAD_BYTES;
 	}
 
@@ -493,7 +494,7 @@ public final class MemberTable {
 	/** Returns the measurements from direct exchanges with a member. */
 	public PeerMeasurements measurements(MemberUri uri) {
 		int slot = this.members.find(uri);
-		return (slot != MemberStore.ABSENT) ? this.members.measurements(slot) : PeerMeasurements.NONE;
+		return (slot != CompactMemberStorage.ABSENT) ? this.members.measurements(slot) : PeerMeasurements.NONE;
 	}
 
 	/**
@@ -520,10 +521,10 @@ public final class MemberTable {
 	/** Updates a member's measurements, and returns whether the member is known. */
 	public boolean recordPeerData(MemberUri uri, UnaryOperator<PeerMeasurements> update) {
 		int slot = this.members.find(uri);
-		if (slot != MemberStore.ABSENT) {
+		if (slot != CompactMemberStorage.ABSENT) {
 			this.members.setMeasurements(slot, update.apply(this.members.measurements(slot)));
 		}
-		return slot != MemberStore.ABSENT;
+		return slot != CompactMemberStorage.ABSENT;
 	}
 
 	/**
@@ -539,7 +540,7 @@ public final class MemberTable {
 			updateFlags(uri, (flags) -> flags.setLifelineBroken(false));
 		}
 		int slot = this.members.find(uri);
-		if (slot != MemberStore.ABSENT) {
+		if (slot != CompactMemberStorage.ABSENT) {
 			this.members.setMeasurements(slot, this.members.measurements(slot).withSample(clockDelta, roundTrip));
 			Suspicion suspicion = suspicionOf(uri);
 			if (suspicion != null) {
@@ -559,7 +560,7 @@ public final class MemberTable {
 	/** Removes a member other than this node, and returns whether it was removed. */
 	public boolean remove(MemberUri uri, Evidence evidence) {
 		int slot = this.members.find(uri);
-		if (isSelf(uri) || slot == MemberStore.ABSENT) {
+		if (isSelf(uri) || slot == CompactMemberStorage.ABSENT) {
 			return false;
 		}
 		MemberSnapshot last = snapshot(slot);

@@ -63,7 +63,7 @@ public final class PauseAwareClock {
 
 	private final Scheduler scheduler;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -98,7 +98,7 @@ public final class PauseAwareClock {
 
 	private long loggedAtNanos;
 
-	public PauseAwareClock(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options,
+	public PauseAwareClock(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options,
 			LocalHealth health, Listener listener) {
 		this.scheduler = scheduler;
 		this.events = events;

@@ -16,12 +16,12 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.Backoff;
 import io.membership.support.RandomOrderIterator;
-import io.membership.swim.gossip.Dissemination;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.EventSink;
+import io.membership.swim.gossip.RumorDisseminator;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public final class AntiEntropyScheduler {
 
 	private final Transport transport;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -64,15 +64,15 @@ public final class AntiEntropyScheduler {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
 	private final BiConsumer<Rumor, Evidence> gossip;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
 	private final PushPullExchange pushPull;
 
-	private final DivergenceTracker divergence;
+	private final MemberListDivergenceTracker divergence;
 
 	private final PauseAwareClock.Timer fullStateTimer;
 
@@ -103,20 +103,20 @@ public final class AntiEntropyScheduler {
 	 */
 	private @Nullable Long agreedDigest;
 
-	private @Nullable Long differingSince;
+	private @Nullable Long differingSinceNanos;
 
 	private long lastDigest;
 
-	private long changedNanos;
+	private long lastListChangeNanos;
 
 	/**
 	 * Creates the anti-entropy scheduler of one node.
 	 * @param gossip applies a member state received from a peer
 	 */
-	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, EventSink events,
+	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, ProtocolEventSink events,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			Capabilities capabilities, Dissemination dissemination, PushPullExchange pushPull,
-			DivergenceTracker divergence, BiConsumer<Rumor, Evidence> gossip) {
+			CapabilityNegotiator capabilities, RumorDisseminator dissemination, PushPullExchange pushPull,
+			MemberListDivergenceTracker divergence, BiConsumer<Rumor, Evidence> gossip) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.events = events;
@@ -283,12 +283,12 @@ public final class AntiEntropyScheduler {
 		updateProgress(now);
 		if (matchesLocalDigest(digest)) {
 			this.neverCompared = false;
-			this.differingSince = null;
+			this.differingSinceNanos = null;
 			this.dissemination.onMatchingDigest();
 			return;
 		}
-		this.differingSince = Objects.requireNonNullElse(this.differingSince, now);
-		if (this.current == null && (this.neverCompared || isDue(now, now - this.differingSince))) {
+		this.differingSinceNanos = Objects.requireNonNullElse(this.differingSinceNanos, now);
+		if (this.current == null && (this.neverCompared || isDue(now, now - this.differingSinceNanos))) {
 			this.current = new RangeExchange(peer, this.table.gossipSnapshot(), now, false, false);
 			this.lastStartNanos = now;
 			this.pushPull.requestRanges(peer, this.current.localList);
@@ -302,7 +302,7 @@ public final class AntiEntropyScheduler {
 	private void updateProgress(long now) {
 		if (this.lastDigest != this.table.digest()) {
 			this.lastDigest = this.table.digest();
-			this.changedNanos = now;
+			this.lastListChangeNanos = now;
 			this.rangeBackoff.reset().next();
 		}
 		if (this.current != null && now - this.current.lastActivityNanos >= period().toNanos() / 2) {
@@ -325,8 +325,8 @@ public final class AntiEntropyScheduler {
 		long period = period().toNanos();
 		long delay = this.rangeBackoff.currentDelay().toNanos() + (this.health.multiplier() - 1) * period;
 		boolean backoffElapsed = this.lastStartNanos == null || now - this.lastStartNanos >= delay;
-		return backoffElapsed && !this.dissemination.isBroadcastingDeaths()
-				&& (this.lastExchangeUseful || now - this.changedNanos >= period || differingNanos >= 2 * period);
+		return backoffElapsed && !this.dissemination.isBroadcastingDeaths() && (this.lastExchangeUseful
+				|| now - this.lastListChangeNanos >= period || differingNanos >= 2 * period);
 	}
 
 	/** Answers a digest request. Requests from non-members are dropped. */

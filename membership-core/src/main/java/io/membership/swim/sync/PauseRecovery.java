@@ -11,8 +11,8 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.Dissemination;
 import io.membership.swim.gossip.PingQueue;
+import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -65,7 +65,7 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 
 	private final MemberTable table;
 
-	private final Dissemination dissemination;
+	private final RumorDisseminator dissemination;
 
 	private final AntiEntropyScheduler antiEntropy;
 
@@ -80,7 +80,7 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 	 * @param ping pings one URI
 	 */
 	public PauseRecovery(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			LocalHealth health, MemberTable table, Dissemination dissemination, AntiEntropyScheduler antiEntropy,
+			LocalHealth health, MemberTable table, RumorDisseminator dissemination, AntiEntropyScheduler antiEntropy,
 			Consumer<MemberUri> ping) {
 		this.options = options;
 		this.health = health;

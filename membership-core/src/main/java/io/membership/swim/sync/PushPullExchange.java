@@ -23,13 +23,13 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.RandomOrderIterator;
 import io.membership.support.RateLimit;
-import io.membership.swim.gossip.AddressValidation;
+import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.PacketBuilder;
-import io.membership.swim.state.Capabilities;
-import io.membership.swim.state.EventSink;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +80,7 @@ public final class PushPullExchange {
 
 	private final Transport transport;
 
-	private final EventSink events;
+	private final ProtocolEventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -88,19 +88,19 @@ public final class PushPullExchange {
 
 	private final MemberTable table;
 
-	private final Capabilities capabilities;
+	private final CapabilityNegotiator capabilities;
 
-	private final AddressValidation addresses;
+	private final AmplificationLimiter addresses;
 
 	private final PacedSender pacedSender;
 
 	private long busyUntilNanos;
 
-	private final RecentUpdates recentUpdates = new RecentUpdates();
+	private final RecentlyChangedMembers recentUpdates = new RecentlyChangedMembers();
 
-	public PushPullExchange(Scheduler scheduler, Transport transport, EventSink events,
+	public PushPullExchange(Scheduler scheduler, Transport transport, ProtocolEventSink events,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			Capabilities capabilities, AddressValidation addresses) {
+			CapabilityNegotiator capabilities, AmplificationLimiter addresses) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.events = events;

@@ -9,7 +9,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.swim.MemberSnapshots;
 import io.membership.swim.state.MemberSnapshot;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class NodeSnapshotTests {
 
 	private static final MemberUri SELF = uri(1);
 
-	private final MemberView view = new MemberView(member(SELF, MemberStatus.ALIVE, 17), 1);
+	private final ReadableMemberList view = new ReadableMemberList(member(SELF, MemberStatus.ALIVE, 17), 1);
 
 	@Test
 	void holdsThisNodeWithItsIncarnation() {
@@ -66,7 +66,7 @@ class NodeSnapshotTests {
 	@Test
 	void truncationIsIndependentOfInsertionOrder() {
 		put(1500, MemberStatus.ALIVE);
-		MemberView otherOrder = new MemberView(member(SELF, MemberStatus.ALIVE, 17), 1);
+		ReadableMemberList otherOrder = new ReadableMemberList(member(SELF, MemberStatus.ALIVE, 17), 1);
 		copyTo(otherOrder);
 		assertThat(NodeSnapshot.of(this.view, Set.of())).isEqualTo(NodeSnapshot.of(otherOrder, Set.of()));
 	}
@@ -74,7 +74,7 @@ class NodeSnapshotTests {
 	@Test
 	void eachNodeKeepsADifferentSubset() {
 		put(5000, MemberStatus.ALIVE);
-		MemberView another = new MemberView(member(uri(9999), MemberStatus.ALIVE, 1), 1);
+		ReadableMemberList another = new ReadableMemberList(member(uri(9999), MemberStatus.ALIVE, 1), 1);
 		copyTo(another);
 		Set<MemberUri> members = NodeSnapshot.of(this.view, Set.of()).members();
 		assertThat(NodeSnapshot.of(another, Set.of()).members().stream().filter(members::contains).count())
@@ -101,7 +101,7 @@ class NodeSnapshotTests {
 		IntStream.rangeClosed(2, count + 1).forEach((number) -> this.view.put(sighting(uri(number), status, 1)));
 	}
 
-	private void copyTo(MemberView other) {
+	private void copyTo(ReadableMemberList other) {
 		this.view.snapshot()
 			.values()
 			.forEach((member) -> other.put(sighting(member.uri(), member.status(), member.incarnation())));

@@ -16,7 +16,7 @@ import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
 import io.membership.net.LifelinePort;
-import io.membership.node.state.MemberView;
+import io.membership.node.state.ReadableMemberList;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 import io.membership.swim.MemberSnapshots;
@@ -42,7 +42,7 @@ class LifelineHandshakeTests {
 
 	private final RecordingPort port = new RecordingPort();
 
-	private final MemberView view = new MemberView(process(SELF, 1).toMember(), 1);
+	private final ReadableMemberList view = new ReadableMemberList(process(SELF, 1).toMember(), 1);
 
 	private long nanos;
 

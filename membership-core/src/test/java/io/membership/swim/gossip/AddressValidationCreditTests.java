@@ -29,9 +29,9 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how {@link AddressValidation} counts the credit of an unverified address, which
- * is the number of bytes that may still be sent to it. Also tests the queue of messages
- * that wait for credit.
+ * Tests how {@link AmplificationLimiter} counts the credit of an unverified address,
+ * which is the number of bytes that may still be sent to it. Also tests the queue of
+ * messages that wait for credit.
  */
 class AddressValidationCreditTests {
 
@@ -65,7 +65,7 @@ class AddressValidationCreditTests {
 
 			});
 
-	private final AddressValidation addresses = this.context.addresses();
+	private final AmplificationLimiter addresses = this.context.addresses();
 
 	@Test
 	void creditIsThreeTimesTheBytesReceived() {

@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.DetectorFixture;
+import io.membership.swim.FailureDetectorFixture;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.state.Suspicion;
@@ -45,7 +45,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	private boolean refusalsShortenSuspicions = true;
 
-	private final DetectorFixture fixture = new DetectorFixture(new NoOpListeners() {
+	private final FailureDetectorFixture fixture = new FailureDetectorFixture(new NoOpListeners() {
 
 		@Override
 		public boolean mayShortenSuspicion(MemberUri suspect) {
@@ -54,7 +54,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	});
 
-	private final Dissemination dissemination = this.fixture.context.newDissemination();
+	private final RumorDisseminator dissemination = this.fixture.context.newDissemination();
 
 	private final DeathVerifier verifier = this.fixture.context.newDeathVerifier(this.fixture.refusals,
 			this.dissemination, this);
@@ -208,12 +208,12 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	@ValueSource(booleans = { false, true })
 	void thisNodesOwnSuspicionCountsAlthoughTheListOfSuspectingMembersIsFull(boolean wasRefused) {
 		this.refusalsShortenSuspicions = false;
-		List<MemberUri> self = List.of(DetectorFixture.SELF);
+		List<MemberUri> self = List.of(FailureDetectorFixture.SELF);
 		Suspicion suspicion = this.fixture.suspect(TARGET, List.of(uri(2, 1), uri(3), uri(3, 1), uri(4)),
 				TWO_HOSTS.refused());
 		suspicion.confirm(wasRefused ? RumorSupplement.ofSuspicion(List.of(), self)
 				: RumorSupplement.ofSuspicion(self, List.of()));
-		assertThat(suspicion.suspectingMembers()).doesNotContain(DetectorFixture.SELF);
+		assertThat(suspicion.suspectingMembers()).doesNotContain(FailureDetectorFixture.SELF);
 		this.fixture.advance(ACK_TIMEOUT);
 		verify(PLAIN);
 		assertThat(this.steps).containsExactly(Step.FULL_PING);
@@ -221,7 +221,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@Test
 	void thisNodesOwnSuspicionDoesNotCountForTheNextIncarnation() {
-		this.fixture.suspect(TARGET, List.of(DetectorFixture.SELF), List.of());
+		this.fixture.suspect(TARGET, List.of(FailureDetectorFixture.SELF), List.of());
 		this.fixture.set(TARGET, MemberStatus.SUSPECT, 2);
 		this.fixture.advance(ACK_TIMEOUT);
 		verify(rumor(TARGET, MemberStatus.DEAD, 2));
@@ -260,7 +260,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@Test
 	void aReportWithWitnessesReplacesAPendingOneWithout() {
-		this.fixture.suspect(TARGET, List.of(DetectorFixture.SELF), List.of());
+		this.fixture.suspect(TARGET, List.of(FailureDetectorFixture.SELF), List.of());
 		this.fixture.advance(ACK_TIMEOUT);
 		assertThat(acceptedOf(PLAIN, CONCLUSIVE)).containsExactly(CONCLUSIVE);
 	}

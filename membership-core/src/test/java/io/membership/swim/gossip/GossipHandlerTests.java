@@ -49,7 +49,7 @@ class GossipHandlerTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Dissemination dissemination = this.context.newDissemination();
+	private final RumorDisseminator dissemination = this.context.newDissemination();
 
 	private final GossipHandler rumors = this.context.newGossipHandler(this.dissemination,
 			this.context.newLocalMember(this.dissemination), NoOpListeners.verifier(this.context, this.dissemination),
@@ -273,7 +273,7 @@ class GossipHandlerTests {
 	}
 
 	private Rumor pending(int number) {
-		Dissemination.QueuedRumor pending = this.dissemination.pendingAbout(uri(number));
+		RumorDisseminator.QueuedRumor pending = this.dissemination.pendingAbout(uri(number));
 		return (pending != null) ? pending.rumor() : null;
 	}
 

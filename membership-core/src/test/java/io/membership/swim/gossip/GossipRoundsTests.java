@@ -33,8 +33,8 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests when {@link Dissemination} runs gossip rounds between probes, and which members
- * receive the rumors.
+ * Tests when {@link RumorDisseminator} runs gossip rounds between probes, and which
+ * members receive the rumors.
  */
 class GossipRoundsTests {
 
@@ -59,7 +59,7 @@ class GossipRoundsTests {
 
 	private final MemberTable table = this.context.table();
 
-	private Dissemination dissemination = this.context.newDissemination();
+	private RumorDisseminator dissemination = this.context.newDissemination();
 
 	private SendResult capture(MemberUri to, Message message, byte[] packet) {
 		this.recipients.add(to);

@@ -42,7 +42,7 @@ class LocalMemberIncarnationTests {
 		.extensions(Set.of(MembershipExtension.IDENTITY))
 		.build();
 
-	private final LocalMember self = this.context.newLocalMember(this.context.newDissemination());
+	private final LocalMemberAnnouncer self = this.context.newLocalMember(this.context.newDissemination());
 
 	@BeforeEach
 	void addMembers() {

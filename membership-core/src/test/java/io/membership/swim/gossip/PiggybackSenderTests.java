@@ -64,7 +64,7 @@ class PiggybackSenderTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Dissemination dissemination = this.context.newDissemination();
+	private final RumorDisseminator dissemination = this.context.newDissemination();
 
 	private final PiggybackSender messenger = this.context.newPiggybackSender(this.dissemination);
 

@@ -11,7 +11,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message.Capability;
-import io.membership.swim.DetectorFixture;
+import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,7 @@ class IcmpRefusalFilterTests {
 
 	private static final MemberUri TARGET = uri(2);
 
-	private final DetectorFixture fixture = new DetectorFixture();
+	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
 	private final IcmpRefusalFilter refusals = this.fixture.refusals;
 

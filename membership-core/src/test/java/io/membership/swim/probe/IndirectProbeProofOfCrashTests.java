@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.membership.MemberUri;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.DetectorFixture;
+import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -14,11 +14,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests for {@link IndirectProbe#proofOfCrash}. */
 class IndirectProbeProofOfCrashTests {
 
-	private static final MemberUri PROBER = DetectorFixture.SELF;
+	private static final MemberUri PROBER = FailureDetectorFixture.SELF;
 
 	private static final MemberUri TARGET = uri(2);
 
-	private final DetectorFixture fixture = new DetectorFixture();
+	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
 	private final IndirectProbe indirectProbe = new IndirectProbe();
 

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.swim.DetectorFixture;
+import io.membership.swim.FailureDetectorFixture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class ProbeRoutingTests {
 
 	private static final int DRAWS = 30;
 
-	private final DetectorFixture fixture = new DetectorFixture();
+	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
 	private final ProbeRouting paths = this.fixture.context.newProbeRouting(
 			this.fixture.context.newPiggybackSender(this.fixture.context.newDissemination()), this.fixture.refusals);

@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.swim.DetectorFixture;
+import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ class CrashWitnessQuorumTests {
 
 	private static final MemberUri ON_THIRD_HOST = uri(4);
 
-	private final DetectorFixture fixture = new DetectorFixture();
+	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
 	private final CrashWitnessQuorum witnesses = this.fixture.table.witnessQuorum();
 
@@ -78,8 +78,8 @@ class CrashWitnessQuorumTests {
 
 	@Test
 	void witnessesOnOneHostAreConclusiveIfTheClusterHasNoThirdHost() {
-		DetectorFixture twoHosts = new DetectorFixture();
-		List<MemberUri> refused = List.of(DetectorFixture.SELF, uri(1, 1));
+		FailureDetectorFixture twoHosts = new FailureDetectorFixture();
+		List<MemberUri> refused = List.of(FailureDetectorFixture.SELF, uri(1, 1));
 		twoHosts.add(uri(1, 1), TARGET, uri(2, 1));
 		assertThat(twoHosts.table.witnessQuorum().areConclusive(TARGET, List.of(), refused)).isTrue();
 		twoHosts.add(ON_THIRD_HOST);

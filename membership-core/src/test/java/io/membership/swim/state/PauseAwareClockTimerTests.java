@@ -29,8 +29,8 @@ class PauseAwareClockTimerTests {
 	private boolean isMemoryFull;
 
 	private final PauseAwareClock clock = SwimTestData
-		.fixture((Environment) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Environment.class },
-				(proxy, method, arguments) -> {
+		.fixture((ProtocolEnvironment) Proxy.newProxyInstance(getClass().getClassLoader(),
+				new Class<?>[] { ProtocolEnvironment.class }, (proxy, method, arguments) -> {
 					if (this.isMemoryFull && method.getName().equals("schedule")) {
 						throw new OutOfMemoryError("on purpose");
 					}

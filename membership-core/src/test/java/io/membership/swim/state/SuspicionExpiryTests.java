@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.RumorSupplement;
-import io.membership.swim.DetectorFixture;
+import io.membership.swim.FailureDetectorFixture;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.VirtualSwimCluster;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +39,7 @@ class SuspicionExpiryTests extends NoOpListeners {
 		.mapToObj((index) -> uri(3, index))
 		.toList();
 
-	private final DetectorFixture fixture = new DetectorFixture(this);
+	private final FailureDetectorFixture fixture = new FailureDetectorFixture(this);
 
 	private boolean mayShorten = true;
 

@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
-import io.membership.swim.state.Environment;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class PacedSenderTests {
 
 	private final List<MemberUri> sent = new ArrayList<>();
 
-	private final Environment environment = new VirtualEnvironment(this.time, new SplittableRandom(1),
+	private final ProtocolEnvironment environment = new VirtualEnvironment(this.time, new SplittableRandom(1),
 			this::recordSend);
 
 	private final PacedSender sender = new PacedSender(SwimTestData.fixture(this.environment).clock(),

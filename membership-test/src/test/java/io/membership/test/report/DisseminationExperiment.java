@@ -168,7 +168,7 @@ final class DisseminationExperiment implements SimulationExperiment {
 		List<String> row = new ArrayList<>(
 				List.of(setting.name(), ReportNumberFormat.count(size), ReportNumberFormat.percent(loss)));
 		for (String update : DisseminationMeasurement.ALL) {
-			Distribution times = results.sample(group, update);
+			SampleDistribution times = results.sample(group, update);
 			row.add(ReportNumberFormat.seconds(times.median()) + " (" + ReportNumberFormat.seconds(times.p99()) + ")");
 		}
 		row.add(ReportNumberFormat.count(results.sample(group, DisseminationMeasurement.PAYLOAD).size()));

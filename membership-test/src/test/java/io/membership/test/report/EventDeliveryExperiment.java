@@ -141,7 +141,7 @@ final class EventDeliveryExperiment implements SimulationExperiment {
 
 	private static List<String> row(int size, double loss, ExperimentResults results) {
 		String group = group(size, loss);
-		Distribution all = results.sample(group, TIME_TO_ALL);
+		SampleDistribution all = results.sample(group, TIME_TO_ALL);
 		return List.of(ReportNumberFormat.count(size), ReportNumberFormat.percent(loss),
 				ReportNumberFormat.count(all.size()), ReportNumberFormat.seconds(all.median()),
 				ReportNumberFormat.seconds(all.p99()),

@@ -57,13 +57,13 @@ public final class ExperimentResults {
 	}
 
 	/** Returns all values of a metric in one group, which may be none. */
-	public Distribution sample(String group, String metric) {
-		return Distribution.of(this.byKey.getOrDefault(new Row(group, metric, 0).key(), List.of()));
+	public SampleDistribution sample(String group, String metric) {
+		return SampleDistribution.of(this.byKey.getOrDefault(new Row(group, metric, 0).key(), List.of()));
 	}
 
 	/** Returns all values of a metric in several groups. */
-	public Distribution sample(List<String> groups, String metric) {
-		return Distribution.of(groups.stream()
+	public SampleDistribution sample(List<String> groups, String metric) {
+		return SampleDistribution.of(groups.stream()
 			.flatMap((group) -> this.byKey.getOrDefault(new Row(group, metric, 0).key(), List.of()).stream())
 			.toList());
 	}

@@ -155,9 +155,9 @@ final class GcPauseExperiment implements SimulationExperiment {
 	public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
 		section.paragraph(
 				"For 10 minutes, each of 100 members pauses about once a minute. A death is counted once for each member that sees it. A pause of 5 s exceeds the suspect timeout, and with extensions the resulting report reaches more members before it is refuted. The last two columns show the time from the end of a pause until all members see the paused member as alive.");
-		Distribution deaths = results.sample(group(PauseLength.SHORT, EngineConfiguration.ALL), DEATHS);
-		Distribution unexplained = results.sample(group(PauseLength.LONG, EngineConfiguration.ALL), UNEXPLAINED);
-		Distribution recovery = results.sample(group(PauseLength.LONG, EngineConfiguration.ALL), RECOVERY);
+		SampleDistribution deaths = results.sample(group(PauseLength.SHORT, EngineConfiguration.ALL), DEATHS);
+		SampleDistribution unexplained = results.sample(group(PauseLength.LONG, EngineConfiguration.ALL), UNEXPLAINED);
+		SampleDistribution recovery = results.sample(group(PauseLength.LONG, EngineConfiguration.ALL), RECOVERY);
 		section.goals(
 				new PerformanceGoal("Pauses up to 2 s: nobody is ever dead, all on",
 						ReportNumberFormat.count(deaths.sum()) + " deaths (off: "
@@ -178,7 +178,7 @@ final class GcPauseExperiment implements SimulationExperiment {
 		section.excerpt(id(), (cells) -> !cells.get(1).contains("log10"),
 				List.of("pauses", "", "deaths per run", "alive again, seconds: p99", "largest"),
 				rows(mainSettings(), (length, setting) -> {
-					Distribution times = results.sample(group(length, setting), RECOVERY);
+					SampleDistribution times = results.sample(group(length, setting), RECOVERY);
 					return List.of(ReportNumberFormat.count(results.sample(group(length, setting), DEATHS).mean()),
 							ReportNumberFormat.seconds(times.p99()), ReportNumberFormat.seconds(times.max()));
 				}));
@@ -221,7 +221,7 @@ final class GcPauseExperiment implements SimulationExperiment {
 	}
 
 	private static List<String> details(String group, ExperimentResults results) {
-		Distribution recovery = results.sample(group, RECOVERY);
+		SampleDistribution recovery = results.sample(group, RECOVERY);
 		List<Double> noticed = new ArrayList<>();
 		for (double time : recovery.values()) {
 			if (time > 0) {
@@ -230,7 +230,7 @@ final class GcPauseExperiment implements SimulationExperiment {
 		}
 		return List.of(ReportNumberFormat.count(results.sample(group, UNEXPLAINED).mean()),
 				ReportNumberFormat.percent(recovery.shareUpTo(0)),
-				ReportNumberFormat.seconds(Distribution.of(noticed).median()));
+				ReportNumberFormat.seconds(SampleDistribution.of(noticed).median()));
 	}
 
 }

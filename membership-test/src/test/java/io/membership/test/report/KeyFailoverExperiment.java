@@ -251,14 +251,14 @@ final class KeyFailoverExperiment implements SimulationExperiment {
 		for (boolean hasMinimum : new boolean[] { false, true }) {
 			List<String> groups = SIZES.stream().map((size) -> group(size, incident, hasMinimum)).toList();
 			for (String metric : List.of(NO_OWNER, TWO_OWNERS)) {
-				Distribution times = results.sample(groups, metric);
+				SampleDistribution times = results.sample(groups, metric);
 				row.add(ReportNumberFormat.fixed(times.isEmpty() ? 0 : times.max(), 1));
 			}
 		}
 		return row;
 	}
 
-	private static String times(Distribution sample) {
+	private static String times(SampleDistribution sample) {
 		return sample.isEmpty() ? "–"
 				: ReportNumberFormat.fixed(sample.median(), 1) + " (" + ReportNumberFormat.fixed(sample.max(), 1) + ")";
 	}

@@ -81,7 +81,7 @@ public final class LinePlot {
 	}
 
 	/** Adds the cumulative distribution of a sample, in percent. */
-	public LinePlot distribution(String name, Distribution sample) {
+	public LinePlot distribution(String name, SampleDistribution sample) {
 		List<Point> points = new ArrayList<>();
 		double[] values = sample.values();
 		for (int percent = 0; percent <= 100 && values.length > 0; percent++) {

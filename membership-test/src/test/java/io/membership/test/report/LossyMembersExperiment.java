@@ -156,8 +156,8 @@ final class LossyMembersExperiment implements SimulationExperiment {
 			.formatted(size(scale), seconds(scale)));
 		List<PerformanceGoal> goals = new ArrayList<>();
 		for (Fault fault : Fault.values()) {
-			Distribution pairs = results.sample(group(fault, EngineConfiguration.ALL), PAIRS);
-			Distribution off = results.sample(group(fault, EngineConfiguration.OFF), PAIRS);
+			SampleDistribution pairs = results.sample(group(fault, EngineConfiguration.ALL), PAIRS);
+			SampleDistribution off = results.sample(group(fault, EngineConfiguration.OFF), PAIRS);
 			goals.add(new PerformanceGoal(
 					"Lossy members, " + fault.description + ": no healthy member is dead in a healthy view, all on",
 					ReportNumberFormat.count(pairs.sum()) + " views (off: " + ReportNumberFormat.count(off.sum()) + ")",

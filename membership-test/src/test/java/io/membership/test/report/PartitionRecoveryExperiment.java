@@ -190,7 +190,7 @@ final class PartitionRecoveryExperiment implements SimulationExperiment {
 		return List.of(label, duration, times(results.sample(off, EQUAL)), times(results.sample(all, EQUAL)));
 	}
 
-	private static String times(Distribution sample) {
+	private static String times(SampleDistribution sample) {
 		return ReportNumberFormat.seconds(sample.median()) + " (" + ReportNumberFormat.seconds(sample.max()) + ")";
 	}
 
@@ -204,7 +204,7 @@ final class PartitionRecoveryExperiment implements SimulationExperiment {
 
 	private static PerformanceGoal goal(String label, double limit, List<String> all, List<String> off,
 			ExperimentResults results) {
-		Distribution times = results.sample(all, EQUAL);
+		SampleDistribution times = results.sample(all, EQUAL);
 		return new PerformanceGoal(label, "at most " + ReportNumberFormat.seconds(times.max()) + " s, "
 				+ ReportNumberFormat.percent(times.shareUpTo(limit)) + " within " + ReportNumberFormat.seconds(limit)
 				+ " s (off: " + ReportNumberFormat.percent(results.sample(off, EQUAL).shareUpTo(limit)) + ")",

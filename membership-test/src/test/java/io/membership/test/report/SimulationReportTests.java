@@ -38,7 +38,7 @@ class SimulationReportTests {
 
 		@Override
 		public void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section) {
-			Distribution dead = results.sample("5", "dead.all");
+			SampleDistribution dead = results.sample("5", "dead.all");
 			section
 				.table(List.of("runs", "dead at all"),
 						List.of(List.of(ReportNumberFormat.count(dead.size()), ReportNumberFormat.seconds(dead.max()))))

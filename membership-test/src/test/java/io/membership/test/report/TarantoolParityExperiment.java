@@ -157,7 +157,7 @@ final class TarantoolParityExperiment implements SimulationExperiment {
 		});
 		cluster.setPayload(changing, "k", "v");
 		cluster.runUntil(Conditions.everyoneSeesPayload(changing, "k", "v")).orAtMost(LIMIT);
-		Distribution times = Distribution.of(seen);
+		SampleDistribution times = SampleDistribution.of(seen);
 		recorder.add("payload.first", times.min());
 		recorder.add("payload.median", times.median());
 		recorder.add("payload.all", (times.size() == cluster.size() - 1) ? times.max() : Double.POSITIVE_INFINITY);
@@ -220,7 +220,7 @@ final class TarantoolParityExperiment implements SimulationExperiment {
 				}));
 			}
 			rows.add(row(name + ", simulated", (size) -> {
-				Distribution sample = results.sample(String.valueOf(size), metric);
+				SampleDistribution sample = results.sample(String.valueOf(size), metric);
 				return range(sample.min(), sample.mean(), sample.max());
 			}));
 		});

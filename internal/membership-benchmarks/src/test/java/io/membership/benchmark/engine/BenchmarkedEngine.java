@@ -45,6 +45,6 @@ public interface BenchmarkedEngine {
 	 * Starts a process without nodes.
 	 * @param lines receives the process's events and responses
 	 */
-	EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException;
+	BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException;
 
 }

@@ -19,8 +19,8 @@ public final class BenchmarkedEngines {
 
 	/** Returns all engines, including those that cannot run on this machine. */
 	public static List<BenchmarkedEngine> all() {
-		return Stream.concat(Stream.of(JavaEngine.values()), Stream.of(new MemberlistEngine(), new SerfEngine(),
-				new TarantoolEngine(System.getProperty(TARANTOOL_DIRECTORY_PROPERTY, ""))))
+		return Stream.concat(Stream.of(BenchmarkedJvmLibrary.values()), Stream.of(new MemberlistEngine(),
+				new SerfEngine(), new TarantoolEngine(System.getProperty(TARANTOOL_DIRECTORY_PROPERTY, ""))))
 			.toList();
 	}
 

@@ -25,25 +25,25 @@ final class EngineDriverProcess {
 
 	private static final String NO_SEEDS = "-";
 
-	private final EngineDriver driver;
+	private final BenchmarkNodeLauncher driver;
 
-	private final Map<Integer, EngineNode> nodes = new ConcurrentHashMap<>();
+	private final Map<Integer, BenchmarkNode> nodes = new ConcurrentHashMap<>();
 
 	private final ExecutorService starters;
 
 	private final BatchingLineWriter output = BatchingLineWriter.start(System.out);
 
-	private EngineDriverProcess(EngineDriver driver) {
+	private EngineDriverProcess(BenchmarkNodeLauncher driver) {
 		this.driver = driver;
 		this.starters = Executors.newFixedThreadPool(driver.startupParallelism());
 	}
 
 	/**
 	 * Runs nodes.
-	 * @param arguments the name of a {@link JavaEngine}
+	 * @param arguments the name of a {@link BenchmarkedJvmLibrary}
 	 */
 	public static void main(String[] arguments) throws IOException {
-		EngineDriverProcess process = new EngineDriverProcess(JavaEngine.valueOf(arguments[0]).driver());
+		EngineDriverProcess process = new EngineDriverProcess(BenchmarkedJvmLibrary.valueOf(arguments[0]).driver());
 		ParentProcessIo.readUntilClosed((line) -> process.obey(line.split(" ", 3)));
 	}
 
@@ -71,8 +71,8 @@ final class EngineDriverProcess {
 		});
 	}
 
-	private EngineNode node(String port) {
-		EngineNode node = this.nodes.get(Integer.valueOf(port));
+	private BenchmarkNode node(String port) {
+		BenchmarkNode node = this.nodes.get(Integer.valueOf(port));
 		if (node == null) {
 			throw new IllegalArgumentException("No node has the port " + port);
 		}
@@ -81,7 +81,7 @@ final class EngineDriverProcess {
 
 	private void leave(String port) {
 		runAndReportFailure(() -> {
-			EngineNode node = node(port);
+			BenchmarkNode node = node(port);
 			new NodeEventWriter(Integer.parseInt(port), this.output).begins(NodeEventType.LEAVE);
 			node.leave();
 		});

@@ -14,10 +14,10 @@ import com.hazelcast.core.HazelcastInstance;
 /**
  * Starts members of a Hazelcast cluster without data.
  */
-final class HazelcastDriver implements EngineDriver {
+final class HazelcastDriver implements BenchmarkNodeLauncher {
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
+	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = new Config().setClusterName("benchmark").setInstanceName(String.valueOf(port));
 		config.setProperty("hazelcast.logging.type", "slf4j").setProperty("hazelcast.phone.home.enabled", "false");
 		NetworkConfig network = config.getNetworkConfig().setPort(port).setPortAutoIncrement(false);
@@ -27,7 +27,7 @@ final class HazelcastDriver implements EngineDriver {
 		join.getMulticastConfig().setEnabled(false);
 		join.getTcpIpConfig()
 			.setEnabled(true)
-			.setMembers(EngineDriver.addresses(seeds.isEmpty() ? List.of(port) : seeds));
+			.setMembers(BenchmarkNodeLauncher.addresses(seeds.isEmpty() ? List.of(port) : seeds));
 		config.addListenerConfig(new ListenerConfig(new MembershipListener() {
 
 			@Override

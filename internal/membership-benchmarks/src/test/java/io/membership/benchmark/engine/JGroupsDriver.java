@@ -24,7 +24,7 @@ import org.jgroups.util.UUID;
  * thereby lose its only discovery request. It then forms its own cluster, which the
  * MERGE3 protocol merges later.
  */
-final class JGroupsDriver implements EngineDriver {
+final class JGroupsDriver implements BenchmarkNodeLauncher {
 
 	/**
 	 * The port offset for failure detectors, which avoids conflicts between nodes on one
@@ -38,7 +38,7 @@ final class JGroupsDriver implements EngineDriver {
 	private static final int DIAGNOSTICS_PORT_RANGE = 1000;
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) throws Exception {
+	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) throws Exception {
 		JChannel channel = new JChannel("tcp.xml").name(String.valueOf(port));
 		TP transport = channel.getProtocolStack().getTransport();
 		transport.setBindAddress(InetAddress.getByName(HOST)).setBindPort(port).setPortRange(0);

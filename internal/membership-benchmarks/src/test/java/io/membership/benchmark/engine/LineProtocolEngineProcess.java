@@ -9,7 +9,7 @@ import io.membership.process.ChildProcess;
 /**
  * Controls an engine process with the line-based commands of {@link EngineDriverProcess}.
  */
-final class LineProtocolEngineProcess implements EngineProcess {
+final class LineProtocolEngineProcess implements BenchmarkProcessController {
 
 	private final ChildProcess child;
 

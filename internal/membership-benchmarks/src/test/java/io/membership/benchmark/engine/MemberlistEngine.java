@@ -67,7 +67,7 @@ final class MemberlistEngine implements BenchmarkedEngine {
 	}
 
 	@Override
-	public EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException {
+	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
 		Path source = ExternalPrograms.install("memberlist.go", DIRECTORY);
 		Path program = DIRECTORY.resolve("memberlist-" + Integer.toHexString(Files.readString(source).hashCode()))
 			.toAbsolutePath();

@@ -18,12 +18,12 @@ import org.apache.pekko.cluster.Member;
  * soon as Pekko reports it as unreachable. Pekko's split brain resolver removes the
  * member much later, but must still be enabled, because unreachable members block joins.
  */
-final class PekkoDriver implements EngineDriver {
+final class PekkoDriver implements BenchmarkNodeLauncher {
 
 	private static final String SYSTEM = "benchmark";
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
+	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = ConfigFactory.parseMap(Map.of("pekko.actor.provider", "cluster",
 				"pekko.remote.artery.canonical.hostname", HOST, "pekko.remote.artery.canonical.port", port,
 				"pekko.loglevel", "WARNING", "pekko.stdout-loglevel", "WARNING", "pekko.cluster.jmx.enabled", "off",

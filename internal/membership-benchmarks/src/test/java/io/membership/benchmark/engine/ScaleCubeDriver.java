@@ -12,14 +12,14 @@ import io.scalecube.transport.netty.tcp.TcpTransportFactory;
 /**
  * Starts ScaleCube cluster nodes over TCP.
  */
-final class ScaleCubeDriver implements EngineDriver {
+final class ScaleCubeDriver implements BenchmarkNodeLauncher {
 
 	@Override
-	public EngineNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
+	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Cluster cluster = new ClusterImpl().transportFactory(TcpTransportFactory::new)
 			.transport((transport) -> transport.port(port))
 			.config((config) -> config.externalHost(HOST).metadata("none"))
-			.membership((membership) -> membership.seedMembers(EngineDriver.addresses(seeds)))
+			.membership((membership) -> membership.seedMembers(BenchmarkNodeLauncher.addresses(seeds)))
 			.handler((same) -> new ClusterMessageHandler() {
 
 				@Override
@@ -29,7 +29,7 @@ final class ScaleCubeDriver implements EngineDriver {
 
 			})
 			.startAwait();
-		return new EngineNode() {
+		return new BenchmarkNode() {
 
 			@Override
 			public void setPayload(String value) {

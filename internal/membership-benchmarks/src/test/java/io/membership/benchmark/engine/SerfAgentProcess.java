@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * The log reports that a member's tag changed, but not the new value. This class assumes
  * the value that the benchmark set most recently.
  */
-final class SerfAgentProcess implements EngineProcess {
+final class SerfAgentProcess implements BenchmarkProcessController {
 
 	/** The offset of the RPC port from the node's port. */
 	private static final int RPC_PORT_OFFSET = 10_000;
 
 	private static final Pattern EVENT = Pattern.compile("serf: Event(Member\\w+): (\\d+)");
 
-	private final EngineHost site;
+	private final BenchmarkHost site;
 
 	private final Consumer<String> lines;
 
@@ -37,7 +37,7 @@ final class SerfAgentProcess implements EngineProcess {
 	 * @param lines receives the agent's events
 	 * @param tag the value most recently set on any agent in the cluster
 	 */
-	SerfAgentProcess(EngineHost site, Consumer<String> lines, AtomicReference<String> tag) {
+	SerfAgentProcess(BenchmarkHost site, Consumer<String> lines, AtomicReference<String> tag) {
 		this.site = site;
 		this.lines = lines;
 		this.tag = tag;

@@ -44,7 +44,7 @@ final class SerfEngine implements BenchmarkedEngine {
 	}
 
 	@Override
-	public EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException {
+	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
 		return new SerfAgentProcess(site, lines, this.tag);
 	}
 

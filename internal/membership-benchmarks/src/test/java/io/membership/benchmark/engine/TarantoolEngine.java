@@ -66,7 +66,7 @@ final class TarantoolEngine implements BenchmarkedEngine {
 	}
 
 	@Override
-	public EngineProcess launch(EngineHost site, Consumer<String> lines) throws IOException {
+	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
 		Path script = ExternalPrograms.install("reference.lua", Path.of("target", "benchmarks"));
 		List<String> command = site.command("tarantool", script.toString(),
 				Path.of(this.directory).toAbsolutePath().toString());

@@ -28,7 +28,7 @@ abstract class DatabaseContract {
 
 	final TestDatabase database;
 
-	final ContractApplication instance;
+	final ExclusiveJobTestApplication instance;
 
 	/** The name of the current test's lock. */
 	String lockName = "";
@@ -41,7 +41,7 @@ abstract class DatabaseContract {
 		this.databases = databases;
 		this.vendor = databases.vendor();
 		this.database = databases.create();
-		this.instance = new ContractApplication(LibraryVersion.CURRENT, this.database.url());
+		this.instance = new ExclusiveJobTestApplication(LibraryVersion.CURRENT, this.database.url());
 	}
 
 	/**
@@ -94,12 +94,12 @@ abstract class DatabaseContract {
 		return closeAfterTest(this.databases.create());
 	}
 
-	ContractApplication newInstance(TestDatabase target) {
+	ExclusiveJobTestApplication newInstance(TestDatabase target) {
 		return newInstance(LibraryVersion.CURRENT, target.url());
 	}
 
-	ContractApplication newInstance(LibraryVersion version, String url) {
-		return closeAfterTest(new ContractApplication(version, url));
+	ExclusiveJobTestApplication newInstance(LibraryVersion version, String url) {
+		return closeAfterTest(new ExclusiveJobTestApplication(version, url));
 	}
 
 	void run(Consumer<Lease> job) {

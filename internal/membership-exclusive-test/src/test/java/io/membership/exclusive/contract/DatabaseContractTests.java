@@ -34,7 +34,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class Migration extends FlywayContract {
+		class Migration extends FlywayMigrationContract {
 
 			Migration() {
 				super(databases());
@@ -105,7 +105,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class OtherDatabase extends OtherDatabaseContract {
+		class OtherDatabase extends CrossDatabaseFencingContract {
 
 			OtherDatabase() {
 				super(databases());
@@ -114,7 +114,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class Jpa extends JpaContract {
+		class Jpa extends JpaFencingContract {
 
 			Jpa() {
 				super(databases());
@@ -123,7 +123,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class SerializableJobs extends SerializableContract {
+		class SerializableJobs extends SerializableIsolationContract {
 
 			SerializableJobs() {
 				super(databases());
@@ -150,7 +150,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class Upgrade extends UpgradeContract {
+		class Upgrade extends RollingUpgradeContract {
 
 			Upgrade() {
 				super(databases());
@@ -176,7 +176,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class Sessions extends SessionContract {
+		class Sessions extends LeaseRenewalContract {
 
 			Sessions() {
 				super(databases());
@@ -193,7 +193,7 @@ class DatabaseContractTests {
 		}
 
 		@Nested
-		class IdleLimit extends IdleLimitContract {
+		class IdleLimit extends CommitTimeoutContract {
 
 			IdleLimit() {
 				super(databases());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
- * The version of this library that a {@link ContractApplication} runs.
+ * The version of this library that a {@link ExclusiveJobTestApplication} runs.
  */
 enum LibraryVersion {
 

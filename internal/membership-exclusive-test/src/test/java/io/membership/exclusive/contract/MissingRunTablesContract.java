@@ -42,7 +42,7 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RELEASED")
 	void oneWarningNamesTheScriptEvenAfterAReconnection(Setup setup, CapturedOutput output) {
 		TestDatabase own = newDatabase();
-		ContractApplication application = applications(setup, own).get().start();
+		ExclusiveJobTestApplication application = applications(setup, own).get().start();
 		TestTransactions transactions = application.jdbc();
 		application.run(this.lockName, (lease) -> transactions.write());
 		assertThat(application.work().runs(this.lockName)).isEmpty();
@@ -70,7 +70,7 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
 	void leaseStaysValidDuringAShutdown(Setup setup) {
 		TestDatabase own = newDatabase();
-		ContractApplication application = applications(setup, own).get();
+		ExclusiveJobTestApplication application = applications(setup, own).get();
 		CompletableFuture<Boolean> isValid = new CompletableFuture<>();
 		List<CompletableFuture<Void>> shutdown = new CopyOnWriteArrayList<>();
 		application.withJob(ScheduledJobs.FixedDelay.class, (valid) -> {
@@ -90,9 +90,9 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
 	void fixedDelayCountsOnEachInstanceSeparately(Setup setup) {
 		TestDatabase own = newDatabase();
-		Supplier<ContractApplication> applications = applications(setup, own);
+		Supplier<ExclusiveJobTestApplication> applications = applications(setup, own);
 		for (int runs : List.of(1, 2)) {
-			try (ContractApplication application = applications.get()) {
+			try (ExclusiveJobTestApplication application = applications.get()) {
 				application.withJob(ScheduledJobs.FixedDelay.class, (valid) -> application.jdbc().write())
 					.start()
 					.triggerUntil(() -> own.lines() == runs);
@@ -104,19 +104,19 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
 	void cronTimeThatPassedWithoutAnInstanceIsCaughtUp(Setup setup) {
 		TestDatabase own = newDatabase();
-		Supplier<ContractApplication> applications = applications(setup, own);
+		Supplier<ExclusiveJobTestApplication> applications = applications(setup, own);
 		ZonedDateTime missed = ZonedDateTime.now(ZoneOffset.UTC).minusMinutes(10).truncatedTo(ChronoUnit.MINUTES);
-		Supplier<ContractApplication> start = () -> {
-			ContractApplication application = applications.get()
+		Supplier<ExclusiveJobTestApplication> start = () -> {
+			ExclusiveJobTestApplication application = applications.get()
 				.with("cron=0 %d %d * * *".formatted(missed.getMinute(), missed.getHour()));
 			return application.withJob(ScheduledJobs.Cron.class, (valid) -> application.jdbc().write()).start();
 		};
-		try (ContractApplication first = start.get()) {
+		try (ExclusiveJobTestApplication first = start.get()) {
 			eventually().until(() -> own.number("SELECT COUNT(*) FROM MEMBERSHIP_CRON") == 1);
 		}
 		assertThat(own.lines()).as("runs of a new job for a time before its deployment").isZero();
 		own.jdbc.update("UPDATE MEMBERSHIP_CRON SET DONE = ?", missed.minusDays(1).toInstant().toEpochMilli());
-		try (ContractApplication second = start.get()) {
+		try (ExclusiveJobTestApplication second = start.get()) {
 			eventually().until(() -> own.lines() > 0);
 		}
 		assertThat(own.lines()).isOne();
@@ -127,7 +127,7 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 	 * Creates the tables of the older release, and returns a factory for applications
 	 * that are not started yet.
 	 */
-	private Supplier<ContractApplication> applications(Setup setup, TestDatabase own) {
+	private Supplier<ExclusiveJobTestApplication> applications(Setup setup, TestDatabase own) {
 		own.execute(new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader));
 		if (setup == Setup.UNREADABLE_TABLES) {
 			own.execute(new ClassPathResource(this.vendor.script("runs-")));

@@ -104,7 +104,7 @@ abstract class RunHistoryContract extends DatabaseContract {
 	@Test
 	void cronTimeIsDoneWithItsFirstCommit() {
 		TestDatabase own = newDatabase();
-		ContractApplication application = newInstance(own);
+		ExclusiveJobTestApplication application = newInstance(own);
 		application.withJob(ScheduledJobs.Cron.class, (valid) -> {
 			TestTransactions transactions = application.jdbc();
 			assertThatIllegalStateException().isThrownBy(() -> transactions.writeAndAfterCheck(this::fail));
@@ -127,7 +127,8 @@ abstract class RunHistoryContract extends DatabaseContract {
 	}
 
 	private List<@Nullable Integer> sequencesAfter(TestDatabase own, int historySize, int runs) {
-		try (ContractApplication application = newInstance(own).with("membership.exclusive.history-size=" + historySize)
+		try (ExclusiveJobTestApplication application = newInstance(own)
+			.with("membership.exclusive.history-size=" + historySize)
 			.start()) {
 			for (int i = 0; i < runs; i++) {
 				application.run(this.lockName, this::idle);
@@ -140,7 +141,7 @@ abstract class RunHistoryContract extends DatabaseContract {
 
 	@Test
 	void recordingAddsTwoStatementsToARunWhileTheHistoryGrowsAndWhenItIsFull() {
-		ContractApplication application = newInstance(newDatabase()).with("membership.exclusive.history-size=3")
+		ExclusiveJobTestApplication application = newInstance(newDatabase()).with("membership.exclusive.history-size=3")
 			.start();
 		TestTransactions transactions = application.jdbc();
 		application.run(this.lockName, this::idle);
@@ -162,7 +163,7 @@ abstract class RunHistoryContract extends DatabaseContract {
 	@Test
 	void instanceWithoutTheJobRequestsARunAndListsIt() {
 		TestDatabase own = newDatabase();
-		ContractApplication holder = newInstance(own);
+		ExclusiveJobTestApplication holder = newInstance(own);
 		holder.withJob(ScheduledJobs.Cron.class, (valid) -> holder.jdbc().write()).start();
 		ExclusiveWork operator = newInstance(own).start().work();
 		assertThat(operator.requestRun(ScheduledJobs.LOCK, "job.run")).isEqualTo("job.run");

@@ -13,7 +13,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /**
  * Test jobs that work with every {@link LibraryVersion}. Each passes
  * {@link Lease#isValid()} to the body that the test provides. By default, they are
- * scheduled so rarely that only {@link ContractApplication#trigger()} calls them.
+ * scheduled so rarely that only {@link ExclusiveJobTestApplication#trigger()} calls them.
  */
 final class ScheduledJobs {
 

@@ -27,7 +27,7 @@ final class FailoverGapReport {
 				.add(new Sample(incident.newEpochs(exclusive), incident.exceptions(), incident.gap(exclusive),
 						incident.gap(shedLock)));
 		}
-		this.shedLockOverlaps += GuaranteeCheck.overlaps(shedLock.stream().map(Step::time)).count();
+		this.shedLockOverlaps += ExclusiveJobGuaranteeCheck.overlaps(shedLock.stream().map(Step::time)).count();
 	}
 
 	void print() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when the incident happened
  * @param exceptions how many runs threw an exception during the incident
  */
-record FaultIncident(String kind, @Nullable Fault fault, TimeInterval time, long exceptions) {
+record FaultIncident(String kind, @Nullable WorkerProcessFault fault, TimeInterval time, long exceptions) {
 
 	static final String ROLLING_RESTART = "(rolling restart)";
 
@@ -32,7 +32,8 @@ record FaultIncident(String kind, @Nullable Fault fault, TimeInterval time, long
 	}
 
 	boolean isShutdown() {
-		return isRollingRestart() || this.fault == Fault.GRACEFUL_STOP || this.fault == Fault.GRACEFUL_STOP_IN_RUN;
+		return isRollingRestart() || this.fault == WorkerProcessFault.GRACEFUL_STOP
+				|| this.fault == WorkerProcessFault.GRACEFUL_STOP_IN_RUN;
 	}
 
 	/**

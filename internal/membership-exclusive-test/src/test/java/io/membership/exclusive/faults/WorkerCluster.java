@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 import io.membership.exclusive.DatabaseServer;
 import io.membership.exclusive.faults.CommittedStepTable.Step;
-import io.membership.exclusive.faults.DatabaseLogReader.Commit;
 import io.membership.exclusive.faults.FaultBreakpoint.Place;
+import io.membership.exclusive.faults.TransactionLogReader.Commit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ final class WorkerCluster {
 
 	final String name;
 
-	private final InvocationJournal journal = new InvocationJournal();
+	private final JobInvocationJournal journal = new JobInvocationJournal();
 
 	private final List<FaultIncident> incidents = new ArrayList<>();
 
@@ -72,7 +72,7 @@ final class WorkerCluster {
 	 * Injects a random fault whose name matches a pattern, and waits for the recovery.
 	 */
 	void injectFault(String kinds) {
-		Fault fault = Fault.draw(this.random, kinds);
+		WorkerProcessFault fault = WorkerProcessFault.draw(this.random, kinds);
 		WorkerJobType target = (fault.place == Place.BETWEEN_STEPS) ? WorkerJobType.LOOP
 				: TARGETS.get(this.random.nextInt(TARGETS.size()));
 		int step = this.random.nextInt(target.steps);
@@ -99,7 +99,7 @@ final class WorkerCluster {
 		return this.runTable.holder(job).startsWith(worker.host + ":");
 	}
 
-	private void inject(Fault fault, WorkerProcess victim, WorkerJobType target, int pause) {
+	private void inject(WorkerProcessFault fault, WorkerProcess victim, WorkerJobType target, int pause) {
 		String muted = "ip saddr " + victim.host + " meta l4proto != icmp drop; ";
 		String refused = muted + "ip daddr " + victim.host + " reject";
 		String pair = "{ " + victim.host + ", "
@@ -146,10 +146,11 @@ final class WorkerCluster {
 		ExternalCommands.run("nft", "delete table ip " + this.name);
 	}
 
-	private void startEndedWorkers(Fault fault, WorkerProcess victim) {
+	private void startEndedWorkers(WorkerProcessFault fault, WorkerProcess victim) {
 		List<WorkerProcess> ended = this.workers.stream().filter((worker) -> !worker.isAlive()).toList();
 		for (WorkerProcess worker : ended) {
-			Assert.state(worker == victim || fault == Fault.KILL_IN_RUN_AND_RETRY, () -> worker.host + " has crashed");
+			Assert.state(worker == victim || fault == WorkerProcessFault.KILL_IN_RUN_AND_RETRY,
+					() -> worker.host + " has crashed");
 		}
 		if (!ended.isEmpty()) {
 			observe(FaultIncident.START, null, FaultIncident.START, () -> {
@@ -179,7 +180,7 @@ final class WorkerCluster {
 		awaitAllJobs();
 	}
 
-	private void observe(String kind, @Nullable Fault fault, String description, Runnable event) {
+	private void observe(String kind, @Nullable WorkerProcessFault fault, String description, Runnable event) {
 		long began = System.currentTimeMillis();
 		event.run();
 		TimeInterval time = new TimeInterval(began, System.currentTimeMillis());
@@ -227,9 +228,9 @@ final class WorkerCluster {
 	}
 
 	/** Collects all data about a job for the checks. The workers must have ended. */
-	JobEvidence history(WorkerJobType job, Map<String, List<Commit>> commits) {
+	CollectedJobData history(WorkerJobType job, Map<String, List<Commit>> commits) {
 		String lock = job.lock(this.name);
-		return new JobEvidence(job, this.runTable.rows(job), this.ledger.steps(lock, 0), this.journal.entries(job),
+		return new CollectedJobData(job, this.runTable.rows(job), this.ledger.steps(lock, 0), this.journal.entries(job),
 				commits.getOrDefault(lock, List.of()), this.observed, incidents());
 	}
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 import io.membership.exclusive.faults.FaultBreakpoint.Place;
-import io.membership.exclusive.faults.InvocationJournal.Event;
+import io.membership.exclusive.faults.JobInvocationJournal.Event;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.Lease;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
@@ -109,7 +109,7 @@ class WorkerJobs {
 	private void run(WorkerJobType job) {
 		Lease lease = Lease.current();
 		RunId run = new RunId(lease.triggerTime().toEpochMilli(), lease.attempt(), lease.epoch());
-		System.err.println(InvocationJournal.line(job, run, Event.BEGAN));
+		System.err.println(JobInvocationJournal.line(job, run, Event.BEGAN));
 		if (run.attempt() > 1 && job.name().equals(crashInRetry.get())) {
 			Runtime.getRuntime().halt(1);
 		}
@@ -118,7 +118,7 @@ class WorkerJobs {
 			end = commitSteps(job, run, lease);
 		}
 		finally {
-			System.err.println(InvocationJournal.line(job, run, end));
+			System.err.println(JobInvocationJournal.line(job, run, end));
 		}
 	}
 

@@ -27,7 +27,7 @@ final class WorkerProcess {
 
 	final String databaseHost;
 
-	private final InvocationJournal journal;
+	private final JobInvocationJournal journal;
 
 	private final List<String> arguments;
 
@@ -35,7 +35,7 @@ final class WorkerProcess {
 
 	private @Nullable Process process;
 
-	WorkerProcess(int team, int number, int teamSize, DatabaseServer database, InvocationJournal journal) {
+	WorkerProcess(int team, int number, int teamSize, DatabaseServer database, JobInvocationJournal journal) {
 		this.host = "127.0." + team + "." + number;
 		this.databaseHost = "127.1." + team + "." + number;
 		this.journal = journal;
@@ -87,7 +87,7 @@ final class WorkerProcess {
 	}
 
 	private void receive(String line) {
-		if (line.startsWith(InvocationJournal.PREFIX)) {
+		if (line.startsWith(JobInvocationJournal.PREFIX)) {
 			this.journal.add(line);
 		}
 		else {

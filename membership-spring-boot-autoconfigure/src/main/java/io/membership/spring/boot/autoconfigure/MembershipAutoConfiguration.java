@@ -9,10 +9,10 @@ import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.node.BeanRenamingPostProcessor;
 import io.membership.spring.boot.autoconfigure.internal.node.DnsSrvRuntimeHints;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -40,9 +40,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * </pre>
  */
 @AutoConfiguration
-@ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
+@ConditionalOnMembershipBooleanProperty(name = "membership.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(MembershipProperties.class)
-@Import(MembershipBinder.class)
+@Import(MembershipPropertyBinder.class)
 @ImportRuntimeHints({ MembershipOptionsFactory.Hints.class, DnsSrvRuntimeHints.class })
 public final class MembershipAutoConfiguration {
 

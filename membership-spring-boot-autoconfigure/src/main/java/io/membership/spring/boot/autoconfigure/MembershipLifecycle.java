@@ -13,9 +13,9 @@ import io.membership.NoAdvertisableAddressException;
 import io.membership.UnroutableAddressException;
 import io.membership.net.AdvertisedHostValidator;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.internal.node.HeldTcpPortPropertySource;
 import io.membership.spring.boot.autoconfigure.internal.node.LocalMembershipPortPropertySource;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
+import io.membership.spring.boot.autoconfigure.internal.node.StoppedNodeTcpPortRecord;
 import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHostConfigurer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		HeldTcpPortPropertySource.clear(this.environment);
+		StoppedNodeTcpPortRecord.clear(this.environment);
 		this.advertisedHost.checkResolves(this.platform.names());
 		this.publisher.start();
 		try {
@@ -149,7 +149,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	@Override
 	public void stop() {
 		try {
-			HeldTcpPortPropertySource.store(this.membership, this.environment);
+			StoppedNodeTcpPortRecord.store(this.membership, this.environment);
 			this.membership.close();
 		}
 		finally {

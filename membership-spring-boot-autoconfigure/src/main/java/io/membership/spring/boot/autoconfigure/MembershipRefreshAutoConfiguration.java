@@ -1,7 +1,7 @@
 package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.node.MembershipRefresher;
+import io.membership.spring.boot.autoconfigure.internal.node.NodePropertyRefresher;
 import io.membership.spring.boot.autoconfigure.internal.node.PropertyRefreshListener;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 
@@ -34,7 +34,7 @@ public final class MembershipRefreshAutoConfiguration {
 	@Lazy(false)
 	PropertyRefreshListener.Participant membershipRefresher(Membership membership, MembershipProperties properties,
 			Environment environment, ObjectProvider<MembershipOptionsCustomizer> optionsCustomizers) {
-		return new MembershipRefresher(membership, properties, environment,
+		return new NodePropertyRefresher(membership, properties, environment,
 				new MembershipOptionsFactory(optionsCustomizers))
 			.participant();
 	}

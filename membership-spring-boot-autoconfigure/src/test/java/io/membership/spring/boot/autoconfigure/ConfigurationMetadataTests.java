@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import com.jayway.jsonpath.JsonPath;
 import io.membership.MembershipOptions;
 import io.membership.MembershipPreset;
-import io.membership.spring.boot.autoconfigure.ConfigurationPage.Property;
+import io.membership.spring.boot.autoconfigure.PropertyDocTableGenerator.Property;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.BeanWrapperImpl;
@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Tests for the configuration metadata, and for the tables in the manual that
- * {@link ConfigurationPage} generates from it. Run with
+ * {@link PropertyDocTableGenerator} generates from it. Run with
  * {@code -Dmembership.docs.update=true} to regenerate those tables.
  */
 class ConfigurationMetadataTests {
@@ -119,7 +119,7 @@ class ConfigurationMetadataTests {
 	@Test
 	void manualListsEveryPropertyUnderItsFeature() throws IOException {
 		String page = Files.readString(PAGE);
-		String generated = ConfigurationPage.generate(page, properties());
+		String generated = PropertyDocTableGenerator.generate(page, properties());
 		if (Boolean.getBoolean("membership.docs.update")) {
 			Files.writeString(PAGE, generated);
 			return;
@@ -133,7 +133,8 @@ class ConfigurationMetadataTests {
 		List<Property> properties = new ArrayList<>(properties());
 		properties.add(new Property("membership.unassigned", "java.lang.String", "New property.", "", ""));
 
-		assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> ConfigurationPage.generate(page, properties))
+		assertThatExceptionOfType(AssertionError.class)
+			.isThrownBy(() -> PropertyDocTableGenerator.generate(page, properties))
 			.withMessageContaining("membership.unassigned");
 	}
 

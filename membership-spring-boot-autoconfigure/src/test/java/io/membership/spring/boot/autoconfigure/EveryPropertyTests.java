@@ -17,13 +17,13 @@ import java.util.function.UnaryOperator;
 
 import com.jayway.jsonpath.DocumentContext;
 import com.jayway.jsonpath.JsonPath;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
-import io.membership.spring.boot.autoconfigure.internal.property.ValueCheckingBindHandler;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyValidatingBindHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -88,14 +88,14 @@ class EveryPropertyTests {
 				List.of("no", "off", "0", "'false'"))
 			.forEach((expected, texts) -> texts.forEach((text) -> {
 				assertThat(read(name, text)).as(text).isEqualTo(expected);
-				assertThat(MembershipBinder.isEnabled(binder(variable(name, text)), name, !expected)).as(text)
+				assertThat(MembershipPropertyBinder.isEnabled(binder(variable(name, text)), name, !expected)).as(text)
 					.isEqualTo(expected);
 			}));
 		assertThat(read(name, "")).isEqualTo(value(bind(name), name));
 		for (String text : List.of("enabled", "${ON}")) {
 			assertThat(diagnostics(name, text)).contains(name, text, "'true' or 'false'");
 			assertThatExceptionOfType(BindException.class)
-				.isThrownBy(() -> MembershipBinder.isEnabled(binder(variable(name, text)), name, true));
+				.isThrownBy(() -> MembershipPropertyBinder.isEnabled(binder(variable(name, text)), name, true));
 		}
 	}
 
@@ -107,8 +107,10 @@ class EveryPropertyTests {
 				(annotation) -> annotation.getType().getSimpleName().matches("ConditionalOn.*(Propert.*|Expression)"))
 			.allSatisfy((condition) -> assertThat(condition.synthesize().toString()).doesNotContain(switches)
 				.doesNotContain("prefix=\"membership"));
-		assertThat(annotations).filteredOn(
-				(annotation) -> annotation.getType().getName().equals(ConditionalOnMembershipSwitch.class.getName()))
+		assertThat(annotations)
+			.filteredOn((annotation) -> annotation.getType()
+				.getName()
+				.equals(ConditionalOnMembershipBooleanProperty.class.getName()))
 			.isNotEmpty()
 			.allSatisfy((condition) -> assertThat(read(condition.getString("name"), ""))
 				.isEqualTo(condition.getBoolean("matchIfMissing")));
@@ -243,7 +245,7 @@ class EveryPropertyTests {
 	private Object bind(String name, PropertySource<?>... sources) {
 		this.warnings.clear();
 		return binder(sources).bindOrCreate(prefix(name), Bindable.of(BEANS.get(prefix(name))),
-				new ValueCheckingBindHandler(BindHandler.DEFAULT, this.warnings::add));
+				new PropertyValidatingBindHandler(BindHandler.DEFAULT, this.warnings::add));
 	}
 
 	private static Object value(Object bean, String name) {

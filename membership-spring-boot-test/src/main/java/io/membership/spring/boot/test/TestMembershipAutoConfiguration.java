@@ -3,8 +3,8 @@ package io.membership.spring.boot.test;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.LockAcquisitionSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 
@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
  * @see AutoConfigureTestMembership
  */
 @AutoConfiguration(before = MembershipAutoConfiguration.class)
-@ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
+@ConditionalOnMembershipBooleanProperty(name = "membership.enabled", matchIfMissing = true)
 public final class TestMembershipAutoConfiguration {
 
 	/** An arbitrary but fixed random seed, which makes tests deterministic. */
@@ -42,11 +42,11 @@ public final class TestMembershipAutoConfiguration {
 	@ConditionalOnMissingBean
 	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership, MembershipProperties properties,
 			ConfigurableBeanFactory beans) {
-		OwnershipCandidacySwitch candidacy = new OwnershipCandidacySwitch(membership);
+		JobOwnershipTestSwitch candidacy = new JobOwnershipTestSwitch(membership);
 		// This post-processor is not a bean. Spring creates post-processor beans first,
 		// and this one needs the node, which would then miss the other post-processors
 		beans.addBeanPostProcessor(candidacy);
-		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(ExclusiveWorkSwitch.class),
+		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(LockAcquisitionSwitch.class),
 				properties.getClusterName());
 	}
 

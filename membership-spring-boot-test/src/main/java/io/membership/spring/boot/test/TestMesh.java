@@ -15,7 +15,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.Ownership;
-import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
+import io.membership.spring.boot.autoconfigure.internal.LockAcquisitionSwitch;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +71,9 @@ public final class TestMesh {
 
 	private final Membership application;
 
-	private final OwnershipCandidacySwitch candidacy;
+	private final JobOwnershipTestSwitch candidacy;
 
-	private final Iterable<ExclusiveWorkSwitch> exclusive;
+	private final Iterable<LockAcquisitionSwitch> exclusive;
 
 	private final String clusterName;
 
@@ -83,8 +83,8 @@ public final class TestMesh {
 
 	private boolean wasRunning;
 
-	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, OwnershipCandidacySwitch candidacy,
-			Iterable<ExclusiveWorkSwitch> exclusive, String clusterName) {
+	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, JobOwnershipTestSwitch candidacy,
+			Iterable<LockAcquisitionSwitch> exclusive, String clusterName) {
 		this.network = network;
 		this.host = host;
 		this.application = application;

@@ -25,15 +25,15 @@ final class TestMeshTestExecutionListener extends AbstractTestExecutionListener 
 
 	@Override
 	public void beforeTestMethod(TestContext testContext) {
-		withMesh(testContext, TestMesh::begin);
+		withCluster(testContext, TestMesh::begin);
 	}
 
 	@Override
 	public void afterTestMethod(TestContext testContext) {
-		withMesh(testContext, TestMesh::reset);
+		withCluster(testContext, TestMesh::reset);
 	}
 
-	private static void withMesh(TestContext testContext, Consumer<TestMesh> action) {
+	private static void withCluster(TestContext testContext, Consumer<TestMesh> action) {
 		if (testContext.hasApplicationContext()) {
 			testContext.getApplicationContext().getBeanProvider(TestMesh.class).ifAvailable(action);
 		}

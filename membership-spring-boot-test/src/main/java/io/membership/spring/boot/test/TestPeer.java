@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestPeer {
 
-	private final TestMesh mesh;
+	private final TestMesh cluster;
 
 	private final VirtualHost host;
 
@@ -26,8 +26,8 @@ public final class TestPeer {
 
 	private boolean frozen;
 
-	TestPeer(TestMesh mesh, VirtualHost host, Membership membership) {
-		this.mesh = mesh;
+	TestPeer(TestMesh cluster, VirtualHost host, Membership membership) {
+		this.cluster = cluster;
 		this.host = host;
 		this.membership = membership;
 	}
@@ -62,7 +62,7 @@ public final class TestPeer {
 	public TestPeer payload(String key, @Nullable Object value) {
 		assertRunning();
 		this.membership.setPayload(key, value);
-		this.mesh.await("the payload of " + uri() + " is known", () -> this.mesh.knowsPayload(this));
+		this.cluster.await("the payload of " + uri() + " is known", () -> this.cluster.knowsPayload(this));
 		return this;
 	}
 
@@ -126,7 +126,8 @@ public final class TestPeer {
 	}
 
 	private TestPeer awaitStatus(MemberStatus status) {
-		this.mesh.await("the application sees " + uri() + " as " + status, () -> this.mesh.status(uri()) == status);
+		this.cluster.await("the application sees " + uri() + " as " + status,
+				() -> this.cluster.status(uri()) == status);
 		return this;
 	}
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.membership.EncryptionKey;
 import io.membership.MembershipBuilder;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -76,7 +76,8 @@ final class UnresolvedPropertyReplacer implements BeanFactoryPostProcessor {
 
 	private <T> Optional<T> read(String name, Bindable<T> type) {
 		try {
-			return Optional.ofNullable(MembershipBinder.bind(Binder.get(this.environment), name, type).orElse(null));
+			return Optional
+				.ofNullable(MembershipPropertyBinder.bind(Binder.get(this.environment), name, type).orElse(null));
 		}
 		catch (BindException ex) {
 			// If the test starts a node, the node reports the binding error

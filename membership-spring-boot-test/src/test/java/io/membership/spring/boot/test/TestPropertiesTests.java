@@ -8,7 +8,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -136,7 +136,7 @@ class TestPropertiesTests {
 	void replacesOnlyMissingKey(String name, String value, String key) {
 		MockEnvironment environment = new MockEnvironment().withProperty("membership.encryption." + name, value);
 		new UnresolvedPropertyReplacer(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
-		MembershipEncryptionProperties encryption = MembershipBinder
+		MembershipEncryptionProperties encryption = MembershipPropertyBinder
 			.bind(Binder.get(environment), "membership.encryption", Bindable.of(MembershipEncryptionProperties.class))
 			.get();
 		assertThat(encryption.getKey()).startsWith(key);

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -104,7 +104,7 @@ final class LoadBalancingPolicy {
 	 * Returns each instance's current share of calls, with the reason. This does not
 	 * count as a call to the service.
 	 */
-	List<TrafficShareReporter.InstanceShare> explain(List<ServiceInstance> instances, boolean withKeys) {
+	List<LoadBalancerShareReporter.InstanceShare> explain(List<ServiceInstance> instances, boolean withKeys) {
 		if (instances.isEmpty()) {
 			return List.of();
 		}
@@ -166,7 +166,7 @@ final class LoadBalancingPolicy {
 			return true;
 		}
 
-		TrafficShareReporter.InstanceShare explain(int index, boolean withKeys) {
+		LoadBalancerShareReporter.InstanceShare explain(int index, boolean withKeys) {
 			WeightedInstance candidate = this.candidates.get(index);
 			List<String> reasons = new ArrayList<>();
 			if (this.warmUpFactors[index] < 1) {
@@ -178,7 +178,7 @@ final class LoadBalancingPolicy {
 			if (!this.callersByZone.isEmpty()) {
 				reasons.add(explain(candidate.zone()));
 			}
-			return new TrafficShareReporter.InstanceShare(WeightedInstance.name(candidate.instance()),
+			return new LoadBalancerShareReporter.InstanceShare(WeightedInstance.name(candidate.instance()),
 					this.split.share(index), withKeys ? this.affinity.share(index) : null,
 					reasons.isEmpty() ? "full share" : String.join("; ", reasons));
 		}

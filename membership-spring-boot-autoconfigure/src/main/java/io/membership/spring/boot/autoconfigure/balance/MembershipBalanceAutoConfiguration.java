@@ -7,7 +7,7 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClie
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +73,7 @@ public final class MembershipBalanceAutoConfiguration {
 
 		@Bean("membership.callers")
 		@ConditionalOnMissingBean
-		@ConditionalOnMembershipSwitch(name = BALANCE_ZONES)
+		@ConditionalOnMembershipBooleanProperty(name = BALANCE_ZONES)
 		CallerZoneTracker membershipCallers(Membership membership, LoadBalancerZoneConfig config,
 				Environment environment, DelayedTaskScheduler timer) {
 			String zone = config.getZone();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,11 +72,11 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 	 * Returns each instance's share of calls. Discovered instances that the suppliers
 	 * filter out are reported with a share of zero.
 	 */
-	CompletableFuture<List<TrafficShareReporter.InstanceShare>> explain(List<ServiceInstance> discovered) {
+	CompletableFuture<List<LoadBalancerShareReporter.InstanceShare>> explain(List<ServiceInstance> discovered) {
 		return this.supplier.obtain().get().next().defaultIfEmpty(List.of()).map((supplied) -> {
-			Stream<TrafficShareReporter.InstanceShare> excluded = discovered.stream()
+			Stream<LoadBalancerShareReporter.InstanceShare> excluded = discovered.stream()
 				.filter((instance) -> !supplied.contains(instance))
-				.map((instance) -> new TrafficShareReporter.InstanceShare(WeightedInstance.name(instance), 0, null,
+				.map((instance) -> new LoadBalancerShareReporter.InstanceShare(WeightedInstance.name(instance), 0, null,
 						"excluded: unreachable from this node, or filtered by the load balancer"));
 			return Stream.concat(this.policy.explain(supplied, this.keyExtractor.isEnabled()).stream(), excluded)
 				.toList();

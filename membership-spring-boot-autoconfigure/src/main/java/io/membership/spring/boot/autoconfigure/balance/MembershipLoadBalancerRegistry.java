@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClient;
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -16,7 +16,7 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
  * Creates and holds one load balancer for each service that this application calls, and
  * reports how they distribute calls. Thread-safe.
  */
-final class MembershipLoadBalancerRegistry implements TrafficShareReporter {
+final class MembershipLoadBalancerRegistry implements LoadBalancerShareReporter {
 
 	private final Map<String, MembershipLoadBalancer> balancers = new ConcurrentSkipListMap<>();
 

@@ -4,7 +4,7 @@ import java.util.Set;
 
 import io.membership.Membership;
 import io.membership.MembershipCipher;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +31,12 @@ final class ClusterBusTransport {
 
 	private final MembershipBusProperties properties;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final String eventName;
 
 	ClusterBusTransport(Membership membership, MembershipBusProperties properties, BusProperties busProperties,
-			ClusterTracing tracing) {
+			ClusterEventTracing tracing) {
 		this.membership = membership;
 		this.properties = properties;
 		this.tracing = tracing;
@@ -59,7 +59,7 @@ final class ClusterBusTransport {
 		return this.membership;
 	}
 
-	ClusterTracing tracing() {
+	ClusterEventTracing tracing() {
 		return this.tracing;
 	}
 

@@ -2,8 +2,8 @@ package io.membership.spring.boot.autoconfigure.bus;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,10 +38,10 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 		beforeName = "org.springframework.cloud.bus.BusAutoConfiguration")
 @ConditionalOnClass({ BusBridge.class, JsonMapper.class })
 @ConditionalOnBooleanProperty(name = "spring.cloud.bus.enabled", matchIfMissing = true)
-@ConditionalOnMembershipSwitch(name = MembershipBusProperties.PREFIX + ".enabled", matchIfMissing = true)
+@ConditionalOnMembershipBooleanProperty(name = MembershipBusProperties.PREFIX + ".enabled", matchIfMissing = true)
 @ConditionalOnMissingBean(BusBridge.class)
 @EnableConfigurationProperties({ MembershipBusProperties.class, BusProperties.class })
-@Import(ClusterTracing.class)
+@Import(ClusterEventTracing.class)
 public final class MembershipBusAutoConfiguration {
 
 	@Bean("membership.busBridge")
@@ -55,7 +55,7 @@ public final class MembershipBusAutoConfiguration {
 	@Bean("membership.busMesh")
 	@ConditionalOnBean(Membership.class)
 	ClusterBusTransport membershipBusMesh(Membership membership, MembershipBusProperties properties,
-			BusProperties busProperties, ClusterTracing tracing) {
+			BusProperties busProperties, ClusterEventTracing tracing) {
 		return new ClusterBusTransport(membership, properties, busProperties, tracing);
 	}
 
@@ -70,7 +70,7 @@ public final class MembershipBusAutoConfiguration {
 
 	@Bean("membership.busTurns")
 	@ConditionalOnBean(Membership.class)
-	@ConditionalOnMembershipSwitch(name = MembershipBusProperties.PREFIX + ".in-turn")
+	@ConditionalOnMembershipBooleanProperty(name = MembershipBusProperties.PREFIX + ".in-turn")
 	@Lazy(false)
 	RollingRefreshCoordinator membershipBusTurns(ClusterBusTransport transport, MembershipBusProperties properties) {
 		return new RollingRefreshCoordinator(transport, properties.getTurnTimeout());

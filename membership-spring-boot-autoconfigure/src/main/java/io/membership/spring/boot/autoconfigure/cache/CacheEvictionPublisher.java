@@ -11,10 +11,10 @@ import java.util.function.Function;
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
-import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.trace.CapturedTraceContext;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ import org.springframework.beans.factory.ObjectProvider;
  * Batches local cache evictions and publishes them to the other instances. A batch that
  * the cluster rejects is retried later. Thread-safe.
  */
-final class CacheEvictionPublisher extends NodeAdjacentLifecycle {
+final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	/**
 	 * Name of the event, which maps cache names to lists of encoded keys. An empty list
@@ -54,7 +54,7 @@ final class CacheEvictionPublisher extends NodeAdjacentLifecycle {
 
 	private final BeanFactory beans;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final Object publishLock = new Object();
 
@@ -70,7 +70,7 @@ final class CacheEvictionPublisher extends NodeAdjacentLifecycle {
 	 * @param membershipPhase the lifecycle phase of the node
 	 */
 	CacheEvictionPublisher(ObjectProvider<Membership> membership, Function<Duration, Executor> delayedExecutor,
-			BeanFactory beans, ClusterTracing tracing, int membershipPhase) {
+			BeanFactory beans, ClusterEventTracing tracing, int membershipPhase) {
 		super(phaseAfter(membershipPhase));
 		this.membership = membership;
 		this.delayedExecutor = delayedExecutor;

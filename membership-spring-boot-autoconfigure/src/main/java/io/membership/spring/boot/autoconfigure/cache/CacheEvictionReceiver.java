@@ -8,7 +8,7 @@ import io.membership.Membership;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ final class CacheEvictionReceiver extends PublishedEventReceiver {
 	 * @param beans provides the meters
 	 */
 	CacheEvictionReceiver(Membership membership, ClusteredCacheRegistry registry, CacheEvictionCoordinator coordinator,
-			BeanFactory beans, ClusterTracing tracing) {
+			BeanFactory beans, ClusterEventTracing tracing) {
 		super("membership-cache", membership, tracing);
 		this.registry = registry;
 		this.coordinator = coordinator;

@@ -8,8 +8,8 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -45,7 +45,7 @@ import org.springframework.core.env.Environment;
 @Conditional(MembershipCacheAutoConfiguration.OnEvictedCachesCondition.class)
 @ConditionalOnBean(Membership.class)
 @EnableConfigurationProperties({ MembershipCacheProperties.class, MembershipProperties.class })
-@Import({ DelayedTaskScheduler.class, ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
+@Import({ DelayedTaskScheduler.class, ClusterEventTracing.class, CounterDefinition.MicrometerConfiguration.class })
 @ImportRuntimeHints(CacheEvictionRuntimeHints.class)
 public final class MembershipCacheAutoConfiguration {
 
@@ -64,13 +64,14 @@ public final class MembershipCacheAutoConfiguration {
 	}
 
 	private static List<String> names(Environment environment) {
-		return MembershipBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class)).orElse(List.of());
+		return MembershipPropertyBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class))
+			.orElse(List.of());
 	}
 
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
 	CacheEvictionPublisher membershipEvictionMail(DelayedTaskScheduler timer, ObjectProvider<Membership> membership,
-			BeanFactory beans, ClusterTracing tracing, MembershipProperties properties) {
+			BeanFactory beans, ClusterEventTracing tracing, MembershipProperties properties) {
 		return new CacheEvictionPublisher(membership, timer.delayedExecutors("membership-cache-mail"), beans, tracing,
 				properties.getLifecycle().getPhase());
 	}
@@ -78,7 +79,7 @@ public final class MembershipCacheAutoConfiguration {
 	@Bean("membership.evictions")
 	@ConditionalOnMissingBean
 	CacheEvictionCoordinator membershipEvictions(CacheEvictionPublisher publisher, DelayedTaskScheduler timer,
-			ClusterTracing tracing) {
+			ClusterEventTracing tracing) {
 		return new CacheEvictionCoordinator(publisher,
 				new NonBlockingCacheEvictor(timer.delayedExecutors("membership-cache-watch"), tracing));
 	}
@@ -94,7 +95,7 @@ public final class MembershipCacheAutoConfiguration {
 	@ConditionalOnBean(value = ClusteredCacheRegistry.class, search = SearchStrategy.CURRENT)
 	@Lazy(false)
 	CacheEvictionReceiver membershipRemoteEvictions(Membership membership, ClusteredCacheRegistry registry,
-			CacheEvictionCoordinator coordinator, BeanFactory beans, ClusterTracing tracing) {
+			CacheEvictionCoordinator coordinator, BeanFactory beans, ClusterEventTracing tracing) {
 		return new CacheEvictionReceiver(membership, registry, coordinator, beans, tracing);
 	}
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +61,7 @@ final class NonBlockingCacheEvictor {
 
 	private final Function<Duration, Executor> delayedExecutor;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final Map<EvictionTarget, Eviction> running = new HashMap<>();
 
@@ -74,7 +74,7 @@ final class NonBlockingCacheEvictor {
 	 * Creates an evictor, which starts threads on demand.
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
 	 */
-	NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterTracing tracing) {
+	NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterEventTracing tracing) {
 		CustomizableThreadFactory factory = new CustomizableThreadFactory("membership-cache-");
 		factory.setDaemon(true);
 		// After shutdown, a committing transaction runs its eviction on its own thread
@@ -129,7 +129,7 @@ final class NonBlockingCacheEvictor {
 	}
 
 	private synchronized void markOverdue(Eviction eviction) {
-		if (eviction.done.getCount() > 0 && this.overdue.putIfAbsent(eviction.entries, eviction) == null) {
+		if (eviction.finished.getCount() > 0 && this.overdue.putIfAbsent(eviction.entries, eviction) == null) {
 			this.delayedExecutor.apply(SLOW_EVICTION_THRESHOLD).execute(eviction::warnIfStillBlocked);
 		}
 	}
@@ -180,7 +180,7 @@ final class NonBlockingCacheEvictor {
 
 		private final EvictionTarget entries;
 
-		private final CountDownLatch done = new CountDownLatch(1);
+		private final CountDownLatch finished = new CountDownLatch(1);
 
 		private final Map<Object, FutureTask<?>> loads = new ConcurrentHashMap<>();
 
@@ -210,7 +210,7 @@ final class NonBlockingCacheEvictor {
 				if (taken == null) {
 					NonBlockingCacheEvictor.this.running.remove(this.entries);
 					NonBlockingCacheEvictor.this.overdue.remove(this.entries);
-					this.done.countDown();
+					this.finished.countDown();
 				}
 				return taken;
 			}
@@ -218,7 +218,7 @@ final class NonBlockingCacheEvictor {
 
 		private boolean await() {
 			try {
-				return this.done.await(CALLER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+				return this.finished.await(CALLER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
@@ -227,7 +227,7 @@ final class NonBlockingCacheEvictor {
 		}
 
 		private void warnIfStillBlocked() {
-			if (this.done.getCount() > 0) {
+			if (this.finished.getCount() > 0) {
 				logger.warn(
 						"A cache eviction is blocked, probably by a hanging loader or @Cacheable method."
 								+ " Until the eviction finishes, reads of {} bypass the cache."

@@ -15,13 +15,13 @@ abstract class DashboardClient {
 
 	final Logger logger = LoggerFactory.getLogger(getClass());
 
-	private final FrameCursor cursor;
+	private final SseFrameCursor cursor;
 
-	private final DashboardFeed feed;
+	private final DashboardEventStream feed;
 
 	private boolean closed;
 
-	DashboardClient(DashboardFeed feed, FrameCursor cursor) {
+	DashboardClient(DashboardEventStream feed, SseFrameCursor cursor) {
 		this.feed = feed;
 		this.cursor = cursor;
 	}

@@ -1,7 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.history.MembershipHistory;
 
@@ -26,17 +26,17 @@ class DashboardFeedConfiguration {
 	}
 
 	@Bean("membership.dashboardAnswers")
-	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardFeed feed, Membership membership,
+	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardEventStream feed, Membership membership,
 			BeanFactory beans) {
 		return new DashboardRoutes(path, feed,
 				new DashboardQueryHandler(membership, beans.getBeanProvider(ExclusiveWork.class),
-						beans.getBeanProvider(TrafficShareReporter.class).getIfUnique()));
+						beans.getBeanProvider(LoadBalancerShareReporter.class).getIfUnique()));
 	}
 
 	@Bean("membership.dashboardFeed")
-	DashboardFeed membershipDashboardFeed(Membership membership, MembershipHistory history,
+	DashboardEventStream membershipDashboardFeed(Membership membership, MembershipHistory history,
 			MembershipDashboardProperties properties) {
-		return new DashboardFeed(membership, history, properties, new SseFrameBuffer(MAX_FRAMES, MAX_BYTES));
+		return new DashboardEventStream(membership, history, properties, new SseFrameBuffer(MAX_FRAMES, MAX_BYTES));
 	}
 
 }

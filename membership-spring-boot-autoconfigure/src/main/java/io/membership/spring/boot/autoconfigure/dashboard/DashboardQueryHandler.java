@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.ViewDifference;
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
@@ -30,10 +30,10 @@ final class DashboardQueryHandler {
 
 	private final Iterable<ExclusiveWork> exclusive;
 
-	private final @Nullable TrafficShareReporter shares;
+	private final @Nullable LoadBalancerShareReporter shares;
 
 	DashboardQueryHandler(Membership membership, Iterable<ExclusiveWork> exclusive,
-			@Nullable TrafficShareReporter shares) {
+			@Nullable LoadBalancerShareReporter shares) {
 		this.membership = membership;
 		this.exclusive = exclusive;
 		this.shares = shares;
@@ -48,20 +48,20 @@ final class DashboardQueryHandler {
 		JsonWriter json = new JsonWriter();
 		return json
 			.object(() -> json.array("works",
-					() -> this.exclusive.forEach((work) -> work.status().forEach((one) -> addLock(json, one)))))
+					() -> this.exclusive.forEach((work) -> work.status().forEach((lock) -> addLock(json, lock)))))
 			.toString();
 	}
 
-	private static void addLock(JsonWriter json, WorkStatus status) {
+	private static void addLock(JsonWriter json, WorkStatus lock) {
 		json.object(() -> {
-			json.field("work", status.work());
-			json.field("holder", status.holder());
-			json.field("epoch", status.epoch());
-			json.field("since", millis(status.since()));
-			json.field("reason", status.reason());
-			json.field("next", status.next());
-			json.field("waiting", status.waiting());
-			json.array("jobs", () -> status.jobs().forEach((job) -> addJob(json, job)));
+			json.field("work", lock.work());
+			json.field("holder", lock.holder());
+			json.field("epoch", lock.epoch());
+			json.field("since", millis(lock.since()));
+			json.field("reason", lock.reason());
+			json.field("next", lock.next());
+			json.field("waiting", lock.waiting());
+			json.array("jobs", () -> lock.jobs().forEach((job) -> addJob(json, job)));
 		});
 	}
 
@@ -99,18 +99,19 @@ final class DashboardQueryHandler {
 	 */
 	CompletableFuture<String> differences(@Nullable String member) {
 		MemberUri uri = (member != null) ? MemberUri.tryParse(member) : null;
-		CompletableFuture<Optional<List<ViewDifference>>> answer = (uri != null) ? this.membership.compareWith(uri)
+		CompletableFuture<Optional<List<ViewDifference>>> result = (uri != null) ? this.membership.compareWith(uri)
 				: CompletableFuture.completedFuture(Optional.empty());
-		return answer.thenApply(DashboardQueryHandler::describe);
+		return result.thenApply(DashboardQueryHandler::describe);
 	}
 
-	private static String describe(Optional<List<ViewDifference>> answer) {
-		List<ViewDifference> all = answer.orElse(List.of());
+	private static String describe(Optional<List<ViewDifference>> result) {
+		List<ViewDifference> all = result.orElse(List.of());
 		JsonWriter json = new JsonWriter();
 		return json.object(() -> {
-			json.field("answered", answer.isPresent());
+			json.field("answered", result.isPresent());
 			json.field("count", all.size());
-			json.array("differences", () -> all.stream().limit(MAX_DIFFERENCES).forEach((one) -> add(json, one)));
+			json.array("differences",
+					() -> all.stream().limit(MAX_DIFFERENCES).forEach((difference) -> add(json, difference)));
 		}).toString();
 	}
 
@@ -149,14 +150,14 @@ final class DashboardQueryHandler {
 		String service = (requestedService != null && services.contains(requestedService)) ? requestedService
 				: services.stream().findFirst().orElse("");
 		JsonWriter json = new JsonWriter();
-		return this.shares.sharesOf(service).thenApply((portions) -> json.object(() -> {
+		return this.shares.sharesOf(service).thenApply((instanceShares) -> json.object(() -> {
 			json.array("services", () -> services.forEach(json::value));
 			json.field("service", service);
-			json.array("instances", () -> portions.forEach((one) -> json.object(() -> {
-				json.field("instance", one.instance());
-				json.field("calls", one.calls());
-				json.field("keys", one.keys());
-				json.field("reason", one.reason());
+			json.array("instances", () -> instanceShares.forEach((share) -> json.object(() -> {
+				json.field("instance", share.instance());
+				json.field("calls", share.calls());
+				json.field("keys", share.keys());
+				json.field("reason", share.reason());
 			})));
 		}).toString());
 	}

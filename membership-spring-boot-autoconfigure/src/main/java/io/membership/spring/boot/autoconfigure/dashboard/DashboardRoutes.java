@@ -37,11 +37,11 @@ final class DashboardRoutes {
 	 */
 	static final String RETRY_AFTER = "10";
 
-	private final DashboardFeed feed;
+	private final DashboardEventStream feed;
 
 	private final Map<String, Function<Request, CompletableFuture<Response>>> routes = new LinkedHashMap<>();
 
-	DashboardRoutes(DashboardPath path, DashboardFeed feed, DashboardQueryHandler queries) {
+	DashboardRoutes(DashboardPath path, DashboardEventStream feed, DashboardQueryHandler queries) {
 		this.feed = feed;
 		path.files().forEach((assetPath, file) -> addSyncRoute(assetPath, (request) -> file(file)));
 		addSyncRoute(path.state(), (request) -> json(feed.state()));

@@ -54,10 +54,10 @@ final class DashboardStateSerializer {
 	/**
 	 * Serializes the full state or an incremental update.
 	 * @param removed the removed members, or {@code null} for the full state
-	 * @param outlook this node's diagnostics, or {@code null} if they are unchanged
+	 * @param diagnostics this node's diagnostics, or {@code null} if they are unchanged
 	 */
 	String serialize(MemberUri self, Instant now, Collection<Member> members, @Nullable List<MemberUri> removed,
-			List<MembershipChange> changes, @Nullable NodeDiagnostics outlook) {
+			List<MembershipChange> changes, @Nullable NodeDiagnostics diagnostics) {
 		JsonWriter json = new JsonWriter();
 		return json.object(() -> {
 			json.field("self", self.toString());
@@ -67,8 +67,8 @@ final class DashboardStateSerializer {
 				json.array("removed", () -> removed.forEach((uri) -> json.value(uri.toString())));
 			}
 			json.array("changes", () -> changes.forEach((change) -> add(json, change)));
-			if (outlook != null) {
-				json.object("outlook", () -> add(json, outlook));
+			if (diagnostics != null) {
+				json.object("outlook", () -> add(json, diagnostics));
 			}
 		}).toString();
 	}
@@ -134,22 +134,22 @@ final class DashboardStateSerializer {
 		});
 	}
 
-	private static void add(JsonWriter json, NodeDiagnostics outlook) {
-		json.field("agreeing", outlook.agreeing());
-		json.array("differing", () -> outlook.differing().forEach((uri) -> json.value(uri.toString())));
-		json.field("duplicate", outlook.duplicateUri());
-		json.field("unanswered", millis(outlook.unansweredFor()));
-		json.array("tcp", () -> outlook.byTcp().forEach((uri) -> json.value(uri.toString())));
-		json.array("strangers", () -> outlook.strangers().forEach((stranger) -> add(json, stranger)));
+	private static void add(JsonWriter json, NodeDiagnostics diagnostics) {
+		json.field("agreeing", diagnostics.agreeing());
+		json.array("differing", () -> diagnostics.differing().forEach((uri) -> json.value(uri.toString())));
+		json.field("duplicate", diagnostics.duplicateUri());
+		json.field("unanswered", millis(diagnostics.unansweredFor()));
+		json.array("tcp", () -> diagnostics.byTcp().forEach((uri) -> json.value(uri.toString())));
+		json.array("strangers", () -> diagnostics.nonMembers().forEach((nonMember) -> add(json, nonMember)));
 	}
 
-	private static void add(JsonWriter json, Stranger stranger) {
+	private static void add(JsonWriter json, Stranger nonMember) {
 		json.object(() -> {
-			json.field("uri", stranger.uri().toString());
-			json.field("reason", stranger.reason().displayName());
-			json.field("mesh", (stranger.mesh() != null) ? truncate(stranger.mesh()) : null);
-			json.field("datagrams", stranger.datagrams());
-			json.field("last", stranger.lastHeard().toEpochMilli());
+			json.field("uri", nonMember.uri().toString());
+			json.field("reason", nonMember.reason().displayName());
+			json.field("mesh", (nonMember.mesh() != null) ? truncate(nonMember.mesh()) : null);
+			json.field("datagrams", nonMember.datagrams());
+			json.field("last", nonMember.lastHeard().toEpochMilli());
 		});
 	}
 

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipHistoryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -19,7 +19,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
  * {@code /membership}.
  */
 @AutoConfiguration(after = MembershipHistoryAutoConfiguration.class)
-@ConditionalOnMembershipSwitch(name = "membership.dashboard.enabled")
+@ConditionalOnMembershipBooleanProperty(name = "membership.dashboard.enabled")
 @ConditionalOnWebApplication
 @ConditionalOnBean({ Membership.class, MembershipHistory.class })
 @EnableConfigurationProperties(MembershipDashboardProperties.class)

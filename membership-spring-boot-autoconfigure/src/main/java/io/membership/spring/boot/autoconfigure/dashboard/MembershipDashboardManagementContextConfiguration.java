@@ -1,6 +1,6 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
@@ -21,8 +21,8 @@ import org.springframework.web.servlet.function.support.RouterFunctionMapping;
  * membership.dashboard.on-management-port} is set.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
-@ConditionalOnMembershipSwitch(name = OnApplicationPortCondition.PROPERTY)
-@ConditionalOnBean(DashboardFeed.class)
+@ConditionalOnMembershipBooleanProperty(name = OnApplicationPortCondition.PROPERTY)
+@ConditionalOnBean(DashboardEventStream.class)
 public final class MembershipDashboardManagementContextConfiguration {
 
 	/**

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param duplicateUri whether another process uses this node's URI
  * @param unansweredFor how long this node has received no response, or {@code null} if it
  * is not isolated
- * @param strangers the non-members whose packets this node drops
+ * @param nonMembers the non-members whose packets this node drops
  * @param byTcp the members that this node reaches over TCP
  */
 record NodeDiagnostics(int agreeing, List<MemberUri> differing, boolean duplicateUri, @Nullable Duration unansweredFor,
-		List<Stranger> strangers, List<MemberUri> byTcp) {
+		List<Stranger> nonMembers, List<MemberUri> byTcp) {
 
 	static NodeDiagnostics of(Membership membership) {
 		Map<MemberUri, Boolean> agreement = membership.agreement();

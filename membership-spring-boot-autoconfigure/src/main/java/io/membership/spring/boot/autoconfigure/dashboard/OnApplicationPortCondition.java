@@ -1,6 +1,6 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
@@ -24,7 +24,7 @@ final class OnApplicationPortCondition extends SpringBootCondition {
 
 	@Override
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-		boolean matches = !MembershipBinder.isEnabled(Binder.get(context.getEnvironment()), PROPERTY, false)
+		boolean matches = !MembershipPropertyBinder.isEnabled(Binder.get(context.getEnvironment()), PROPERTY, false)
 				|| (isActuatorPresent(context.getClassLoader()) && ManagementPort.isSame(context.getEnvironment()));
 		return new ConditionOutcome(matches, ConditionMessage.forCondition("Membership dashboard")
 			.because(matches ? "is served on the application port" : "is restricted to the management port"));

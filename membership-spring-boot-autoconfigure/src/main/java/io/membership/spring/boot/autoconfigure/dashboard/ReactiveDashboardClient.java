@@ -17,7 +17,7 @@ final class ReactiveDashboardClient extends DashboardClient {
 
 	private long requested;
 
-	ReactiveDashboardClient(FluxSink<byte[]> sink, FrameCursor cursor, DashboardFeed feed) {
+	ReactiveDashboardClient(FluxSink<byte[]> sink, SseFrameCursor cursor, DashboardEventStream feed) {
 		super(feed, cursor);
 		this.sink = sink;
 	}
@@ -26,7 +26,7 @@ final class ReactiveDashboardClient extends DashboardClient {
 	 * Streams the dashboard's server-sent events to the response. The bytes of each event
 	 * are wrapped instead of copied, so all clients share them.
 	 */
-	static Mono<Void> open(DashboardFeed feed, @Nullable String lastEventId, ServerHttpResponse response) {
+	static Mono<Void> open(DashboardEventStream feed, @Nullable String lastEventId, ServerHttpResponse response) {
 		Flux<byte[]> frames = Flux
 			.<byte[]>create((sink) -> feed
 				.open(lastEventId, (cursor) -> new ReactiveDashboardClient(sink, cursor, feed))

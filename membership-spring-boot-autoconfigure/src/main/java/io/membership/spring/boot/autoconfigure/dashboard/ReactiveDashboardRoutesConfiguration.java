@@ -45,27 +45,28 @@ class ReactiveDashboardRoutesConfiguration {
 	}
 
 	@Bean("membership.dashboardRoutes")
-	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardRoutes routes,
+	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardEventStream feed, DashboardRoutes routes,
 			PathConflictDetector conflicts) {
 		RouterFunctions.Builder router = RouterFunctions.route();
 		for (String path : routes.paths()) {
 			router.route(RequestPredicates.path(path).and((any) -> conflicts.isFree(path)), (serverRequest) -> {
 				Request request = new Request(serverRequest.method(), serverRequest.headers().asHttpHeaders(),
 						serverRequest::queryParam);
-				return Mono.fromFuture(routes.handle(path, request)).flatMap((answer) -> write(answer, request, feed));
+				return Mono.fromFuture(routes.handle(path, request))
+					.flatMap((dashboardResponse) -> write(dashboardResponse, request, feed));
 			});
 		}
 		return router.build();
 	}
 
-	private static Mono<ServerResponse> write(Response answer, Request request, DashboardFeed feed) {
-		ServerResponse.BodyBuilder builder = ServerResponse.status(answer.status())
-			.headers((headers) -> headers.addAll(answer.headers()));
-		if (answer.isFeed()) {
+	private static Mono<ServerResponse> write(Response dashboardResponse, Request request, DashboardEventStream feed) {
+		ServerResponse.BodyBuilder builder = ServerResponse.status(dashboardResponse.status())
+			.headers((headers) -> headers.addAll(dashboardResponse.headers()));
+		if (dashboardResponse.isFeed()) {
 			return builder
 				.body((response, context) -> ReactiveDashboardClient.open(feed, request.lastEventId(), response));
 		}
-		return (answer.content() != null) ? builder.bodyValue(answer.content()) : builder.build();
+		return (dashboardResponse.content() != null) ? builder.bodyValue(dashboardResponse.content()) : builder.build();
 	}
 
 }

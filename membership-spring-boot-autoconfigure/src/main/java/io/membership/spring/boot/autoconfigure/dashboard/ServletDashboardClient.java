@@ -40,7 +40,8 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	private boolean unflushed;
 
-	ServletDashboardClient(AsyncContext context, ServletOutputStream output, FrameCursor cursor, DashboardFeed feed) {
+	ServletDashboardClient(AsyncContext context, ServletOutputStream output, SseFrameCursor cursor,
+			DashboardEventStream feed) {
 		super(feed, cursor);
 		this.context = context;
 		this.output = output;
@@ -50,7 +51,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	 * Streams the dashboard's server-sent events to the response. Responds with 503 if
 	 * the connection limit has been reached since the request was accepted.
 	 */
-	static void open(DashboardFeed feed, @Nullable String lastEventId, HttpServletRequest request,
+	static void open(DashboardEventStream feed, @Nullable String lastEventId, HttpServletRequest request,
 			HttpServletResponse response) throws IOException {
 		ServletOutputStream output = unwrap(response).getOutputStream();
 		feed.open(lastEventId, (cursor) -> new ServletDashboardClient(request.startAsync(), output, cursor, feed))

@@ -47,7 +47,7 @@ class ServletDashboardRoutesConfiguration {
 	}
 
 	@Bean("membership.dashboardRoutes")
-	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardRoutes routes,
+	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardEventStream feed, DashboardRoutes routes,
 			PathConflictDetector conflicts) {
 		RouterFunctions.Builder router = RouterFunctions.route();
 		for (String path : routes.paths()) {
@@ -61,15 +61,15 @@ class ServletDashboardRoutesConfiguration {
 		return router.build();
 	}
 
-	private static ServerResponse write(Response answer, Request request, DashboardFeed feed) {
-		return ServerResponse.status(answer.status())
-			.headers((headers) -> headers.addAll(answer.headers()))
+	private static ServerResponse write(Response dashboardResponse, Request request, DashboardEventStream feed) {
+		return ServerResponse.status(dashboardResponse.status())
+			.headers((headers) -> headers.addAll(dashboardResponse.headers()))
 			.build((httpRequest, response) -> {
-				if (answer.isFeed()) {
+				if (dashboardResponse.isFeed()) {
 					ServletDashboardClient.open(feed, request.lastEventId(), httpRequest, response);
 				}
-				else if (answer.content() != null) {
-					response.getOutputStream().write(answer.content());
+				else if (dashboardResponse.content() != null) {
+					response.getOutputStream().write(dashboardResponse.content());
 				}
 				return null;
 			});

@@ -9,7 +9,7 @@ import io.membership.spring.boot.autoconfigure.internal.discovery.registration.L
 import io.membership.spring.boot.autoconfigure.internal.discovery.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.discovery.registration.PreferredAddressResolver;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescriptionReader;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
@@ -81,7 +81,7 @@ final class LocalServiceDescriber {
 
 	/** Binds the properties from the current environment. */
 	MembershipDiscoveryProperties rebindProperties() {
-		return MembershipBinder.rebind(this.environment, MembershipDiscoveryProperties.PREFIX,
+		return MembershipPropertyBinder.rebind(this.environment, MembershipDiscoveryProperties.PREFIX,
 				MembershipDiscoveryProperties.class, MembershipDiscoveryProperties::getMetadata,
 				this.properties.getMetadata());
 	}

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 import io.membership.InvalidPayloadException;
-import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.discovery.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ import org.springframework.context.event.SmartApplicationListener;
  * the node leaves. Readiness is a fixed-size number in that entry, so an instance can
  * refuse traffic even if its payload is full.
  */
-final class MembershipAutoServiceRegistration extends NodeAdjacentLifecycle
+final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		implements AutoServiceRegistration, SmartApplicationListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipAutoServiceRegistration.class);

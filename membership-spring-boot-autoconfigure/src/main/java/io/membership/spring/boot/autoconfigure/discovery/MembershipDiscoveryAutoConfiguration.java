@@ -6,13 +6,13 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.HeartbeatEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.DiscoveryHeartbeatEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceChangeListener;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndexUpdater;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -38,7 +38,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(Membership.class)
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
+@ConditionalOnMembershipBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 @EnableConfigurationProperties({ MembershipDiscoveryProperties.class, MembershipProperties.class })
 @Import(DelayedTaskScheduler.class)
 public final class MembershipDiscoveryAutoConfiguration {
@@ -70,10 +70,10 @@ public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.heartbeatPublisher")
 	@ConditionalOnMissingBean
-	HeartbeatEventPublisher membershipHeartbeatPublisher(DelayedTaskScheduler timer, AbstractApplicationContext context,
-			ObjectProvider<Platform> platform) {
-		return new HeartbeatEventPublisher(
-				new ContextHierarchyEventPublisher(context, HeartbeatEventPublisher::logListenerFailure),
+	DiscoveryHeartbeatEventPublisher membershipHeartbeatPublisher(DelayedTaskScheduler timer,
+			AbstractApplicationContext context, ObjectProvider<Platform> platform) {
+		return new DiscoveryHeartbeatEventPublisher(
+				new ContextHierarchyEventPublisher(context, DiscoveryHeartbeatEventPublisher::logListenerFailure),
 				platform.getIfAvailable(() -> Platform.REAL)::createEventThread,
 				timer.delayedExecutors("membership-heartbeat"));
 	}

@@ -3,12 +3,12 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstances;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstanceFilter;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstancesConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -53,22 +53,22 @@ public final class MembershipLoadBalancerAutoConfiguration {
 
 	@Bean("membership.ejectedInstances")
 	@ConditionalOnMissingBean
-	EjectedInstances membershipEjectedInstances(Membership membership) {
-		return new EjectedInstances(membership, MembershipServiceInstance::memberOf, System::nanoTime);
+	EjectedInstanceTracker membershipEjectedInstances(Membership membership) {
+		return new EjectedInstanceTracker(membership, MembershipServiceInstance::memberOf, System::nanoTime);
 	}
 
 	@Bean("membership.callableInstances")
 	@ConditionalOnMissingBean
-	ReachableInstanceFilter membershipCallableInstances(Membership membership, EjectedInstances ejected) {
+	ReachableInstanceFilter membershipCallableInstances(Membership membership, EjectedInstanceTracker ejected) {
 		return new ReachableInstanceFilter(membership, MembershipServiceInstance::memberOf, ejected);
 	}
 
 	@Bean("membership.passiveHealthCheck")
 	@ConditionalOnMissingBean
-	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".passive-health-checks",
+	@ConditionalOnMembershipBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".passive-health-checks",
 			matchIfMissing = true)
-	PassiveHealthCheck membershipPassiveHealthCheck(Membership membership, ServiceIndex index, EjectedInstances ejected,
-			LoadBalancerCacheEvictor cacheEvictor) {
+	PassiveHealthCheck membershipPassiveHealthCheck(Membership membership, ServiceIndex index,
+			EjectedInstanceTracker ejected, LoadBalancerCacheEvictor cacheEvictor) {
 		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, cacheEvictor);
 	}
 

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -60,7 +60,8 @@ public final class MembershipServiceRegistryAutoConfiguration {
 	@ConditionalOnMissingBean
 	@ConditionalOnBooleanProperty(name = "spring.cloud.service-registry.auto-registration.enabled",
 			matchIfMissing = true)
-	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
+	@ConditionalOnMembershipBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".register",
+			matchIfMissing = true)
 	MembershipAutoServiceRegistration membershipAutoServiceRegistration(MembershipServiceRegistry registry,
 			MembershipRegistration registration, ApplicationContext context, MembershipProperties membershipProperties,
 			ObjectProvider<RegistrationLifecycle<?>> lifecycles) {

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.discovery.registration.MissingSpringCloudWarning;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -22,13 +22,14 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnMissingClass("org.springframework.cloud.client.discovery.DiscoveryClient")
 @ConditionalOnWebApplication
 @ConditionalOnBean(Membership.class)
-@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
+@ConditionalOnMembershipBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 public final class UnofferedServiceAutoConfiguration {
 
 	@Bean("membership.unofferedServiceWarning")
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
+	@ConditionalOnMembershipBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".register",
+			matchIfMissing = true)
 	MissingSpringCloudWarning membershipUnofferedServiceWarning(Membership membership) {
 		MissingSpringCloudWarning warning = new MissingSpringCloudWarning();
 		membership.subscribe(warning);

@@ -7,7 +7,7 @@ import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +32,12 @@ final class ClusterEventReceiver extends PublishedEventReceiver {
 
 	private final ClusterEventTypeRegistry types;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final ContextHierarchyEventPublisher listeners;
 
 	ClusterEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterTracing tracing) {
+			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
 		super("membership-cluster-events", membership, tracing);
 		this.mapper = mapper;
 		this.context = context;

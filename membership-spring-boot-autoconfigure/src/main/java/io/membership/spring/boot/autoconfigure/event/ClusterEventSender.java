@@ -11,7 +11,7 @@ import io.membership.MembershipException;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.slf4j.Logger;
@@ -54,12 +54,12 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 
 	private final ClusterEventTypeRegistry types;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final AncestorContextEventForwarder ancestorForwarder;
 
 	ClusterEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterTracing tracing) {
+			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
 		this.membership = membership;
 		this.mapper = mapper;
 		this.context = context;

@@ -5,7 +5,7 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.PayloadMapperAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.autoconfigure.internal.trace.TraceSupportAnnouncer;
 import io.membership.spring.boot.event.ClusterEvent;
 
@@ -29,7 +29,7 @@ import org.springframework.context.support.AbstractApplicationContext;
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)
 @ConditionalOnMissingBean(ClusterEventSender.class)
-@Import({ ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
+@Import({ ClusterEventTracing.class, CounterDefinition.MicrometerConfiguration.class })
 public final class MembershipClusterEventAutoConfiguration {
 
 	@Bean("membership.eventTypes")
@@ -45,7 +45,7 @@ public final class MembershipClusterEventAutoConfiguration {
 
 	@Bean("membership.traceReaders")
 	@Lazy(false)
-	TraceSupportAnnouncer membershipTraceReaders(Membership membership, ClusterTracing tracing) {
+	TraceSupportAnnouncer membershipTraceReaders(Membership membership, ClusterEventTracing tracing) {
 		return new TraceSupportAnnouncer(membership, tracing);
 	}
 
@@ -53,14 +53,14 @@ public final class MembershipClusterEventAutoConfiguration {
 	@Lazy(false)
 	ClusterEventSender membershipEventSender(ObjectProvider<Membership> membership,
 			ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, ClusterEventTypeRegistry types,
-			ClusterTracing tracing) {
+			ClusterEventTracing tracing) {
 		return new ClusterEventSender(membership, mapper, context, types, tracing);
 	}
 
 	@Bean("membership.eventReceiver")
 	@Lazy(false)
 	ClusterEventReceiver membershipEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterTracing tracing) {
+			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
 		return new ClusterEventReceiver(membership, mapper, context, types, tracing);
 	}
 

@@ -11,13 +11,13 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.Ex
 import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveRuntimeHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JdbcExclusiveWork;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JobShutdownListener;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.SessionLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.LeaseSessionLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.BatchJobRecovery;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.ModulithPublicationRecovery;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
@@ -76,7 +76,7 @@ public final class MembershipExclusiveAutoConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)
 	@EnableConfigurationProperties(MembershipExclusiveProperties.class)
-	@Import(ClusterTracing.class)
+	@Import(ClusterEventTracing.class)
 	@ImportRuntimeHints(ExclusiveRuntimeHints.class)
 	static class JdbcLockConfiguration {
 
@@ -88,7 +88,7 @@ public final class MembershipExclusiveAutoConfiguration {
 		@Bean(name = "membership.exclusiveWork", destroyMethod = "stop")
 		@Fallback
 		JdbcExclusiveWork membershipExclusiveWork(ConfigurableListableBeanFactory beans,
-				MembershipExclusiveProperties properties, Environment environment, ClusterTracing tracing) {
+				MembershipExclusiveProperties properties, Environment environment, ClusterEventTracing tracing) {
 			properties.validate();
 			return new JdbcExclusiveWork(beans, properties::toSettings,
 					environment.getProperty("spring.application.name", "application"), tracing,
@@ -106,13 +106,13 @@ public final class MembershipExclusiveAutoConfiguration {
 		}
 
 		@Bean("membership.sessionSpan")
-		SessionLifecycle membershipSessionSpan(BeanFactory beans) {
-			return new SessionLifecycle(() -> beans.getBean(JdbcExclusiveWork.class));
+		LeaseSessionLifecycle membershipSessionSpan(BeanFactory beans) {
+			return new LeaseSessionLifecycle(() -> beans.getBean(JdbcExclusiveWork.class));
 		}
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(name = "org.springframework.batch.core.launch.JobOperator")
-		@ConditionalOnMembershipSwitch(name = "membership.exclusive.inherit-batch-jobs")
+		@ConditionalOnMembershipBooleanProperty(name = "membership.exclusive.inherit-batch-jobs")
 		static class BatchRecoveryConfiguration {
 
 			@Bean("membership.batchHeir")
@@ -124,7 +124,7 @@ public final class MembershipExclusiveAutoConfiguration {
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(name = ModulithPublicationRecovery.REPOSITORY)
-		@ConditionalOnMembershipSwitch(name = "membership.exclusive.inherit-event-publications")
+		@ConditionalOnMembershipBooleanProperty(name = "membership.exclusive.inherit-event-publications")
 		static class ModulithRecoveryConfiguration {
 
 			@Bean("membership.modulithHeir")

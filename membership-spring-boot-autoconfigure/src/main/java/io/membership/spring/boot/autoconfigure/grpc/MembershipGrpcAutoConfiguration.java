@@ -7,7 +7,7 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProp
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -32,7 +32,7 @@ public final class MembershipGrpcAutoConfiguration {
 
 	@Bean("membership.grpcPort")
 	@ConditionalOnMissingBean
-	@ConditionalOnMembershipSwitch(name = GrpcPortPublisher.PROPERTY)
+	@ConditionalOnMembershipBooleanProperty(name = GrpcPortPublisher.PROPERTY)
 	GrpcPortPublisher membershipGrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
 		return new GrpcPortPublisher(registry, registration);
 	}

@@ -229,12 +229,12 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	 */
 	private final class ContextMulticaster extends SimpleApplicationEventMulticaster {
 
-		private final AbstractApplicationContext owner;
+		private final AbstractApplicationContext targetContext;
 
 		private @Nullable List<ApplicationListener<?>> registeredListeners;
 
-		ContextMulticaster(AbstractApplicationContext owner) {
-			this.owner = owner;
+		ContextMulticaster(AbstractApplicationContext targetContext) {
+			this.targetContext = targetContext;
 			setErrorHandler(ContextHierarchyEventPublisher.this.errorHandler);
 		}
 
@@ -245,9 +245,9 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 		 */
 		void deliver(Object event, Set<Object> notified) {
 			try {
-				if (this.owner.isActive()) {
+				if (this.targetContext.isActive()) {
 					multicast((event instanceof ApplicationEvent published) ? published
-							: new PayloadApplicationEvent<>(this.owner, event), notified);
+							: new PayloadApplicationEvent<>(this.targetContext, event), notified);
 				}
 			}
 			catch (Throwable ex) {
@@ -260,16 +260,17 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 
 		private void multicast(ApplicationEvent event, Set<Object> notified) {
 			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
-			if (this.owner.containsBeanDefinition(name) && !canBypass(this.owner.getBean(name), event)) {
+			if (this.targetContext.containsBeanDefinition(name)
+					&& !canBypass(this.targetContext.getBean(name), event)) {
 				// The application defines its own multicaster bean (the default one has
 				// no bean definition), so that bean delivers the event
-				this.owner.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
+				this.targetContext.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
 				return;
 			}
 			for (ApplicationListener<?> listener : listeners(event)) {
 				// An earlier listener may have closed the context and destroyed this
 				// listener's bean
-				if (this.owner.isActive() && notified.add(listener)) {
+				if (this.targetContext.isActive() && notified.add(listener)) {
 					ContextHierarchyEventPublisher.this.currentListener = listener;
 					invokeListener(listener, event);
 				}
@@ -295,15 +296,15 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 		}
 
 		private void syncListeners() {
-			List<ApplicationListener<?>> current = ContextHierarchyTracker.listeners(this.owner);
+			List<ApplicationListener<?>> current = ContextHierarchyTracker.listeners(this.targetContext);
 			if (current.equals(this.registeredListeners)) {
 				return;
 			}
-			setBeanFactory(this.owner.getBeanFactory());
+			setBeanFactory(this.targetContext.getBeanFactory());
 			removeAllListeners();
 			current.forEach(this::addApplicationListener);
 			// Add the listeners that are created on demand: lazy beans and prototypes
-			for (String name : this.owner.getBeanNamesForType(ApplicationListener.class, true, false)) {
+			for (String name : this.targetContext.getBeanNamesForType(ApplicationListener.class, true, false)) {
 				addApplicationListenerBean(name);
 			}
 			this.registeredListeners = current;

@@ -42,13 +42,13 @@ public final class ContextHierarchyTracker implements ApplicationListener<Applic
 	 */
 	public static synchronized ContextHierarchyTracker of(AbstractApplicationContext context) {
 		for (ApplicationListener<?> listener : listeners(context)) {
-			if (listener instanceof ContextHierarchyTracker tree && tree.context == context) {
-				return tree;
+			if (listener instanceof ContextHierarchyTracker tracker && tracker.context == context) {
+				return tracker;
 			}
 		}
-		ContextHierarchyTracker tree = new ContextHierarchyTracker(context);
-		context.addApplicationListener(tree);
-		return tree;
+		ContextHierarchyTracker tracker = new ContextHierarchyTracker(context);
+		context.addApplicationListener(tracker);
+		return tracker;
 	}
 
 	/**

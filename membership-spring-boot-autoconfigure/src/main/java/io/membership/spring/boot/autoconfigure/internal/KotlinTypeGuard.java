@@ -88,7 +88,7 @@ public final class KotlinTypeGuard {
 	}
 
 	private static void throwIfRefused(RuntimeException failure) {
-		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof Refusal refusal) {
+		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof KotlinClassRejectedException refusal) {
 			throw new IllegalStateException(refusal.getMessage());
 		}
 	}
@@ -97,7 +97,7 @@ public final class KotlinTypeGuard {
 		for (Class<?> next = type; next != null; next = next.getSuperclass()) {
 			if (Stream.of(next.getDeclaredAnnotations())
 				.anyMatch((annotation) -> annotation.annotationType().getName().equals(METADATA))) {
-				throw new Refusal(next);
+				throw new KotlinClassRejectedException(next);
 			}
 		}
 	}
@@ -132,11 +132,11 @@ public final class KotlinTypeGuard {
 	 * Thrown inside Jackson when it encounters a Kotlin class. The separate type lets
 	 * this class recognize the exception after Jackson has wrapped it.
 	 */
-	private static final class Refusal extends RuntimeException {
+	private static final class KotlinClassRejectedException extends RuntimeException {
 
 		private static final long serialVersionUID = 1;
 
-		Refusal(Class<?> type) {
+		KotlinClassRejectedException(Class<?> type) {
 			super("Jackson may lose values of the Kotlin class " + type.getName()
 					+ ", because the JsonMapper has no Kotlin module. "
 					+ (ClassUtils.isPresent(MODULE, type.getClassLoader())

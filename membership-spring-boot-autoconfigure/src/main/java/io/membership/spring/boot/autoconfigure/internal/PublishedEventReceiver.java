@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanClassLoaderAware;
@@ -22,11 +22,11 @@ public abstract class PublishedEventReceiver
 
 	private final Membership membership;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private volatile @Nullable ClassLoader classLoader;
 
-	protected PublishedEventReceiver(String threadName, Membership membership, ClusterTracing tracing) {
+	protected PublishedEventReceiver(String threadName, Membership membership, ClusterEventTracing tracing) {
 		this.threadName = threadName;
 		this.membership = membership;
 		this.tracing = tracing;

@@ -10,7 +10,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.DataSourceResolver;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnBean(Membership.class)
-@ConditionalOnMembershipSwitch(name = "membership.jdbc.enabled")
+@ConditionalOnMembershipBooleanProperty(name = "membership.jdbc.enabled")
 public final class MembershipJdbcAutoConfiguration {
 
 	/**

@@ -57,7 +57,7 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
 	private final Supplier<Membership> membership;
 
-	private final String mesh;
+	private final String clusterName;
 
 	/**
 	 * The actions that register the counters and timers in a registry, one action for
@@ -130,11 +130,11 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	 * @param membership supplies the node. It is a supplier because this object must be
 	 * created before the node that it observes. It is first called when a registry is
 	 * bound.
-	 * @param mesh the cluster name
+	 * @param clusterName the cluster name
 	 */
-	public MembershipMetrics(Supplier<Membership> membership, String mesh) {
+	public MembershipMetrics(Supplier<Membership> membership, String clusterName) {
 		this.membership = membership;
-		this.mesh = mesh;
+		this.clusterName = clusterName;
 	}
 
 	@Override
@@ -142,7 +142,7 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 		MembershipGauges.register(registry, this.membership.get());
 		// Reset the local health multiplier when the node leaves. The node rejoins with a
 		// multiplier of 1 but does not report that, so the gauge would keep the old value
-		PerMemberGauges.register(registry, this.membership.get(), this.mesh, () -> this.healthMultiplier.set(1));
+		PerMemberGauges.register(registry, this.membership.get(), this.clusterName, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
 			.description("Local health multiplier that scales this node's timeouts; 1 is healthy")
 			.register(registry);
@@ -237,8 +237,8 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 				(to) -> to.displayName().equals(from) ? noChange : counter(CHANGES, from, to.displayName()));
 	}
 
-	private IntConsumer counter(CounterDefinition tally, String... values) {
-		return counter(CounterDefinition.MicrometerSink.counter(tally, values));
+	private IntConsumer counter(CounterDefinition definition, String... values) {
+		return counter(CounterDefinition.MicrometerSink.counter(definition, values));
 	}
 
 	private IntConsumer counter(Counter.Builder counter) {

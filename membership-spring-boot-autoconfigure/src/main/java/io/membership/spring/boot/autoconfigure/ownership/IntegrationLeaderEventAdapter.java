@@ -11,7 +11,7 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  * election role. These events start and stop the Spring Integration endpoints that have
  * the role.
  */
-final class IntegrationLeaderEventAdapter implements RoleObserver {
+final class IntegrationLeaderEventAdapter implements LeaderRoleListener {
 
 	private final ObjectProvider<LeaderEventPublisher> publishers;
 

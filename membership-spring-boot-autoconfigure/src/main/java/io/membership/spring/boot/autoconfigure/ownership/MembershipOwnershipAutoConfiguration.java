@@ -6,9 +6,9 @@ import io.membership.Ownership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.property.ValueCheckingBindHandler;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyValidatingBindHandler;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 
@@ -37,7 +37,7 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
-@Import({ ClusterTracing.class, CounterDefinition.MicrometerConfiguration.class })
+@Import({ ClusterEventTracing.class, CounterDefinition.MicrometerConfiguration.class })
 public final class MembershipOwnershipAutoConfiguration {
 
 	/**
@@ -45,14 +45,14 @@ public final class MembershipOwnershipAutoConfiguration {
 	 * With a node, the main auto-configuration provides the same validation.
 	 */
 	@Bean("membership.ownershipSpelling")
-	@ConditionalOnMissingBean(MembershipBinder.class)
+	@ConditionalOnMissingBean(MembershipPropertyBinder.class)
 	static ConfigurationPropertiesBindHandlerAdvisor membershipOwnershipSpelling() {
-		return ValueCheckingBindHandler::new;
+		return PropertyValidatingBindHandler::new;
 	}
 
 	@Bean("membership.ownerOnlyBeanPostProcessor")
 	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment,
-			ClusterTracing tracing) {
+			ClusterEventTracing tracing) {
 		// Look up the bean in this context, not in a parent context
 		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(
 				() -> beans.getBean(OwnerOnlyJobRegistry.class), tracing);

@@ -4,7 +4,7 @@ import java.lang.reflect.Method;
 import java.util.function.Supplier;
 
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 
 /**
@@ -16,7 +16,7 @@ final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<Owne
 
 	private final Supplier<OwnerOnlyJobRegistry> registry;
 
-	OwnerOnlyBeanPostProcessor(Supplier<OwnerOnlyJobRegistry> registry, ClusterTracing tracing) {
+	OwnerOnlyBeanPostProcessor(Supplier<OwnerOnlyJobRegistry> registry, ClusterEventTracing tracing) {
 		super(OwnerOnly.class, OwnerOnly::value);
 		this.registry = registry;
 		setInterceptor(new OwnerOnlyInterceptor(registry, this::name, tracing));

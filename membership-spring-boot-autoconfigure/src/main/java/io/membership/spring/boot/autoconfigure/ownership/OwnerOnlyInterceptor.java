@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.micrometer.observation.Observation;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -49,14 +49,14 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 
 	private final Function<Method, String> names;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	/**
 	 * Creates an interceptor.
 	 * @param names resolves the job name of a method
 	 */
 	OwnerOnlyInterceptor(Supplier<OwnerOnlyJobRegistry> registrySupplier, Function<Method, String> names,
-			ClusterTracing tracing) {
+			ClusterEventTracing tracing) {
 		this.registrySupplier = registrySupplier;
 		this.names = names;
 		this.tracing = tracing;
@@ -68,7 +68,7 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		OwnerOnlyJobRegistry registry = this.registrySupplier.get();
 		String name = this.names.apply(method);
 		RoleOwnershipTracker role = registry.role(name);
-		StartupCallGate startupGate = role.startupGate();
+		OwnerOnlyStartupGate startupGate = role.startupGate();
 		BooleanSupplier shouldRun = () -> registry.shouldRun(role, method);
 		ReactiveAdapter adapter = REACTIVE_STREAMS_PRESENT
 				? ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) : null;
@@ -153,8 +153,8 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		private ReactiveSupport() {
 		}
 
-		static @Nullable Object checkOnSubscribe(StartupCallGate startupGate, BooleanSupplier shouldRun,
-				ReactiveAdapter adapter, @Nullable Object result, ClusterTracing tracing, String name) {
+		static @Nullable Object checkOnSubscribe(OwnerOnlyStartupGate startupGate, BooleanSupplier shouldRun,
+				ReactiveAdapter adapter, @Nullable Object result, ClusterEventTracing tracing, String name) {
 			if (result == null) {
 				return null;
 			}

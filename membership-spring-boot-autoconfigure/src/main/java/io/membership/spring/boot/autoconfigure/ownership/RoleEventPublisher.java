@@ -22,14 +22,14 @@ final class RoleEventPublisher {
 
 	private final ContextHierarchyEventPublisher listeners;
 
-	private final ObjectProvider<RoleObserver> observers;
+	private final ObjectProvider<LeaderRoleListener> observers;
 
 	RoleEventPublisher(RoleOwnershipTracker role, AbstractApplicationContext context) {
 		this.role = role;
 		this.listeners = new ContextHierarchyEventPublisher(context,
 				(failure) -> logger.error("An ownership listener threw an exception: role={}", role, failure),
 				role::submit);
-		this.observers = context.getBeanFactory().getBeanProvider(RoleObserver.class);
+		this.observers = context.getBeanFactory().getBeanProvider(LeaderRoleListener.class);
 	}
 
 	/**

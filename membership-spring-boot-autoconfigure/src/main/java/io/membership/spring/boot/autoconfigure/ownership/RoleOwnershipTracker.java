@@ -36,7 +36,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 
 	private final CoalescingCallbackQueue executor;
 
-	private final StartupCallGate startupGate;
+	private final OwnerOnlyStartupGate startupGate;
 
 	private final ReentrantLock lock = new ReentrantLock();
 
@@ -67,14 +67,14 @@ final class RoleOwnershipTracker implements OwnershipListener {
 		this.name = name;
 		this.properties = properties;
 		this.executor = CoalescingCallbackQueue.start("membership-role-" + name, platform::createEventThread);
-		this.startupGate = new StartupCallGate(name, properties.getStartupTimeout(), platform);
+		this.startupGate = new OwnerOnlyStartupGate(name, properties.getStartupTimeout(), platform);
 	}
 
 	String name() {
 		return this.name;
 	}
 
-	StartupCallGate startupGate() {
+	OwnerOnlyStartupGate startupGate() {
 		return this.startupGate;
 	}
 
@@ -82,15 +82,15 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	 * Registers the node as a candidate, and returns whether this call registered it.
 	 */
 	synchronized boolean registerCandidate(Membership node) {
-		Ownership work = node.ownership(this.name);
+		Ownership roleOwnership = node.ownership(this.name);
 		// A mocked Membership returns null
-		if (hasNode() || work == null) {
+		if (hasNode() || roleOwnership == null) {
 			return false;
 		}
-		work.setMinimumMembers(this.properties.getMinimumMembers());
-		work.takePart(this.properties.getWeight());
+		roleOwnership.setMinimumMembers(this.properties.getMinimumMembers());
+		roleOwnership.takePart(this.properties.getWeight());
 		this.startupGate.watch(node);
-		this.ownership = work;
+		this.ownership = roleOwnership;
 		return true;
 	}
 
@@ -122,8 +122,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	 * owner.
 	 */
 	boolean isOwned() {
-		Ownership work = this.ownership;
-		return work == null || work.isMine();
+		Ownership roleOwnership = this.ownership;
+		return roleOwnership == null || roleOwnership.isMine();
 	}
 
 	/** Returns whether the last change published to listeners granted the role. */
@@ -234,7 +234,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	}
 
 	@Override
-	public void onOwnersChanged(Ownership work) {
+	public void onOwnersChanged(Ownership roleOwnership) {
 		this.startupGate.checkOwnerKnown();
 		submit(this::update);
 	}
@@ -274,11 +274,11 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	/**
 	 * Withdraws this node, and registers it again if too few other candidates remain.
 	 */
-	private void withdrawIfReplaceable(Ownership work) {
-		work.withdraw();
+	private void withdrawIfReplaceable(Ownership roleOwnership) {
+		roleOwnership.withdraw();
 		int minimum = this.properties.getMinimumMembers();
-		if (work.owners(Ownership.WHOLE, minimum).size() < minimum) {
-			work.takePart(this.properties.getWeight());
+		if (roleOwnership.owners(Ownership.WHOLE, minimum).size() < minimum) {
+			roleOwnership.takePart(this.properties.getWeight());
 			this.yielding = false;
 		}
 	}

@@ -21,7 +21,7 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAuto
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClientAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,11 +221,11 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	private static Stream<String> reasons(ApplicationContext context) {
-		return context.getBean(TrafficShareReporter.class)
+		return context.getBean(LoadBalancerShareReporter.class)
 			.sharesOf("orders")
 			.join()
 			.stream()
-			.map(TrafficShareReporter.InstanceShare::reason);
+			.map(LoadBalancerShareReporter.InstanceShare::reason);
 	}
 
 	private static List<Integer> ports(ApplicationContext context) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,7 +179,7 @@ class RollingRefreshCoordinatorTests {
 
 	private static ClusterBusTransport transport(Membership node) {
 		return new ClusterBusTransport(node, new MembershipBusProperties(), new BusProperties(),
-				new ClusterTracing(new StaticListableBeanFactory()));
+				new ClusterEventTracing(new StaticListableBeanFactory()));
 	}
 
 	private static long participantCount(Membership node) {

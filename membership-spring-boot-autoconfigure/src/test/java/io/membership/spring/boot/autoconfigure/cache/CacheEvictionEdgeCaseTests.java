@@ -13,7 +13,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,7 +107,7 @@ class CacheEvictionEdgeCaseTests {
 	@Test
 	void blockedEvictionsUseFewThreadsAndAreLogged(CapturedOutput output) {
 		NonBlockingCacheEvictor evictor = new NonBlockingCacheEvictor((delay) -> Runnable::run,
-				new ClusterTracing(new StaticListableBeanFactory()));
+				new ClusterEventTracing(new StaticListableBeanFactory()));
 		AtomicInteger started = new AtomicInteger();
 
 		for (int key = 0; key < 100; key++) {

@@ -54,7 +54,7 @@ abstract class AbstractDashboardHttpTests {
 
 	private final HttpClient client = HttpClient.newHttpClient();
 
-	private final StubCluster mesh = new StubCluster();
+	private final StubCluster cluster = new StubCluster();
 
 	private ConfigurableApplicationContext application;
 
@@ -66,9 +66,9 @@ abstract class AbstractDashboardHttpTests {
 
 	@BeforeAll
 	void start() {
-		this.application = DashboardApplication.start(this.type, this.mesh, "server.shutdown=graceful");
+		this.application = DashboardApplication.start(this.type, this.cluster, "server.shutdown=graceful");
 		this.url = DashboardApplication.url(this.application);
-		this.mesh.grow(5);
+		this.cluster.grow(5);
 		MembershipHistory history = this.application.getBean(MembershipHistory.class);
 		await().until(() -> history.lastId() >= 4);
 	}
@@ -76,7 +76,7 @@ abstract class AbstractDashboardHttpTests {
 	@AfterAll
 	void stop() {
 		this.application.close();
-		this.mesh.close();
+		this.cluster.close();
 	}
 
 	@Test
@@ -137,7 +137,7 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	void respondsToQueries() {
-		this.mesh.setAgreement(StubCluster.uri(2), false);
+		this.cluster.setAgreement(StubCluster.uri(2), false);
 		assertThat(get("/membership/differences?member=" + StubCluster.uri(2)).body()).contains("\"answered\":true",
 				"\"here\":\"alive\",\"there\":\"suspect\"");
 		for (String unknown : List.of("", "?member=nobody:1", "?member=%00")) {
@@ -155,7 +155,7 @@ abstract class AbstractDashboardHttpTests {
 		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			await().until(() -> !stream.events().isEmpty());
 			assertThat(stream.events().get(0).data()).contains("\"outlook\":{\"agreeing\":");
-			this.mesh.setAgreement(StubCluster.uri(5), false);
+			this.cluster.setAgreement(StubCluster.uri(5), false);
 			await().until(() -> stream.events()
 				.stream()
 				.anyMatch((event) -> event.name().equals("change")
@@ -193,9 +193,9 @@ abstract class AbstractDashboardHttpTests {
 				.startsWith("text/event-stream");
 			await().until(() -> !stream.events().isEmpty());
 			assertThat(stream.events().get(0).name()).isEqualTo("state");
-			this.mesh.suspect(uri);
+			this.cluster.suspect(uri);
 			await().atMost(Duration.ofSeconds(3)).until(() -> hasChange(stream, uri, "suspect"));
-			this.mesh.remove(uri);
+			this.cluster.remove(uri);
 			await().until(() -> stream.events()
 				.stream()
 				.anyMatch((event) -> event.name().equals("change") && event.data().contains("\"removed\":[\"" + uri)));
@@ -207,11 +207,11 @@ abstract class AbstractDashboardHttpTests {
 		MemberUri uri = member(102);
 		String lastId;
 		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
-			this.mesh.suspect(uri);
+			this.cluster.suspect(uri);
 			await().until(() -> hasChange(stream, uri, "suspect"));
 			lastId = stream.events().get(stream.events().size() - 1).id();
 		}
-		this.mesh.declareDead(uri);
+		this.cluster.declareDead(uri);
 		try (SseTestClient stream = SseTestClient.open(this.url, lastId)) {
 			await().until(() -> hasChange(stream, uri, "dead"));
 			assertThat(stream.events()).extracting(Event::name).doesNotContain("state");
@@ -231,20 +231,20 @@ abstract class AbstractDashboardHttpTests {
 	@Test
 	@Tag("slow")
 	void stalledClientIsDisconnectedWithoutBlockingOthers() throws IOException {
-		DashboardFeed feed = this.application.getBean(DashboardFeed.class);
+		DashboardEventStream feed = this.application.getBean(DashboardEventStream.class);
 		MemberUri uri = member(103);
 		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			await().until(() -> !stream.events().isEmpty());
 			int before = feed.clientCount();
 			try (Socket stalled = openAndReadNothing(this.url)) {
 				await().until(() -> feed.clientCount() == before + 1);
-				publishUntil(this.mesh, stream, () -> feed.clientCount() == before);
-				this.mesh.suspect(uri);
+				publishUntil(this.cluster, stream, () -> feed.clientCount() == before);
+				this.cluster.suspect(uri);
 				await().until(() -> hasChange(stream, uri, "suspect"));
 			}
 		}
 		for (int number = 1; number <= 500; number++) {
-			this.mesh.remove(MemberUri.of("lag-" + number, 1));
+			this.cluster.remove(MemberUri.of("lag-" + number, 1));
 		}
 	}
 
@@ -254,7 +254,7 @@ abstract class AbstractDashboardHttpTests {
 		try (StubCluster small = new StubCluster()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
 					"server.shutdown=graceful");
-			DashboardFeed feed = stopping.getBean(DashboardFeed.class);
+			DashboardEventStream feed = stopping.getBean(DashboardEventStream.class);
 			String target = DashboardApplication.url(stopping);
 			try (Socket stalled = openAndReadNothing(target); SseTestClient stream = SseTestClient.open(target, null)) {
 				await().until(() -> feed.clientCount() == 2);
@@ -279,13 +279,13 @@ abstract class AbstractDashboardHttpTests {
 	 * Publishes large updates until the condition is true. The updates are paced, so that
 	 * the client that is reading them can keep up.
 	 */
-	private static void publishUntil(StubCluster mesh, SseTestClient reader, BooleanSupplier condition) {
+	private static void publishUntil(StubCluster cluster, SseTestClient reader, BooleanSupplier condition) {
 		String zone = "x".repeat(64);
 		for (int round = 0; !condition.getAsBoolean(); round++) {
 			assertThat(round).isLessThan(500);
 			int size = reader.events().size();
 			for (int number = 1; number <= 500; number++) {
-				mesh.add(MemberUri.of("lag-" + number, 1), Map.of("zone", zone), null);
+				cluster.add(MemberUri.of("lag-" + number, 1), Map.of("zone", zone), null);
 			}
 			await().pollInterval(Duration.ofMillis(20))
 				.until(() -> reader.events()
@@ -334,7 +334,7 @@ abstract class AbstractDashboardHttpTests {
 
 	private MemberUri member(int number) {
 		MemberUri uri = MemberUri.of("test-" + number, 1);
-		this.mesh.add(uri, Map.of(), null);
+		this.cluster.add(uri, Map.of(), null);
 		return uri;
 	}
 

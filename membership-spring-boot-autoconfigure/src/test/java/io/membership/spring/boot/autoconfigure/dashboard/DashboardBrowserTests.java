@@ -16,7 +16,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
-import io.membership.spring.boot.autoconfigure.internal.TrafficShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
@@ -57,7 +57,7 @@ import static org.mockito.Mockito.mock;
  * Tests the dashboard in a headless Chromium.
  */
 @TestInstance(Lifecycle.PER_CLASS)
-@EnabledIf(value = "io.membership.spring.boot.autoconfigure.dashboard.Browser#isInstalled",
+@EnabledIf(value = "io.membership.spring.boot.autoconfigure.dashboard.HeadlessBrowser#isInstalled",
 		disabledReason = "chromium or chromedriver is not in the PATH")
 @Timeout(120)
 @Tag("slow")
@@ -69,22 +69,22 @@ class DashboardBrowserTests {
 
 	private final AtomicReference<List<WorkStatus>> works = new AtomicReference<>(List.of());
 
-	private StubCluster mesh;
+	private StubCluster cluster;
 
 	private ConfigurableApplicationContext application;
 
-	private Browser browser;
+	private HeadlessBrowser browser;
 
 	@BeforeAll
 	void start() {
-		this.mesh = new StubCluster();
-		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.mesh);
+		this.cluster = new StubCluster();
+		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.cluster);
 		ExclusiveWork work = mock(ExclusiveWork.class);
 		given(work.status()).willAnswer((call) -> this.works.get());
 		this.application.getBeanFactory().registerSingleton("work", work);
-		this.browser = Browser.start();
+		this.browser = HeadlessBrowser.start();
 		this.browser.resize(1280, 860);
-		this.mesh.grow(SIZE);
+		this.cluster.grow(SIZE);
 		MembershipHistory history = this.application.getBean(MembershipHistory.class);
 		await().until(() -> history.lastId() == SIZE - 1);
 	}
@@ -93,7 +93,7 @@ class DashboardBrowserTests {
 	void stop() {
 		this.browser.close();
 		this.application.close();
-		this.mesh.close();
+		this.cluster.close();
 	}
 
 	@BeforeEach
@@ -162,9 +162,9 @@ class DashboardBrowserTests {
 
 	@Test
 	void showsMemberListDifferences() {
-		this.mesh.setAgreement(StubCluster.uri(5), true);
-		this.mesh.setAgreement(StubCluster.uri(6), false);
-		this.mesh.addNonMember(
+		this.cluster.setAgreement(StubCluster.uri(5), true);
+		this.cluster.setAgreement(StubCluster.uri(6), false);
+		this.cluster.addNonMember(
 				new Stranger(MemberUri.of("10.0.0.9", 3301), DropReason.UNDECRYPTABLE, null, 3, Instant.now()));
 		this.browser.driver().navigate().refresh();
 		soon().until(() -> find("#outlook").getText().contains("1 of 2 other members have a different member list"));
@@ -266,15 +266,15 @@ class DashboardBrowserTests {
 
 	@Test
 	void ownerResultFollowsFailoverAndClearsOnInput() {
-		this.mesh.setOwner(StubCluster.uri(16));
+		this.cluster.setOwner(StubCluster.uri(16));
 		try {
 			find("#work").sendKeys("reminders", Keys.ENTER);
 			soon().until(() -> find("#owner").getText().endsWith(StubCluster.uri(16).toString()));
-			this.mesh.declareDead(StubCluster.uri(16));
+			this.cluster.declareDead(StubCluster.uri(16));
 			soon().until(() -> find("#owner").getText().startsWith("No owner"));
 		}
 		finally {
-			this.mesh.setOwner(StubCluster.uri(3));
+			this.cluster.setOwner(StubCluster.uri(3));
 		}
 		await().until(() -> find("#owner").getText().endsWith(StubCluster.uri(3).toString()));
 		find("#key").sendKeys("k");
@@ -293,16 +293,16 @@ class DashboardBrowserTests {
 	@Test
 	void excludesLeftMembersFromTotalAndShowsRefusals() {
 		List<MemberUri> uris = List.of(MemberUri.of("shop", 1), MemberUri.of("shop", 2), MemberUri.of("shop", 3));
-		uris.forEach((uri) -> this.mesh.add(uri, Map.of("discovery", Map.of("s", "shop", "p", 80L)), null));
-		this.mesh.leave(uris.get(0));
+		uris.forEach((uri) -> this.cluster.add(uri, Map.of("discovery", Map.of("s", "shop", "p", 80L)), null));
+		this.cluster.leave(uris.get(0));
 		soon().until(() -> texts(".group:last-child h3 span").contains("2 alive"));
 		List<MemberUri> refused = List.of(StubCluster.uri(4));
-		this.mesh.change(uris.get(1), MemberStatus.DEAD,
+		this.cluster.change(uris.get(1), MemberStatus.DEAD,
 				Evidence.reported(Cause.RUMOR, StubCluster.uri(5)).accusedBy(refused, refused));
 		soon().until(() -> texts(".group:last-child h3 span").contains("1 of 2 alive"));
 		soon().untilAsserted(() -> assertThat(find("#changes .why").getText())
 			.contains(StubCluster.uri(4) + " (refused)", "No process was listening"));
-		uris.forEach(this.mesh::remove);
+		uris.forEach(this.cluster::remove);
 	}
 
 	@Test
@@ -368,12 +368,12 @@ class DashboardBrowserTests {
 			this.browser.driver().get(DashboardApplication.url(guarded) + "/membership");
 			soon().until(() -> find("#connection").getText().equals("live"));
 			SignIn.ended = true;
-			guarded.getBean(DashboardFeed.class).stop();
+			guarded.getBean(DashboardEventStream.class).stop();
 			await().until(() -> find("#banner").getText().contains("Your session has ended."));
 			assertThat(find("#banner a").getText()).isEqualTo("Sign in again");
 			assertThat(this.browser.driver().getTitle()).startsWith("stale since ");
 			SignIn.ended = false;
-			guarded.getBean(DashboardFeed.class).start();
+			guarded.getBean(DashboardEventStream.class).start();
 			this.browser.run("document.dispatchEvent(new Event('visibilitychange'))");
 			soon().until(() -> !find("#banner").isDisplayed());
 			assertThat(this.browser.driver().getTitle()).startsWith("1/1 alive");
@@ -410,7 +410,7 @@ class DashboardBrowserTests {
 	@Test
 	void filtersMembersByStatus() {
 		MemberUri uri = StubCluster.uri(11);
-		this.mesh.leave(uri);
+		this.cluster.leave(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("left"));
 		find(".counts [data-status=left]").click();
 		soon().until(() -> texts("tbody .uri button").contains(uri.toString())
@@ -421,8 +421,8 @@ class DashboardBrowserTests {
 	@Test
 	void showsFailureWithEvidence() {
 		MemberUri uri = StubCluster.uri(12);
-		this.mesh.suspect(uri);
-		this.mesh.declareDead(uri);
+		this.cluster.suspect(uri);
+		this.cluster.declareDead(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("dead"));
 		assertThat(find("#changes .change").getText()).contains(uri + " is dead",
 				"did not refute the suspicion within 3.0 s", "Suspected by this node, " + StubCluster.uri(4));
@@ -433,26 +433,26 @@ class DashboardBrowserTests {
 	@Test
 	void distinguishesRestartFromFalseSuspicion() {
 		MemberUri uri = StubCluster.uri(13);
-		this.mesh.suspect(uri);
+		this.cluster.suspect(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("suspect"));
-		this.mesh.restart(uri);
+		this.cluster.restart(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("alive"));
 		assertThat(find("#changes .change").getText()).contains(uri + " restarted", "Reported by the member itself.");
 	}
 
 	@Test
 	void showsMembersReachedOverTcp() {
-		this.mesh.reachByTcp(StubCluster.uri(14));
+		this.cluster.reachByTcp(StubCluster.uri(14));
 		this.browser.driver().navigate().refresh();
 		await().untilAsserted(() -> assertThat(find("#outlook").getText()).contains("TCP instead of UDP to reach",
 				StubCluster.uri(14).toString()));
-		this.mesh.reachByTcp();
+		this.cluster.reachByTcp();
 	}
 
 	@Test
 	void showsRelayOfIndirectlyReachableMember() {
 		MemberUri uri = StubCluster.uri(14);
-		this.mesh.routeThrough(uri, StubCluster.uri(15));
+		this.cluster.routeThrough(uri, StubCluster.uri(15));
 		tile(uri).click();
 		await().until(() -> find("#selected").getText().contains("reachable only through " + StubCluster.uri(15)));
 	}
@@ -484,7 +484,7 @@ class DashboardBrowserTests {
 	void rendersMarkupInPayloadAsText() {
 		MemberUri uri = MemberUri.of("hostile", 1);
 		String service = "<img src=x onerror=document.title='hacked'>";
-		this.mesh.add(uri, Map.of("zone", service, "discovery",
+		this.cluster.add(uri, Map.of("zone", service, "discovery",
 				Map.of("s", service, "p", 8080L, "d", Map.of("management.scheme", "javascript"))), null);
 		soon().until(() -> texts(".group h3").stream().anyMatch((text) -> text.startsWith(service)));
 		tile(uri).click();
@@ -492,7 +492,7 @@ class DashboardBrowserTests {
 		assertThat(attribute("#selected a", "href")).isEqualTo("http://hostile:8080/");
 		assertThat(find("#selected a + a").isDisplayed()).isFalse();
 		assertThat(count("img")).isZero();
-		this.mesh.remove(uri);
+		this.cluster.remove(uri);
 		soon().until(() -> texts(".group h3").stream().noneMatch((text) -> text.startsWith("<")));
 		assertThat(find("#changes .change").getText()).contains("hostile:1 was removed");
 	}
@@ -589,13 +589,14 @@ class DashboardBrowserTests {
 
 		@Bean
 		@Primary
-		TrafficShareReporter shares() {
-			TrafficShareReporter shares = mock(TrafficShareReporter.class);
+		LoadBalancerShareReporter shares() {
+			LoadBalancerShareReporter shares = mock(LoadBalancerShareReporter.class);
 			given(shares.isEnabled()).willReturn(true);
 			given(shares.services()).willReturn(List.of("billing", "orders"));
 			for (String service : List.of("billing", "orders")) {
-				given(shares.sharesOf(service)).willReturn(CompletableFuture.completedFuture(List
-					.of(new TrafficShareReporter.InstanceShare("node:3301", 0.25, 0.5, "<i>" + service + "</i>"))));
+				given(shares.sharesOf(service)).willReturn(CompletableFuture
+					.completedFuture(List.of(new LoadBalancerShareReporter.InstanceShare("node:3301", 0.25, 0.5,
+							"<i>" + service + "</i>"))));
 			}
 			return shares;
 		}

@@ -50,7 +50,7 @@ class DashboardMeasurement {
 
 	@Test
 	void pictures() {
-		try (Browser browser = Browser.start()) {
+		try (HeadlessBrowser browser = HeadlessBrowser.start()) {
 			picture(browser, 5, "light", "dashboard-5-light");
 			picture(browser, 50, "light", "dashboard-50-light");
 			picture(browser, 1000, "dark", "dashboard-1000-dark");
@@ -65,7 +65,7 @@ class DashboardMeasurement {
 		given(work.status()).willReturn(exampleLocks());
 		try (StubCluster cluster = new StubCluster();
 				ConfigurableApplicationContext application = DashboardApplication.start(cluster);
-				Browser browser = Browser.start()) {
+				HeadlessBrowser browser = HeadlessBrowser.start()) {
 			application.getBeanFactory().registerSingleton("work", work);
 			browser.resize(1280, 860);
 			browser.driver().get(DashboardApplication.url(application) + "/membership/");
@@ -105,7 +105,7 @@ class DashboardMeasurement {
 				outcome.equals("running") ? null : start, outcome, reason, true);
 	}
 
-	private static void picture(Browser browser, int size, String theme, String name) {
+	private static void picture(HeadlessBrowser browser, int size, String theme, String name) {
 		try (StubCluster mesh = new StubCluster();
 				ConfigurableApplicationContext application = DashboardApplication.start(mesh)) {
 			mesh.grow(size);
@@ -160,7 +160,7 @@ class DashboardMeasurement {
 		ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
 		try (StubCluster mesh = new StubCluster();
 				ConfigurableApplicationContext application = DashboardApplication.start(mesh);
-				Browser browser = Browser.start()) {
+				HeadlessBrowser browser = HeadlessBrowser.start()) {
 			mesh.grow(500);
 			browser.resize(1280, 860);
 			browser.driver().get(DashboardApplication.url(application) + "/membership/");
@@ -194,7 +194,7 @@ class DashboardMeasurement {
 	 * Measures the time from a click to the end of the frame that shows its result, and
 	 * the page's total CPU time during the measurement.
 	 */
-	private static void measure(Browser browser, String label, String action) {
+	private static void measure(HeadlessBrowser browser, String label, String action) {
 		browser.driver().manage().timeouts().scriptTimeout(TIMEOUT);
 		List<Double> millis = new ArrayList<>();
 		double cpuMillis = cpuMillis(browser);
@@ -214,7 +214,7 @@ class DashboardMeasurement {
 	}
 
 	/** Returns the CPU time that the page has used, in milliseconds. */
-	private static double cpuMillis(Browser browser) {
+	private static double cpuMillis(HeadlessBrowser browser) {
 		List<?> metrics = (List<?>) browser.driver()
 			.executeCdpCommand("Performance.getMetrics", Map.of())
 			.getOrDefault("metrics", List.of());

@@ -37,15 +37,15 @@ class MembershipDashboardAutoConfigurationTests {
 
 	@Test
 	void isDisabledByDefault() {
-		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(DashboardFeed.class)
+		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(DashboardEventStream.class)
 			.doesNotHaveBean(RouterFunction.class));
 	}
 
 	@Test
 	void isConfiguredWhenEnabled() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true").run((context) -> {
-			assertThat(context).hasSingleBean(DashboardFeed.class);
-			assertThat(context.getBean(DashboardFeed.class).isRunning()).isTrue();
+			assertThat(context).hasSingleBean(DashboardEventStream.class);
+			assertThat(context.getBean(DashboardEventStream.class).isRunning()).isTrue();
 			assertThat(context).hasSingleBean(RouterFunction.class);
 		});
 	}
@@ -53,7 +53,7 @@ class MembershipDashboardAutoConfigurationTests {
 	@Test
 	void feedIsNotDelayedByApplicationListeners() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true")
-			.run((context) -> assertThat(context.getBean(DashboardFeed.class).isPrompt()).isTrue());
+			.run((context) -> assertThat(context.getBean(DashboardEventStream.class).isPrompt()).isTrue());
 	}
 
 	@ParameterizedTest
@@ -76,7 +76,7 @@ class MembershipDashboardAutoConfigurationTests {
 	@Test
 	void feedStopsAfterNodeLeavesAndBeforeGracefulShutdown() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true").run((context) -> {
-			int phase = context.getBean(DashboardFeed.class).getPhase();
+			int phase = context.getBean(DashboardEventStream.class).getPhase();
 			assertThat(phase).isLessThan(context.getBean(MembershipLifecycle.class).getPhase())
 				.isGreaterThan(WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE);
 		});
@@ -85,7 +85,7 @@ class MembershipDashboardAutoConfigurationTests {
 	@Test
 	void backsOffWithoutMembership() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true", "membership.enabled=false")
-			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DashboardFeed.class));
+			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DashboardEventStream.class));
 	}
 
 	@Test
@@ -93,14 +93,14 @@ class MembershipDashboardAutoConfigurationTests {
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
 			.withPropertyValues(LoopbackCluster.properties("membership.dashboard.enabled=true"))
 			.withClassLoader(new FilteredClassLoader("jakarta.servlet", "org.springframework.web"))
-			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DashboardFeed.class));
+			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DashboardEventStream.class));
 	}
 
 	@Test
 	void isConfiguredInReactiveApplication() {
 		new ReactiveWebApplicationContextRunner().withConfiguration(CONFIGURATIONS)
 			.withPropertyValues(LoopbackCluster.properties("membership.dashboard.enabled=true"))
-			.run((context) -> assertThat(context).hasSingleBean(DashboardFeed.class)
+			.run((context) -> assertThat(context).hasSingleBean(DashboardEventStream.class)
 				.hasSingleBean(org.springframework.web.reactive.function.server.RouterFunction.class));
 	}
 

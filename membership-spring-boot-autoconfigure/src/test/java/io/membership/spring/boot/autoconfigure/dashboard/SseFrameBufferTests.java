@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link SseFrameBuffer} and {@link FrameCursor}.
+ * Tests for {@link SseFrameBuffer} and {@link SseFrameCursor}.
  */
 class SseFrameBufferTests {
 
@@ -16,7 +16,7 @@ class SseFrameBufferTests {
 	@Test
 	void returnsFramesInOrder() {
 		append("a", "b");
-		FrameCursor cursor = cursor(0);
+		SseFrameCursor cursor = cursor(0);
 		assertThat(read(cursor)).isEqualTo("begin");
 		assertThat(read(cursor)).isEqualTo("a");
 		assertThat(read(cursor)).isEqualTo("b");
@@ -30,7 +30,7 @@ class SseFrameBufferTests {
 	@Test
 	void resumesFromGivenFrameNumber() {
 		append("a", "b", "c");
-		FrameCursor cursor = cursor(2);
+		SseFrameCursor cursor = cursor(2);
 		assertThat(read(cursor)).isEqualTo("begin");
 		assertThat(read(cursor)).isEqualTo("c");
 	}
@@ -38,7 +38,7 @@ class SseFrameBufferTests {
 	@Test
 	void evictsOldestFrames() {
 		append("a");
-		FrameCursor slow = cursor(0);
+		SseFrameCursor slow = cursor(0);
 		append("b", "c");
 		assertThat(slow.hasMissedFrames()).isFalse();
 		append("d");
@@ -65,11 +65,11 @@ class SseFrameBufferTests {
 		}
 	}
 
-	private FrameCursor cursor(long number) {
-		return new FrameCursor(this.log, number, "begin".getBytes(StandardCharsets.US_ASCII));
+	private SseFrameCursor cursor(long number) {
+		return new SseFrameCursor(this.log, number, "begin".getBytes(StandardCharsets.US_ASCII));
 	}
 
-	private static String read(FrameCursor cursor) {
+	private static String read(SseFrameCursor cursor) {
 		byte[] next = cursor.next();
 		return (next != null) ? new String(next, StandardCharsets.US_ASCII) : null;
 	}

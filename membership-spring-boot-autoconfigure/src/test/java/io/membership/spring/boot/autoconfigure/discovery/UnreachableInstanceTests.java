@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstances;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
@@ -238,8 +238,8 @@ class UnreachableInstanceTests {
 		}
 
 		@Bean
-		EjectedInstances ejectedInstances(Membership membership, ManualClock time) {
-			return new EjectedInstances(membership, TestServiceInstances::memberOf, time.nanos::get);
+		EjectedInstanceTracker ejectedInstances(Membership membership, ManualClock time) {
+			return new EjectedInstanceTracker(membership, TestServiceInstances::memberOf, time.nanos::get);
 		}
 
 		@Bean

@@ -17,7 +17,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.Ex
 import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JdbcExclusiveWork;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.LibraryTaskRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.AbstractTaskRecovery;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
@@ -108,7 +108,7 @@ class MembershipExclusiveAutoConfigurationTests {
 		this.withoutDataSource.withBean(DataSource.class, () -> untouched)
 			.withPropertyValues("management.endpoints.web.exposure.include=*")
 			.run((context) -> {
-				assertThat(context).doesNotHaveBean(LibraryTaskRecovery.class);
+				assertThat(context).doesNotHaveBean(AbstractTaskRecovery.class);
 				assertThat(context.getBean(MembershipExclusiveEndpoint.class).works().works()).isEmpty();
 				Mockito.verifyNoInteractions(untouched);
 			});
@@ -411,7 +411,7 @@ class MembershipExclusiveAutoConfigurationTests {
 		this.runner.withClassLoader(new FilteredClassLoader("org.springframework.batch"))
 			.withPropertyValues("membership.exclusive.inherit-batch-jobs=true",
 					"membership.exclusive.inherit-event-publications=true")
-			.run((context) -> assertThat(context).doesNotHaveBean(LibraryTaskRecovery.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(AbstractTaskRecovery.class));
 	}
 
 	@Test

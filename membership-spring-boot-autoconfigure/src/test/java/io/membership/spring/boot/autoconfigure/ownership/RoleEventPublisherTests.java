@@ -109,7 +109,7 @@ class RoleEventPublisherTests {
 
 	@Test
 	void yieldHandsRoleToAnotherInstance() {
-		try (LoopbackCluster mesh = new LoopbackCluster()) {
+		try (LoopbackCluster loopbackCluster = new LoopbackCluster()) {
 			this.integrationRunner.run((context) -> {
 				Membership node = context.getBean(Membership.class);
 				Endpoints endpoints = context.getBean(Endpoints.class);
@@ -117,7 +117,7 @@ class RoleEventPublisherTests {
 				endpoints.events.get(0).getContext().yield();
 				await().until(() -> endpoints.leader.size() == 3);
 				assertThat(endpoints.leader).as("there is no other candidate").containsExactly(true, false, true);
-				Membership other = mesh.start(LoopbackCluster.builder().seeds(node.myself().uri()));
+				Membership other = loopbackCluster.start(LoopbackCluster.builder().seeds(node.myself().uri()));
 				Ownership work = other.ownership("queue");
 				work.takePart(Ownership.MAX_WEIGHT);
 				await().until(() -> work.owner(Ownership.WHOLE).isPresent());
@@ -140,12 +140,12 @@ class RoleEventPublisherTests {
 	@Test
 	void yieldedInstanceReturnsWhenTooFewCandidatesRemain() {
 		List<String> roles = IntStream.range(0, 20).mapToObj((role) -> "role" + role).toList();
-		try (LoopbackCluster mesh = new LoopbackCluster()) {
+		try (LoopbackCluster loopbackCluster = new LoopbackCluster()) {
 			this.integrationRunner.withPropertyValues(TOO_FEW, "membership.ownership.roles=" + String.join(",", roles))
 				.run((context) -> {
 					Membership node = context.getBean(Membership.class);
-					Membership one = mesh.start(LoopbackCluster.builder().seeds(node.myself().uri()));
-					Membership two = mesh.start(LoopbackCluster.builder().seeds(node.myself().uri()));
+					Membership one = loopbackCluster.start(LoopbackCluster.builder().seeds(node.myself().uri()));
+					Membership two = loopbackCluster.start(LoopbackCluster.builder().seeds(node.myself().uri()));
 					roles.forEach((role) -> {
 						one.ownership(role).takePart();
 						one.ownership(role).setMinimumMembers(2);

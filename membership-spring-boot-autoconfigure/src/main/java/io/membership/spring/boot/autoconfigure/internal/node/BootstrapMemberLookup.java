@@ -15,8 +15,8 @@ import io.membership.Seed;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.property.ValueCheckingBindHandler;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyValidatingBindHandler;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -51,13 +51,13 @@ public final class BootstrapMemberLookup {
 	public BootstrapMemberLookup(Binder binder, BindHandler handler) {
 		this.binder = binder;
 		this.properties = binder.bindOrCreate("membership", Bindable.of(MembershipProperties.class),
-				new RequiredPropertiesBindHandler(ValueCheckingBindHandler.withoutWarnings(handler)));
+				new RequiredPropertiesBindHandler(PropertyValidatingBindHandler.withoutWarnings(handler)));
 		this.seeds = ListPropertyParser.seeds(this.properties, () -> port(binder, "membership.advertise.port")
 			.orElseGet(() -> port(binder, "membership.port").orElseGet(this.properties::getPort)));
 	}
 
 	private static BindResult<Integer> port(Binder binder, String name) {
-		return MembershipBinder.bind(binder, name, Bindable.of(Integer.class));
+		return MembershipPropertyBinder.bind(binder, name, Bindable.of(Integer.class));
 	}
 
 	/**
@@ -100,7 +100,7 @@ public final class BootstrapMemberLookup {
 	 */
 	private <T> void applyIfKnown(String name, Class<T> type, Consumer<T> setter) {
 		try {
-			MembershipBinder.bind(this.binder, name, Bindable.of(type)).ifBound(setter);
+			MembershipPropertyBinder.bind(this.binder, name, Bindable.of(type)).ifBound(setter);
 		}
 		catch (BindException | IllegalArgumentException ex) {
 			// Continue with the default. If the value is really invalid, creating the

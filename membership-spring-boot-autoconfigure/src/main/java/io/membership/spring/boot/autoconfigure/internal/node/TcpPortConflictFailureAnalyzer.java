@@ -43,7 +43,7 @@ final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 
 	@Override
 	public @Nullable FailureAnalysis analyze(Throwable failure) {
-		OptionalInt held = HeldTcpPortPropertySource.find(this.environment);
+		OptionalInt held = StoppedNodeTcpPortRecord.find(this.environment);
 		List<Throwable> causes = causes(failure);
 		if (held.isEmpty() || causes.stream().noneMatch(TcpPortConflictFailureAnalyzer::isBindFailure)
 				|| causes.stream().anyMatch(MembershipException.class::isInstance)) {

@@ -42,11 +42,11 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 
 	private final Membership node;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final AtomicBoolean hasAnnounced = new AtomicBoolean();
 
-	public TraceSupportAnnouncer(Membership node, ClusterTracing tracing) {
+	public TraceSupportAnnouncer(Membership node, ClusterEventTracing tracing) {
 		this.node = node;
 		this.tracing = tracing;
 	}

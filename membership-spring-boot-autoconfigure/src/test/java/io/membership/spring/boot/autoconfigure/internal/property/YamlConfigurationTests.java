@@ -25,7 +25,7 @@ import org.springframework.mock.env.MockEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link YamlTypingBindHandler} and {@link MisplacedPropertyChecker}.
+ * Tests for {@link YamlCoercionWarningBindHandler} and {@link MisplacedPropertyChecker}.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class YamlConfigurationTests {
@@ -120,7 +120,7 @@ class YamlConfigurationTests {
 		new YamlPropertySourceLoader()
 			.load("test", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8), "test.yaml"))
 			.forEach(this.environment.getPropertySources()::addFirst);
-		BindHandler handler = new MembershipBinder(this.environment).apply(BindHandler.DEFAULT);
+		BindHandler handler = new MembershipPropertyBinder(this.environment).apply(BindHandler.DEFAULT);
 		return Binder.get(this.environment)
 			.bindOrCreate("membership", Bindable.of(MembershipProperties.class), handler);
 	}

@@ -11,7 +11,7 @@ import io.membership.MemberStatus;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceInstanceFactory;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
-import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,7 @@ public final class ConfigServerLocator implements ConfigServerInstanceProvider.F
 	}
 
 	private static boolean isEnabled(Binder binder) {
-		return MembershipBinder.isEnabled(binder, "membership.discovery.enabled", true)
+		return MembershipPropertyBinder.isEnabled(binder, "membership.discovery.enabled", true)
 				&& binder.bind("spring.cloud.discovery.enabled", Boolean.class).orElse(true);
 	}
 

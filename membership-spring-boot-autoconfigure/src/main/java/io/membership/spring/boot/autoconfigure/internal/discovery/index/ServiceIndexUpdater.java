@@ -12,7 +12,7 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.Subscription;
-import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,7 @@ import org.springframework.cloud.client.ServiceInstance;
  * merged events do no harm. When the node is about to leave, the index is frozen so that
  * requests still in progress can find other services.
  */
-public final class ServiceIndexUpdater extends NodeAdjacentLifecycle
+public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 		implements MembershipListener, InitializingBean, DisposableBean {
 
 	private static final Logger logger = LoggerFactory

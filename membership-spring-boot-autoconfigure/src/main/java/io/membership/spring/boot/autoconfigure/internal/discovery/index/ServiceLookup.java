@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
-import io.membership.spring.boot.autoconfigure.internal.NodeAdjacentLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ import org.springframework.context.ApplicationListener;
  * shortly after the node has started, it waits for the node to learn about the other
  * members. Thread-safe.
  */
-public final class ServiceLookup extends NodeAdjacentLifecycle
+public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
 	private static final Logger logger = LoggerFactory

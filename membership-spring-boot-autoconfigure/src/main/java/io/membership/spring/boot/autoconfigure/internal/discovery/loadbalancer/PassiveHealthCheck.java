@@ -33,12 +33,12 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 
 	private final ServiceIndex index;
 
-	private final EjectedInstances ejected;
+	private final EjectedInstanceTracker ejected;
 
 	private final LoadBalancerCacheEvictor cacheEvictor;
 
 	public PassiveHealthCheck(Membership membership, InstanceMemberResolver memberResolver, ServiceIndex index,
-			EjectedInstances ejected, LoadBalancerCacheEvictor cacheEvictor) {
+			EjectedInstanceTracker ejected, LoadBalancerCacheEvictor cacheEvictor) {
 		this.membership = membership;
 		this.memberResolver = memberResolver;
 		this.index = index;

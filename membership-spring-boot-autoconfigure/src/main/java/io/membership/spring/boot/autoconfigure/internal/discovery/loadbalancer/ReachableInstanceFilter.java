@@ -24,10 +24,10 @@ public final class ReachableInstanceFilter {
 
 	private final InstanceMemberResolver memberResolver;
 
-	private final EjectedInstances ejected;
+	private final EjectedInstanceTracker ejected;
 
 	public ReachableInstanceFilter(Membership membership, InstanceMemberResolver memberResolver,
-			EjectedInstances ejected) {
+			EjectedInstanceTracker ejected) {
 		this.membership = membership;
 		this.memberResolver = memberResolver;
 		this.ejected = ejected;

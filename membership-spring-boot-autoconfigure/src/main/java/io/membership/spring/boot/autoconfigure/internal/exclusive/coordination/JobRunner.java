@@ -13,7 +13,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLeas
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,12 +35,12 @@ public final class JobRunner {
 
 	private final DatabaseClock clock;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final Duration lease;
 
 	JobRunner(LeaseCoordinator coordinator, RunRecorder recorder, CatchUpScheduler catchUps, DatabaseClock clock,
-			ClusterTracing tracing, Duration lease) {
+			ClusterEventTracing tracing, Duration lease) {
 		this.coordinator = coordinator;
 		this.recorder = recorder;
 		this.catchUps = catchUps;
@@ -176,7 +176,7 @@ public final class JobRunner {
 		if (job.schedule() == null) {
 			lock.stallDetector().onUnscheduledCallSkipped();
 		}
-		if (this.coordinator.session().snapshot().isHeldUnrecorded(lock.name())) {
+		if (this.coordinator.session().snapshot().isHeldWithoutRunHistory(lock.name())) {
 			job.forgetUnverifiableTriggers();
 		}
 		if (!call.isCatchUp()) {

@@ -19,28 +19,28 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingCheck;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.CatchUpScheduler;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStateSynchronizer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReport;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobTableSynchronizer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.OverdueJobMonitor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.RunRecorder;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledHolderDetector;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledLockHolderDetector;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunHistoryStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,17 +77,17 @@ public final class LeaseCoordinator {
 
 	private final RunRecorder recorder;
 
-	private final JobStateSynchronizer jobs;
+	private final JobTableSynchronizer jobs;
 
 	private final OverdueJobMonitor monitor;
 
 	private final CatchUpScheduler catchUps;
 
-	private final Heartbeat heartbeat;
+	private final LeaseHeartbeat heartbeat;
 
 	private final Collection<LocalLockState> locks;
 
-	private final @Nullable RecoveryListener recovery;
+	private final @Nullable TaskRecoveryHook recovery;
 
 	private final Duration lease;
 
@@ -107,14 +107,14 @@ public final class LeaseCoordinator {
 	 */
 	public LeaseCoordinator(DataSource dataSource, @Nullable Membership node,
 			Supplier<ExclusiveSettings> currentSettings, LockRegistry registry, SchedulerAccessor scheduler,
-			@Nullable RecoveryListener recovery, BooleanSupplier allowed, MonotonicClock clock,
-			DatabaseClock databaseClock, ClusterTracing tracing) {
+			@Nullable TaskRecoveryHook recovery, BooleanSupplier allowed, MonotonicClock clock,
+			DatabaseClock databaseClock, ClusterEventTracing tracing) {
 		ExclusiveSettings settings = currentSettings.get();
 		this.locks = registry.locks();
 		this.recovery = recovery;
 		this.allowed = allowed;
 		this.lease = settings.lease();
-		this.heartbeat = new Heartbeat(clock);
+		this.heartbeat = new LeaseHeartbeat(clock);
 		this.storage = new LeaseStorage(dataSource, currentSettings);
 		this.runs = new RunHistoryStorage(this.storage, settings.historySize());
 		this.hints = new ClusterFailoverHints(node);
@@ -124,7 +124,7 @@ public final class LeaseCoordinator {
 		this.fence = new FencingCheck(this.storage, settings.commitTimeout(), this::awaitHeartbeat);
 		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock,
 				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
-		this.jobs = new JobStateSynchronizer(this.session, this.runs, this.recorder, registry, scheduler);
+		this.jobs = new JobTableSynchronizer(this.session, this.runs, this.recorder, registry, scheduler);
 		this.catchUps = new CatchUpScheduler(scheduler, this::acceptsScheduledRuns);
 		this.monitor = new OverdueJobMonitor(scheduler, this.catchUps, settings.overdueAfter());
 		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
@@ -172,7 +172,7 @@ public final class LeaseCoordinator {
 		}
 		catch (Throwable ex) {
 			// Retry at once after the first failure, to replace a broken connection
-			return this.session.onHeartbeatFailed(ex) ? 0 : Heartbeat.PERIOD_MILLIS / 2;
+			return this.session.onHeartbeatFailed(ex) ? 0 : LeaseHeartbeat.PERIOD_MILLIS / 2;
 		}
 		finally {
 			if (wasDraining) {
@@ -213,7 +213,7 @@ public final class LeaseCoordinator {
 
 	private static Set<String> wants(List<LocalLockState> all) {
 		Set<String> wants = new HashSet<>(names(all, LocalLockState::isRequested));
-		names(all, LocalLockState::isClaimed).forEach((name) -> wants.add(LeaseSnapshot.claimEntry(name)));
+		names(all, LocalLockState::isClaimed).forEach((name) -> wants.add(ExclusiveTablesSnapshot.claimEntry(name)));
 		return wants;
 	}
 
@@ -258,7 +258,8 @@ public final class LeaseCoordinator {
 	 * lock.
 	 */
 	boolean shouldStopRuns(String lockName) {
-		return this.shuttingDown && this.runs.isAvailable() && !this.session.snapshot().isOfferedUnrecorded(lockName);
+		return this.shuttingDown && this.runs.isAvailable()
+				&& !this.session.snapshot().hasCandidateWithoutRunHistory(lockName);
 	}
 
 	/**
@@ -268,11 +269,11 @@ public final class LeaseCoordinator {
 	 * nowhere.
 	 */
 	void claim(LocalLockState lock) {
-		LeaseSnapshot snapshot = this.session.snapshot();
+		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
 		if (acceptsRuns() && this.session.problem() == null && this.runs.isAvailable() && !lock.isHeld()
-				&& !snapshot.isBusy(lock.name()) && !snapshot.isHeldUnrecorded(lock.name())) {
+				&& !snapshot.isBusy(lock.name()) && !snapshot.isHeldWithoutRunHistory(lock.name())) {
 			try {
-				lock.claim(StalledHolderDetector.TIMEOUT_MILLIS + SessionEndReason.STALE_MILLIS, this::wake);
+				lock.claim(StalledLockHolderDetector.TIMEOUT_MILLIS + SessionEndReason.STALE_MILLIS, this::wake);
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
@@ -297,7 +298,7 @@ public final class LeaseCoordinator {
 			lock.request();
 		}
 		if (lock.isRequested() || !this.session.isFresh()) {
-			this.heartbeat.awaitNext(Heartbeat.PERIOD_MILLIS);
+			this.heartbeat.awaitNext(LeaseHeartbeat.PERIOD_MILLIS);
 		}
 	}
 

@@ -8,16 +8,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledHolderDetector;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledLockHolderDetector;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,12 +68,12 @@ public final class LeaseElection {
 	 * @return the milliseconds until the next heartbeat
 	 */
 	long elect(Collection<LocalLockState> locks) throws SQLException {
-		this.untilNext = Heartbeat.PERIOD_MILLIS;
+		this.untilNext = LeaseHeartbeat.PERIOD_MILLIS;
 		boolean changed = false;
 		for (SessionRow other : this.session.snapshot().sessions().values()) {
 			changed |= other.id() != this.session.id() && endIfExpired(other, this.session.snapshot());
 		}
-		LeaseSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
+		ExclusiveTablesSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
 		changed = false;
 		for (LocalLockState lock : locks) {
 			changed |= acquireIfFree(lock, snapshot);
@@ -90,9 +90,9 @@ public final class LeaseElection {
 		return this.untilNext;
 	}
 
-	private boolean endIfExpired(SessionRow other, LeaseSnapshot snapshot) throws SQLException {
+	private boolean endIfExpired(SessionRow other, ExclusiveTablesSnapshot snapshot) throws SQLException {
 		long age = snapshot.age(other);
-		if (other.ended() != null) {
+		if (other.endReason() != null) {
 			// Keep the row of an ended session for twice the lease duration. The next
 			// holder reads from it why the lock became free.
 			if (other.profile().recoveryLock() == null && age > 2 * this.lease.toMillis()) {
@@ -115,7 +115,7 @@ public final class LeaseElection {
 			// session.
 			return false;
 		}
-		if (this.storage.endSession(other.id(), other.renewed(), endReason)) {
+		if (this.storage.endSession(other.id(), other.renewedAt(), endReason)) {
 			logger.info(
 					"Another process stopped renewing its lease, so its exclusive locks are now free: uri={} reason={} silent={}ms",
 					other.uri(), endReason, age);
@@ -123,7 +123,7 @@ public final class LeaseElection {
 		return true;
 	}
 
-	private boolean acquireIfFree(LocalLockState lock, LeaseSnapshot snapshot) throws SQLException {
+	private boolean acquireIfFree(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
 		String lockName = lock.name();
 		SessionRow preferred = (snapshot.holder(lockName) == null) ? nextHolder(lockName, snapshot) : null;
 		if (preferred == null) {
@@ -154,12 +154,12 @@ public final class LeaseElection {
 		return isLocked;
 	}
 
-	private static String reason(LockRow row, LeaseSnapshot snapshot) {
+	private static String reason(LockRow row, ExclusiveTablesSnapshot snapshot) {
 		if (row.session() == 0) {
 			return (row.epoch() == 0) ? NEW : RELEASED;
 		}
 		SessionRow former = snapshot.sessions().get(row.session());
-		return (former != null && former.ended() != null) ? former.ended() : SessionEndReason.SILENT.toString();
+		return (former != null && former.endReason() != null) ? former.endReason() : SessionEndReason.SILENT.toString();
 	}
 
 	/**
@@ -167,7 +167,7 @@ public final class LeaseElection {
 	 * the lock if required. The row is the source of truth: an attempt to acquire the
 	 * lock may have succeeded even though its response was lost.
 	 */
-	private boolean keepOrRelease(LocalLockState lock, LeaseSnapshot snapshot) throws SQLException {
+	private boolean keepOrRelease(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
 		String lockName = lock.name();
 		LockRow row = snapshot.locks().get(lockName);
 		SessionRow holder = snapshot.holder(lockName);
@@ -182,7 +182,7 @@ public final class LeaseElection {
 			lock.counter(row.reason()).increment();
 			logger.info("Acquired an exclusive lock: name={} epoch={} reason={}", lockName, row.epoch(), row.reason());
 		}
-		if (!holder.profile().offers().contains(lockName)) {
+		if (!holder.profile().offeredLocks().contains(lockName)) {
 			lock.endLeaseIfIdle();
 		}
 		else if (isHandoverRequested(lockName, holder, row, snapshot)) {
@@ -207,12 +207,14 @@ public final class LeaseElection {
 	 * has time to start the job.</li>
 	 * </ul>
 	 */
-	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row, LeaseSnapshot snapshot) {
+	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row,
+			ExclusiveTablesSnapshot snapshot) {
 		SessionRow preferred = preferred(lockName, snapshot);
-		if (preferred != null && preferred.id() != holder.id() && preferred.profile().wants().contains(lockName)) {
+		if (preferred != null && preferred.id() != holder.id()
+				&& preferred.profile().requestedLocks().contains(lockName)) {
 			return true;
 		}
-		return snapshot.now() - row.since() >= StalledHolderDetector.TIMEOUT_MILLIS
+		return snapshot.now() - row.acquiredAt() >= StalledLockHolderDetector.TIMEOUT_MILLIS
 				&& claimants(lockName, snapshot).anyMatch((other) -> other.id() != holder.id());
 	}
 
@@ -220,20 +222,20 @@ public final class LeaseElection {
 	 * Returns the process that should acquire a free lock. A process that has claimed the
 	 * lock for a waiting job comes first, then the process that the cluster prefers.
 	 */
-	private @Nullable SessionRow nextHolder(String lockName, LeaseSnapshot snapshot) {
+	private @Nullable SessionRow nextHolder(String lockName, ExclusiveTablesSnapshot snapshot) {
 		return claimants(lockName, snapshot).findFirst().orElse(preferred(lockName, snapshot));
 	}
 
-	private Stream<SessionRow> claimants(String lockName, LeaseSnapshot snapshot) {
+	private Stream<SessionRow> claimants(String lockName, ExclusiveTablesSnapshot snapshot) {
 		return this.hints.candidates(lockName, snapshot, this.session.id())
 			.stream()
-			.filter((other) -> other.profile().wants().contains(LeaseSnapshot.claimEntry(lockName)));
+			.filter((other) -> other.profile().requestedLocks().contains(ExclusiveTablesSnapshot.claimEntry(lockName)));
 	}
 
 	/**
 	 * Returns the process that the cluster prefers as the holder of a lock. Thread-safe.
 	 */
-	@Nullable SessionRow preferred(String lockName, LeaseSnapshot snapshot) {
+	@Nullable SessionRow preferred(String lockName, ExclusiveTablesSnapshot snapshot) {
 		return this.hints.candidates(lockName, snapshot, this.session.id()).stream().findFirst().orElse(null);
 	}
 

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.WorkStatus;
@@ -29,7 +29,7 @@ public final class LockStatusReport {
 
 	private final LeaseElection election;
 
-	private final LeaseSnapshot snapshot;
+	private final ExclusiveTablesSnapshot snapshot;
 
 	private final Duration lease;
 
@@ -65,7 +65,7 @@ public final class LockStatusReport {
 		String waiting = waitingReason(lockName, holder, candidates);
 		return (row == null) ? new WorkStatus(lockName, null, 0, null, null, next, waiting, jobs)
 				: new WorkStatus(lockName, (holder != null) ? holder.uri() : null, row.epoch(),
-						Instant.ofEpochMilli(row.since()), row.reason(), next, waiting, jobs);
+						Instant.ofEpochMilli(row.acquiredAt()), row.reason(), next, waiting, jobs);
 	}
 
 	private String waitingReason(String lockName, @Nullable SessionRow holder, List<SessionRow> candidates) {
@@ -88,8 +88,10 @@ public final class LockStatusReport {
 		if (candidates.get(0).equals(holder)) {
 			return "the holder is the preferred instance";
 		}
-		return (candidates.get(0).profile().wants().contains(lockName) || !holder.profile().offers().contains(lockName))
-				? "the holder will hand over the lock between runs" : "the next instance has not requested the lock";
+		return (candidates.get(0).profile().requestedLocks().contains(lockName)
+				|| !holder.profile().offeredLocks().contains(lockName))
+						? "the holder will hand over the lock between runs"
+						: "the next instance has not requested the lock";
 	}
 
 }

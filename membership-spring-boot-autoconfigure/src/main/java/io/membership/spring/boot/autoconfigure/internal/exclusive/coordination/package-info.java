@@ -2,7 +2,7 @@
  * Coordinates the database locks of exclusive jobs. A periodic heartbeat renews this
  * process's lease and elects the lock holders, and a runner executes or skips each call
  * of a job. This package calls the {@code recovery} package only through {@code
- * RecoveryListener}. Not API.
+ * TaskRecoveryHook}. Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.exclusive.coordination;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSchemaInitializer;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSchemaInitializer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunRowMapper;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SqlDialect;
@@ -80,7 +80,7 @@ public final class FencingCheck {
 			return lockRow(run, (template, values) -> execute(connection, needsSavepoint, template, values));
 		}
 		catch (SQLException ex) {
-			if (!LeaseSchemaInitializer.isMissingTable(ex) || (abortsOnError && !needsSavepoint)) {
+			if (!ExclusiveSchemaInitializer.isMissingTable(ex) || (abortsOnError && !needsSavepoint)) {
 				throw ex;
 			}
 			if (needsSavepoint) {

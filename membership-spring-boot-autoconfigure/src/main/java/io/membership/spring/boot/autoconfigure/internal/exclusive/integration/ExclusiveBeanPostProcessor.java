@@ -7,14 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
+import io.membership.spring.boot.autoconfigure.internal.LockAcquisitionSwitch;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobCall;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledAnnotationParser;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCallStack;
 import io.membership.spring.boot.exclusive.Exclusive;
@@ -45,7 +45,7 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 	/** The jobs of scheduled methods, by proxy and method. */
 	private final Map<List<Object>, ExclusiveJob> jobs = new ConcurrentHashMap<>();
 
-	private final Map<Method, RetryPolicy> policies = new ConcurrentHashMap<>();
+	private final Map<Method, InterruptedRunPolicy> policies = new ConcurrentHashMap<>();
 
 	private volatile @Nullable JdbcExclusiveWork exclusiveWork;
 
@@ -58,7 +58,7 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 
 	@Override
 	protected void onAnnotatedMethod(Method method, Object proxy, String beanName) {
-		Assert.state(this.beans.getBeanNamesForType(ExclusiveWorkSwitch.class, true, false).length > 0,
+		Assert.state(this.beans.getBeanNamesForType(LockAcquisitionSwitch.class, true, false).length > 0,
 				() -> "@Exclusive on " + method
 						+ " needs a database. Add org.springframework.boot:spring-boot-starter-jdbc and a driver.");
 		Assert.state(
@@ -99,8 +99,8 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 				exclusiveWork().registry().job(definition, policy(method)));
 	}
 
-	private RetryPolicy policy(Method method) {
-		return this.policies.computeIfAbsent(method, (key) -> RetryPolicy.of(annotation(key)));
+	private InterruptedRunPolicy policy(Method method) {
+		return this.policies.computeIfAbsent(method, (key) -> InterruptedRunPolicy.of(annotation(key)));
 	}
 
 	/**

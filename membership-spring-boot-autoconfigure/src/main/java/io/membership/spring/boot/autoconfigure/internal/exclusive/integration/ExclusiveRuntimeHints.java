@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.UUID;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.ModulithPublicationRecovery;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSchemaInitializer;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSchemaInitializer;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.ExecutableMode;
@@ -19,7 +19,7 @@ public final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-		hints.resources().registerPattern(LeaseSchemaInitializer.scriptPath("*"));
+		hints.resources().registerPattern(ExclusiveSchemaInitializer.scriptPath("*"));
 		for (String manager : List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager",
 				"orm.jpa.hibernate.HibernateTransactionManager")) {
 			hints.reflection()

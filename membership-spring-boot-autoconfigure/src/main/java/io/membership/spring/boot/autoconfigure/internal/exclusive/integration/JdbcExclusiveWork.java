@@ -14,7 +14,7 @@ import javax.sql.DataSource;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
 import io.membership.spring.boot.autoconfigure.internal.DataSourceResolver;
-import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
+import io.membership.spring.boot.autoconfigure.internal.LockAcquisitionSwitch;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.JobRunner;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseCoordinator;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
@@ -24,10 +24,10 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusR
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.EndedSessionRecovery;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.LibraryTaskRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.AbstractTaskRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.recovery.DeadProcessRecovery;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCallStack;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
@@ -35,7 +35,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.Exclus
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
 import io.membership.spring.boot.exclusive.JobRun;
@@ -63,7 +63,7 @@ import org.springframework.util.Assert;
  * unless the application has exclusive jobs. It stops in the first phase of a shutdown,
  * so that runs end before the node leaves the cluster. Thread-safe.
  */
-public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, SmartLifecycle {
+public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSwitch, SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.JdbcExclusiveWork");
@@ -74,7 +74,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 
 	private final String applicationName;
 
-	private final ClusterTracing tracing;
+	private final ClusterEventTracing tracing;
 
 	private final MonotonicClock clock;
 
@@ -84,7 +84,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 
 	private final SchedulerAccessor scheduler;
 
-	private volatile @Nullable EndedSessionRecovery recovery;
+	private volatile @Nullable DeadProcessRecovery recovery;
 
 	private volatile @Nullable LeaseCoordinator coordinator;
 
@@ -97,7 +97,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	private volatile boolean allowed = true;
 
 	public JdbcExclusiveWork(ConfigurableListableBeanFactory beans, Supplier<ExclusiveSettings> settings,
-			String applicationName, ClusterTracing tracing, MonotonicClock clock) {
+			String applicationName, ClusterEventTracing tracing, MonotonicClock clock) {
 		this.beans = beans;
 		this.settings = settings;
 		this.applicationName = applicationName;
@@ -112,7 +112,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	public boolean run(String name, Consumer<Lease> job) {
 		LocalLockState lock = this.registry.lock(name);
 		ScheduledCallStack frames = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
-		return run(lock, describeCall(name, frames, "", RetryPolicy.DEFAULT), job::accept);
+		return run(lock, describeCall(name, frames, "", InterruptedRunPolicy.DEFAULT), job::accept);
 	}
 
 	/**
@@ -123,7 +123,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
 	 * call of {@link ExclusiveWork}
 	 */
-	JobCall describeCall(String lockName, @Nullable ScheduledCallStack frames, String callee, RetryPolicy policy) {
+	JobCall describeCall(String lockName, @Nullable ScheduledCallStack frames, String callee,
+			InterruptedRunPolicy policy) {
 		ScheduledCaller caller = (frames != null && CurrentLease.get(Lease.class) == null)
 				? this.scheduler.caller(frames) : null;
 		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(lockName, caller, callee)
@@ -294,7 +295,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 				"No run can be requested, because the tables of the run history are missing."
 						+ " The warning at startup names the script that creates them.");
 		String chosen = current.jobReport().resolveJobName(name, job);
-		Assert.state(!current.session().snapshot().isHeldUnrecorded(name),
+		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
 				"No run can be requested, because the instance that holds the lock does not use the run history tables. Upgrade or restart that instance.");
 		try {
 			current.runs().request(name, chosen);
@@ -327,13 +328,13 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 		}
 		List<Heir> heirs = new ArrayList<>(this.beans.getBeansOfType(Heir.class).values());
 		AnnotationAwareOrderComparator.sort(heirs);
-		List<LibraryTaskRecovery> libraries = this.beans.getBeansOfType(LibraryTaskRecovery.class)
+		List<AbstractTaskRecovery> libraries = this.beans.getBeansOfType(AbstractTaskRecovery.class)
 			.values()
 			.stream()
-			.filter(LibraryTaskRecovery::hasRepository)
+			.filter(AbstractTaskRecovery::hasRepository)
 			.toList();
 		if (!heirs.isEmpty() || !libraries.isEmpty()) {
-			this.recovery = new EndedSessionRecovery(this.registry.lock("heir of " + this.applicationName),
+			this.recovery = new DeadProcessRecovery(this.registry.lock("heir of " + this.applicationName),
 					this.registry, this, (lock, step) -> run(lock, null, step::accept), heirs, libraries,
 					this.settings.get().lease(), this.clock);
 		}
@@ -350,12 +351,12 @@ public final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwit
 	 * Returns whether an application bean depends on this bean specifically.
 	 * <p>
 	 * A bean that injects, for example, all {@code SmartLifecycle} beans must not count.
-	 * Such a bean is recognized because it also depends on {@link SessionLifecycle}. That
-	 * class must therefore implement every Spring and JDK interface that this class
+	 * Such a bean is recognized because it also depends on {@link LeaseSessionLifecycle}.
+	 * That class must therefore implement every Spring and JDK interface that this class
 	 * implements.
 	 */
 	private boolean isInjected() {
-		return !dependents(SessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));
+		return !dependents(LeaseSessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));
 	}
 
 	private List<String> dependents(Class<?> type) {

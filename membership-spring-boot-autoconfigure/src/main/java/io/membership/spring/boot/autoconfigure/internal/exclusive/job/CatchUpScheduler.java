@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ public final class CatchUpScheduler {
 	 * How far ahead catch-ups are submitted. A catch-up that is due later is picked up by
 	 * one of the next periodic checks.
 	 */
-	private static final long LOOK_AHEAD_MILLIS = 2 * Heartbeat.PERIOD_MILLIS;
+	private static final long LOOK_AHEAD_MILLIS = 2 * LeaseHeartbeat.PERIOD_MILLIS;
 
 	private static final ThreadLocal<Invocation> CURRENT = new ThreadLocal<>();
 

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
@@ -43,7 +43,7 @@ public final class ExclusiveJob {
 
 	private final DatabaseClock clock;
 
-	private RetryPolicy policy;
+	private InterruptedRunPolicy policy;
 
 	private StoredJobState history;
 
@@ -88,7 +88,7 @@ public final class ExclusiveJob {
 
 	private ScheduledCallerInvocation invocation = new ScheduledCallerInvocation(null);
 
-	ExclusiveJob(JobDefinition definition, RetryPolicy policy, DatabaseClock clock) {
+	ExclusiveJob(JobDefinition definition, InterruptedRunPolicy policy, DatabaseClock clock) {
 		this.definition = definition;
 		this.policy = policy;
 		this.clock = clock;
@@ -218,13 +218,13 @@ public final class ExclusiveJob {
 			return null;
 		}
 		return RunTrigger.first(call.triggerTime(), RunTrigger.SCHEDULE,
-				cron.allowsRun(call.triggerTime(), this.history, false) ? 1 : 0, RetryPolicy.NEVER);
+				cron.allowsRun(call.triggerTime(), this.history, false) ? 1 : 0, InterruptedRunPolicy.NEVER);
 	}
 
 	private @Nullable RunTrigger select(JobCall call) {
 		JobSchedule schedule = schedule();
 		if (schedule == null) {
-			return RunTrigger.first(this.clock.millis(), RunTrigger.CALL, 0, RetryPolicy.NEVER);
+			return RunTrigger.first(this.clock.millis(), RunTrigger.CALL, 0, InterruptedRunPolicy.NEVER);
 		}
 		RunRecord interrupted = this.history.runToRetry();
 		if (interrupted != null) {
@@ -250,7 +250,8 @@ public final class ExclusiveJob {
 	private RunTrigger firstAttempt(JobSchedule schedule, long time, String cause) {
 		int missed = (this.definition.caller() == null) ? schedule.missedBefore(time, this.history)
 				: skippedBefore(schedule, time);
-		RetryPolicy effective = (this.isRecorded || !this.policy.catchesUp()) ? this.policy : RetryPolicy.DEFAULT;
+		InterruptedRunPolicy effective = (this.isRecorded || !this.policy.catchesUp()) ? this.policy
+				: InterruptedRunPolicy.DEFAULT;
 		return RunTrigger.first(time, cause, missed, effective);
 	}
 

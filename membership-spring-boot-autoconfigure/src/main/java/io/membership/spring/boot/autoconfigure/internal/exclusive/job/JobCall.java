@@ -2,8 +2,8 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 
 import java.time.Instant;
 
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param invocation identifies the execution of the {@code @Scheduled} method that made
  * the call. One execution may call the job several times.
  */
-public record JobCall(ExclusiveJob job, RetryPolicy policy, long triggerTime, boolean isCatchUp,
+public record JobCall(ExclusiveJob job, InterruptedRunPolicy policy, long triggerTime, boolean isCatchUp,
 		@Nullable Object invocation) {
 
 	/** Describes a call that is being made on this thread. */
-	public static JobCall of(ExclusiveJob job, RetryPolicy policy) {
+	public static JobCall of(ExclusiveJob job, InterruptedRunPolicy policy) {
 		JobSchedule schedule = job.definition().schedule();
 		ScheduledCaller caller = job.definition().caller();
 		CatchUpScheduler.Invocation catchUp = CatchUpScheduler.current();

@@ -13,8 +13,8 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSc
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobStatusReport {
 
-	private final LeaseSnapshot snapshot;
+	private final ExclusiveTablesSnapshot snapshot;
 
 	private final Collection<LocalLockState> locks;
 
 	private final Predicate<ExclusiveJob> overdue;
 
-	public JobStatusReport(LeaseSnapshot snapshot, Collection<LocalLockState> locks, Predicate<ExclusiveJob> overdue) {
+	public JobStatusReport(ExclusiveTablesSnapshot snapshot, Collection<LocalLockState> locks,
+			Predicate<ExclusiveJob> overdue) {
 		this.snapshot = snapshot;
 		this.locks = locks;
 		this.overdue = overdue;

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
@@ -45,7 +45,7 @@ public final class LocalLockState {
 	/** The finished runs whose outcome has not been written to the database yet. */
 	private final Queue<RunRecord> unsavedRuns = new ConcurrentLinkedQueue<>();
 
-	private final StalledHolderDetector stallDetector;
+	private final StalledLockHolderDetector stallDetector;
 
 	private @Nullable HeldLease heldLease;
 
@@ -73,7 +73,7 @@ public final class LocalLockState {
 	public LocalLockState(String name, MonotonicClock clock) {
 		this.name = checkName(name);
 		this.clock = clock;
-		this.stallDetector = new StalledHolderDetector(clock);
+		this.stallDetector = new StalledLockHolderDetector(clock);
 		this.backoffUntil = clock.millis();
 		this.requestedUntil = this.backoffUntil;
 		this.claimedUntil = this.backoffUntil;
@@ -98,7 +98,7 @@ public final class LocalLockState {
 	}
 
 	/** Returns the job for a definition, and creates the job if it is new. */
-	ExclusiveJob job(JobDefinition definition, RetryPolicy policy, DatabaseClock databaseClock) {
+	ExclusiveJob job(JobDefinition definition, InterruptedRunPolicy policy, DatabaseClock databaseClock) {
 		return this.jobs.computeIfAbsent(definition.key(),
 				(key) -> new ExclusiveJob(definition, policy, databaseClock));
 	}
@@ -115,7 +115,7 @@ public final class LocalLockState {
 		return this.unsavedRuns;
 	}
 
-	public StalledHolderDetector stallDetector() {
+	public StalledLockHolderDetector stallDetector() {
 		return this.stallDetector;
 	}
 

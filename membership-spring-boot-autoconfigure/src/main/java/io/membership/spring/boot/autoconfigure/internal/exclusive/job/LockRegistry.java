@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 
@@ -43,7 +43,7 @@ public final class LockRegistry {
 	}
 
 	/** Returns a job, and adds it and its lock if they are new. */
-	public ExclusiveJob job(JobDefinition definition, RetryPolicy policy) {
+	public ExclusiveJob job(JobDefinition definition, InterruptedRunPolicy policy) {
 		return lock(definition.lockName()).job(definition, policy, this.databaseClock);
 	}
 

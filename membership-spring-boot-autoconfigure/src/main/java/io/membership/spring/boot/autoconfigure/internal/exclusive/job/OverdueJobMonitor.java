@@ -8,15 +8,15 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reports jobs that should have started some time ago. It also tells each lock's
- * {@link StalledHolderDetector} whether the instance that holds the lock is running jobs.
- * It is called after each lease renewal, on the same thread.
+ * {@link StalledLockHolderDetector} whether the instance that holds the lock is running
+ * jobs. It is called after each lease renewal, on the same thread.
  */
 public final class OverdueJobMonitor {
 
@@ -43,10 +43,10 @@ public final class OverdueJobMonitor {
 	 * @param recordsRuns whether the database has the optional tables that record each
 	 * run
 	 */
-	public void check(LocalLockState lock, LeaseSnapshot snapshot, boolean recordsRuns) {
+	public void check(LocalLockState lock, ExclusiveTablesSnapshot snapshot, boolean recordsRuns) {
 		// If the lock holder does not record its runs, this instance cannot tell whether
 		// a job is overdue
-		boolean isKnown = recordsRuns && !snapshot.isHeldUnrecorded(lock.name());
+		boolean isKnown = recordsRuns && !snapshot.isHeldWithoutRunHistory(lock.name());
 		List<RunRecord> latest = snapshot.jobs(lock.name())
 			.stream()
 			.map((row) -> row.history().last())
@@ -63,7 +63,7 @@ public final class OverdueJobMonitor {
 		}
 		// A newly started instance gets time to run missed jobs before it reports them as
 		// overdue
-		boolean isPastStartup = this.scheduler.uptimeMillis() >= StalledHolderDetector.TIMEOUT_MILLIS;
+		boolean isPastStartup = this.scheduler.uptimeMillis() >= StalledLockHolderDetector.TIMEOUT_MILLIS;
 		long longest = 0;
 		for (ExclusiveJob job : lock.jobs()) {
 			long lateness = (isKnown && isPastStartup) ? job.latenessMillis() : 0;

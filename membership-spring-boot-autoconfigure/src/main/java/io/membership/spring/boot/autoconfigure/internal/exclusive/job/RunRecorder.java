@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.DedicatedConnection;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.JobRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunHistoryStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
@@ -204,8 +204,8 @@ public final class RunRecorder {
 	}
 
 	private static String advice(RunRecord run) {
-		RetryPolicy.Repetition repetition = run.trigger().policy().repetition();
-		if (repetition == RetryPolicy.Repetition.NEVER) {
+		InterruptedRunPolicy.Repetition repetition = run.trigger().policy().repetition();
+		if (repetition == InterruptedRunPolicy.Repetition.NEVER) {
 			return "Its work may be incomplete. Only scheduled jobs with catchUp = true are repeated.";
 		}
 		return (run.trigger().policy().retries() == 0)

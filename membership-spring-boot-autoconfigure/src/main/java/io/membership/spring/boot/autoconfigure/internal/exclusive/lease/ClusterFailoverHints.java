@@ -18,9 +18,9 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.Subscription;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,7 +147,7 @@ public final class ClusterFailoverHints {
 	 * @param ownSessionId the id of this process's session, which always counts as
 	 * healthy
 	 */
-	public List<SessionRow> candidates(String lockName, LeaseSnapshot snapshot, long ownSessionId) {
+	public List<SessionRow> candidates(String lockName, ExclusiveTablesSnapshot snapshot, long ownSessionId) {
 		List<String> order = (this.node != null) ? this.node.ownership(OWNERSHIP_GROUP)
 			.owners(lockName, Integer.MAX_VALUE)
 			.stream()
@@ -156,7 +156,7 @@ public final class ClusterFailoverHints {
 		return snapshot.sessions()
 			.values()
 			.stream()
-			.filter((session) -> session.ended() == null && session.profile().offers().contains(lockName))
+			.filter((session) -> session.endReason() == null && session.profile().offeredLocks().contains(lockName))
 			.filter((session) -> session.id() == ownSessionId || (snapshot.age(session) < SessionEndReason.LATE_MILLIS
 					&& endReason(session, snapshot) == SessionEndReason.SILENT))
 			.sorted(Comparator.comparing((SessionRow session) -> order.indexOf(session.uri()), Integer::compareUnsigned)
@@ -168,7 +168,7 @@ public final class ClusterFailoverHints {
 	 * Returns what the cluster knows about why a process would have stopped renewing its
 	 * session.
 	 */
-	public SessionEndReason endReason(SessionRow session, LeaseSnapshot snapshot) {
+	public SessionEndReason endReason(SessionRow session, ExclusiveTablesSnapshot snapshot) {
 		Member member = member(session);
 		if (member != null) {
 			if (member.status() == MemberStatus.LEFT) {
@@ -187,8 +187,8 @@ public final class ClusterFailoverHints {
 			.values()
 			.stream()
 			.anyMatch((other) -> other.uri().equals(session.uri())
-					&& other.renewed() - session.renewed() > SessionEndReason.LATE_MILLIS) ? SessionEndReason.RESTARTED
-							: SessionEndReason.SILENT;
+					&& other.renewedAt() - session.renewedAt() > SessionEndReason.LATE_MILLIS)
+							? SessionEndReason.RESTARTED : SessionEndReason.SILENT;
 	}
 
 	public boolean isAlive(SessionRow session) {

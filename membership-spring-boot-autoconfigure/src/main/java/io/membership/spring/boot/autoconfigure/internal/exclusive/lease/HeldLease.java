@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.lease;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

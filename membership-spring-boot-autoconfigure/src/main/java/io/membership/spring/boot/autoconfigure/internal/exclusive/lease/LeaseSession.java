@@ -8,12 +8,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionProfile;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ public final class LeaseSession {
 	 * How long renewals may fail or hang before this node tells the cluster that it has
 	 * lost the database.
 	 */
-	private static final long RENEWAL_TIMEOUT_MILLIS = SessionEndReason.STALE_MILLIS - Heartbeat.PERIOD_MILLIS;
+	private static final long RENEWAL_TIMEOUT_MILLIS = SessionEndReason.STALE_MILLIS - LeaseHeartbeat.PERIOD_MILLIS;
 
 	/**
 	 * How often to check whether the running jobs have ended. Until then, a lost database
@@ -60,7 +60,7 @@ public final class LeaseSession {
 	 * blocked.
 	 */
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
-			(task) -> Heartbeat.newDaemonThread("membership-exclusive-alarm", task));
+			(task) -> LeaseHeartbeat.newDaemonThread("membership-exclusive-alarm", task));
 
 	private @Nullable Future<?> renewalTimeout;
 
@@ -70,7 +70,7 @@ public final class LeaseSession {
 
 	private volatile long id = newId();
 
-	private volatile LeaseSnapshot snapshot = LeaseSnapshot.EMPTY;
+	private volatile ExclusiveTablesSnapshot snapshot = ExclusiveTablesSnapshot.EMPTY;
 
 	/** When the last successful renewal was sent. */
 	private volatile long renewed;
@@ -126,9 +126,9 @@ public final class LeaseSession {
 		cancelRenewalTimeout();
 	}
 
-	public LeaseSnapshot read() throws SQLException {
+	public ExclusiveTablesSnapshot read() throws SQLException {
 		long sent = this.clock.millis();
-		LeaseSnapshot read = this.storage.read();
+		ExclusiveTablesSnapshot read = this.storage.read();
 		if (read.now() != 0) {
 			this.databaseClock.adjust(read.now(), sent);
 		}
@@ -215,7 +215,7 @@ public final class LeaseSession {
 		return this.id;
 	}
 
-	public LeaseSnapshot snapshot() {
+	public ExclusiveTablesSnapshot snapshot() {
 		return this.snapshot;
 	}
 

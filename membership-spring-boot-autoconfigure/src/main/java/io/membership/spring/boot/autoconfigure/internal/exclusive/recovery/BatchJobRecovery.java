@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +38,7 @@ import org.springframework.util.Assert;
  * enough for that: the process could begin its next step and write the status {@code
  * UNKNOWN}, which prevents any restart.
  */
-public final class BatchJobRecovery extends LibraryTaskRecovery {
+public final class BatchJobRecovery extends AbstractTaskRecovery {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.BatchHeir");
@@ -196,7 +196,8 @@ public final class BatchJobRecovery extends LibraryTaskRecovery {
 			else {
 				// Use a new thread, because the JobOperator may run the whole job
 				// synchronously
-				Heartbeat.newDaemonThread("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart))
+				LeaseHeartbeat
+					.newDaemonThread("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart))
 					.start();
 			}
 		}

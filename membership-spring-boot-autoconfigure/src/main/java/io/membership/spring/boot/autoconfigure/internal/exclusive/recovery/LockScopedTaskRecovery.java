@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class LockScopedTaskRecovery {
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.LockScopedTaskRecovery");
 
-	private final LibraryTaskRecovery library;
+	private final AbstractTaskRecovery library;
 
 	private final LockRegistry registry;
 
@@ -56,7 +56,7 @@ final class LockScopedTaskRecovery {
 	 * @param retryInterval the time between scans, and before a failed recovery is
 	 * retried
 	 */
-	LockScopedTaskRecovery(LibraryTaskRecovery library, LockRegistry registry, ExclusiveWork runner,
+	LockScopedTaskRecovery(AbstractTaskRecovery library, LockRegistry registry, ExclusiveWork runner,
 			Duration retryInterval, MonotonicClock clock) {
 		this.library = library;
 		this.registry = registry;
@@ -70,7 +70,7 @@ final class LockScopedTaskRecovery {
 	 * Starts a background scan for the tasks of dead processes, if a scan is due. It is
 	 * called after each lease renewal.
 	 */
-	void onHeartbeat(LeaseSnapshot snapshot) {
+	void onHeartbeat(ExclusiveTablesSnapshot snapshot) {
 		if (this.scanner != null && this.scanner.isAlive()) {
 			return;
 		}
@@ -84,7 +84,7 @@ final class LockScopedTaskRecovery {
 		this.openSessions = open;
 		if (isDue) {
 			this.scannedAt = this.clock.millis();
-			this.scanner = Heartbeat.newDaemonThread("membership-exclusive-orphans", this::scan);
+			this.scanner = LeaseHeartbeat.newDaemonThread("membership-exclusive-orphans", this::scan);
 			this.scanner.start();
 		}
 	}
@@ -99,7 +99,7 @@ final class LockScopedTaskRecovery {
 				boolean isBackingOff = lastFailure != null
 						&& this.clock.millis() - lastFailure < this.retryIntervalMillis;
 				if (lock.isHeld() && !isBackingOff && this.active.add(name)) {
-					Heartbeat.newDaemonThread("membership-exclusive-recovery", () -> recover(lock)).start();
+					LeaseHeartbeat.newDaemonThread("membership-exclusive-recovery", () -> recover(lock)).start();
 				}
 			}
 		}

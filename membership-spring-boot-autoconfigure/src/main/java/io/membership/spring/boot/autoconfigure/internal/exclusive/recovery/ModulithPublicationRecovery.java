@@ -21,7 +21,7 @@ import org.springframework.util.ReflectionUtils;
  * The publication repository is not part of Modulith's public API, so this class accesses
  * it by reflection.
  */
-public final class ModulithPublicationRecovery extends LibraryTaskRecovery {
+public final class ModulithPublicationRecovery extends AbstractTaskRecovery {
 
 	public static final String REPOSITORY = "org.springframework.modulith.events.core.EventPublicationRepository";
 

@@ -73,7 +73,8 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	/** Returns the latest trigger time that has a run. */
 	private long lastTriggerTime(StoredJobState history) {
 		RunRecord last = history.last();
-		return Math.max(ignoreIfFarAhead(history.done()), (last != null) ? ignoreIfFarAhead(last.trigger().time()) : 0);
+		return Math.max(ignoreIfFarAhead(history.lastDoneTriggerTime()),
+				(last != null) ? ignoreIfFarAhead(last.trigger().time()) : 0);
 	}
 
 	/**

@@ -47,7 +47,7 @@ public record RunRecord(String job, long sequence, RunTrigger trigger, String ho
 	/** Returns the trigger of the next attempt. */
 	public RunTrigger retry() {
 		return new RunTrigger(this.trigger.time(), this.trigger.cause(), 0, this.trigger.attempt() + 1,
-				new RetryPolicy(this.trigger.policy().repetition(), retriesAfterRepetition()),
+				new InterruptedRunPolicy(this.trigger.policy().repetition(), retriesAfterRepetition()),
 				this.trigger.resumed() || this.committed);
 	}
 

@@ -8,7 +8,8 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
  * @param policy the retry policy, with the retries that remain after this attempt
  * @param resumed whether an earlier attempt for the same time has committed a transaction
  */
-public record RunTrigger(long time, String cause, int missed, int attempt, RetryPolicy policy, boolean resumed) {
+public record RunTrigger(long time, String cause, int missed, int attempt, InterruptedRunPolicy policy,
+		boolean resumed) {
 
 	public static final String SCHEDULE = "schedule";
 
@@ -16,7 +17,7 @@ public record RunTrigger(long time, String cause, int missed, int attempt, Retry
 
 	public static final String CALL = "call";
 
-	public static RunTrigger first(long time, String cause, int missed, RetryPolicy policy) {
+	public static RunTrigger first(long time, String cause, int missed, InterruptedRunPolicy policy) {
 		return new RunTrigger(time, cause, missed, 1, policy, false);
 	}
 

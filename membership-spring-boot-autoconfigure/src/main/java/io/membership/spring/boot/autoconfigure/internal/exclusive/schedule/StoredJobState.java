@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param created when the first instance with this job started
  * @param requested when an operator last requested a run
- * @param done the latest cron time for which a run has committed or ended. Older releases
- * of this library, which do not record individual runs, also write this value.
+ * @param lastDoneTriggerTime the latest cron time for which a run has committed or ended.
+ * Older releases of this library, which do not record individual runs, also write this
+ * value.
  * @param last the latest recorded run
  */
-public record StoredJobState(long created, long requested, long done, @Nullable RunRecord last) {
+public record StoredJobState(long created, long requested, long lastDoneTriggerTime, @Nullable RunRecord last) {
 
 	/**
 	 * How long an operator's request for a run stays valid. Without a limit, a forgotten
@@ -23,7 +24,7 @@ public record StoredJobState(long created, long requested, long done, @Nullable 
 	public static final long REQUEST_EXPIRY_MILLIS = Duration.ofHours(1).toMillis();
 
 	public StoredJobState with(@Nullable RunRecord run) {
-		return new StoredJobState(this.created, this.requested, this.done, run);
+		return new StoredJobState(this.created, this.requested, this.lastDoneTriggerTime, run);
 	}
 
 	/** Whether an operator's request is still waiting for a run to start. */
@@ -47,8 +48,8 @@ public record StoredJobState(long created, long requested, long done, @Nullable 
 	 * on an instance that does not record individual runs.
 	 */
 	private boolean isSuperseded(RunRecord run) {
-		return this.done > run.trigger().time()
-				|| (this.done == run.trigger().time() && !run.committed() && !run.trigger().resumed());
+		return this.lastDoneTriggerTime > run.trigger().time()
+				|| (this.lastDoneTriggerTime == run.trigger().time() && !run.committed() && !run.trigger().resumed());
 	}
 
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ public final class DedicatedConnection {
 	private final DataSource pool;
 
 	private final ExecutorService executor = Executors
-		.newSingleThreadExecutor((task) -> Heartbeat.newDaemonThread("membership-exclusive-database", task));
+		.newSingleThreadExecutor((task) -> LeaseHeartbeat.newDaemonThread("membership-exclusive-database", task));
 
 	private @Nullable Connection connection;
 

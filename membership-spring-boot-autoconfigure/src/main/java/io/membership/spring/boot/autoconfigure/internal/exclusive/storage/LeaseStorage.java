@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionProfile;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.RowMapper;
@@ -102,7 +102,7 @@ public final class LeaseStorage {
 		DatabaseInfo known = this.database;
 		this.connection.open();
 		this.database = this.connection.call((jdbcConnection) -> {
-			LeaseSchemaInitializer schema = new LeaseSchemaInitializer(jdbcConnection, this.settings.get(),
+			ExclusiveSchemaInitializer schema = new ExclusiveSchemaInitializer(jdbcConnection, this.settings.get(),
 					this.prefix);
 			schema.requireLockTables();
 			boolean recordsRuns = (known == null || known.recordsRuns()) && schema.prepareRunTables();
@@ -122,17 +122,17 @@ public final class LeaseStorage {
 	}
 
 	private void write(String template, long session, SessionProfile profile) throws SQLException {
-		List<String> offers = new ArrayList<>(profile.offers());
+		List<String> offers = new ArrayList<>(profile.offeredLocks());
 		if (recordsRuns()) {
-			offers.add(LeaseSnapshot.RECORDS_RUNS);
+			offers.add(ExclusiveTablesSnapshot.RECORDS_RUNS);
 		}
-		update(template, profile.uri(), profile.bootId(), String.join("\n", offers), String.join("\n", profile.wants()),
-				profile.recoveryLock(), session);
+		update(template, profile.uri(), profile.bootId(), String.join("\n", offers),
+				String.join("\n", profile.requestedLocks()), profile.recoveryLock(), session);
 	}
 
-	public LeaseSnapshot read() throws SQLException {
-		LeaseSnapshotQuery query = new LeaseSnapshotQuery();
-		query(LeaseSnapshotQuery.template(recordsRuns()), (row, index) -> {
+	public ExclusiveTablesSnapshot read() throws SQLException {
+		ExclusiveTablesQuery query = new ExclusiveTablesQuery();
+		query(ExclusiveTablesQuery.template(recordsRuns()), (row, index) -> {
 			query.add(row);
 			return index;
 		});

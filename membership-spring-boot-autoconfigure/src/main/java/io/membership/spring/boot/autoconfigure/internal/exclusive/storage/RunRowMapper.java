@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
@@ -59,8 +59,8 @@ public final class RunRowMapper {
 		if (sequence == 0) {
 			return null;
 		}
-		RetryPolicy policy = new RetryPolicy(RetryPolicy.Repetition.parse(row.getString(textIndex + 1)),
-				row.getInt(numericIndex + 4));
+		InterruptedRunPolicy policy = new InterruptedRunPolicy(
+				InterruptedRunPolicy.Repetition.parse(row.getString(textIndex + 1)), row.getInt(numericIndex + 4));
 		RunTrigger trigger = new RunTrigger(row.getLong(numericIndex + 1), row.getString(textIndex),
 				row.getInt(numericIndex + 2), row.getInt(numericIndex + 3), policy, row.getInt(numericIndex + 5) != 0);
 		String outcome = row.getString(textIndex + 3);

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.storage;
 import java.time.Duration;
 import java.util.Locale;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Heartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 
 /**
  * The reason why a process is considered gone and loses its database locks. Each process
@@ -36,10 +36,10 @@ public enum SessionEndReason {
 	SILENT;
 
 	/** The time since the last renewal after which the next renewal counts as late. */
-	public static final long LATE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 4;
+	public static final long LATE_MILLIS = LeaseHeartbeat.PERIOD_MILLIS * 5 / 4;
 
 	/** The time since the last renewal after which two renewals have been missed. */
-	public static final long STALE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 2;
+	public static final long STALE_MILLIS = LeaseHeartbeat.PERIOD_MILLIS * 5 / 2;
 
 	/** Returns how many milliseconds after its last renewal the session may be ended. */
 	public long timeout(Duration lease) {

@@ -39,8 +39,8 @@ class PassiveHealthCheckTests {
 
 	private final ServiceIndex index = new ServiceIndex();
 
-	private final EjectedInstances ejected = new EjectedInstances(this.membership, TestServiceInstances::memberOf,
-			() -> 0);
+	private final EjectedInstanceTracker ejected = new EjectedInstanceTracker(this.membership,
+			TestServiceInstances::memberOf, () -> 0);
 
 	private final PassiveHealthCheck check = new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf,
 			this.index, this.ejected,

@@ -28,8 +28,8 @@ class ReachableInstanceFilterTests {
 
 	private final Membership membership = mock(Membership.class);
 
-	private final EjectedInstances ejected = new EjectedInstances(this.membership, TestServiceInstances::memberOf,
-			() -> 0);
+	private final EjectedInstanceTracker ejected = new EjectedInstanceTracker(this.membership,
+			TestServiceInstances::memberOf, () -> 0);
 
 	private final ReachableInstanceFilter filter = new ReachableInstanceFilter(this.membership,
 			TestServiceInstances::memberOf, this.ejected);

@@ -21,13 +21,13 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledHolderDetector;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledLockHolderDetector;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
@@ -202,13 +202,14 @@ class LeaseElectionTests {
 		this.second.heartbeat();
 		assertThat(this.first.heartbeat()).as("a call is not a claim").isTrue();
 
-		this.second.wants = Set.of(LeaseSnapshot.claimEntry(LOCK));
+		this.second.wants = Set.of(ExclusiveTablesSnapshot.claimEntry(LOCK));
 		this.second.heartbeat();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE + 1200000");
 		this.first.heartbeat();
 		assertThat(this.first.heartbeat()).as("a new holder").isTrue();
 
-		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - 600000 - ?", StalledHolderDetector.TIMEOUT_MILLIS);
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - 600000 - ?",
+				StalledLockHolderDetector.TIMEOUT_MILLIS);
 		this.first.heartbeat();
 
 		assertThat(this.first.heartbeat()).as("the preferred instance does not take the lock back").isFalse();

@@ -11,7 +11,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockS
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
@@ -152,8 +152,8 @@ class LeaseExpiryTests {
 	@Test
 	void noRunBeginsBeforeTheEndOfThePreviousOneIsStored() {
 		this.lock.unsavedRuns()
-			.add(new RunRecord("job", 1, RunTrigger.first(1, RunTrigger.CALL, 0, RetryPolicy.NEVER), "a:1", 1, 1, false,
-					2, RunOutcome.COMPLETED));
+			.add(new RunRecord("job", 1, RunTrigger.first(1, RunTrigger.CALL, 0, InterruptedRunPolicy.NEVER), "a:1", 1,
+					1, false, 2, RunOutcome.COMPLETED));
 
 		assertThat(beginRun()).isNull();
 	}

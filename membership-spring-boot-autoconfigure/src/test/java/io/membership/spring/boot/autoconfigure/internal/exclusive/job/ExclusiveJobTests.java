@@ -14,16 +14,16 @@ import java.util.stream.LongStream;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronTriggerTimes;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.IntervalSchedule;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RetryPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -67,7 +67,7 @@ class ExclusiveJobTests {
 		return Instant.parse("2030-01-" + dayAndTime + ":00Z").toEpochMilli();
 	}
 
-	private Instance cron(String expression, RetryPolicy policy) {
+	private Instance cron(String expression, InterruptedRunPolicy policy) {
 		return new Instance(new CronSchedule(times(expression, ZoneOffset.UTC), this.wallClock), policy);
 	}
 
@@ -77,11 +77,12 @@ class ExclusiveJobTests {
 	}
 
 	private Instance daily() {
-		return cron("0 0 2 * * *", RetryPolicy.DEFAULT);
+		return cron("0 0 2 * * *", InterruptedRunPolicy.DEFAULT);
 	}
 
 	private Instance interval(boolean isRate, Duration initialDelay) {
-		return new Instance(new IntervalSchedule(PERIOD, isRate, initialDelay, () -> this.now), RetryPolicy.DEFAULT);
+		return new Instance(new IntervalSchedule(PERIOD, isRate, initialDelay, () -> this.now),
+				InterruptedRunPolicy.DEFAULT);
 	}
 
 	@Nested
@@ -144,9 +145,9 @@ class ExclusiveJobTests {
 
 		@Test
 		void onlyTheLatestOfSeveralMissedTriggersIsCaughtUp() {
-			Instance next = cron("0 * * * * *", RetryPolicy.DEFAULT);
+			Instance next = cron("0 * * * * *", InterruptedRunPolicy.DEFAULT);
 			ExclusiveJobTests.this.now = time("01T00:31");
-			cron("0 * * * * *", RetryPolicy.DEFAULT).acquire().call();
+			cron("0 * * * * *", InterruptedRunPolicy.DEFAULT).acquire().call();
 			for (int i = 0; i < 3; i++) {
 				ExclusiveJobTests.this.now += 60_000;
 				next.call();
@@ -159,8 +160,8 @@ class ExclusiveJobTests {
 
 		@Test
 		void triggerDuringTheJobsOwnRunIsRecordedButNeitherCaughtUpNorLost() {
-			Instance next = cron("0 * * * * *", RetryPolicy.DEFAULT);
-			Instance holder = cron("0 * * * * *", RetryPolicy.DEFAULT).acquire();
+			Instance next = cron("0 * * * * *", InterruptedRunPolicy.DEFAULT);
+			Instance holder = cron("0 * * * * *", InterruptedRunPolicy.DEFAULT).acquire();
 			ExclusiveJobTests.this.now = time("01T00:31");
 			RunRecord run = holder.start(false);
 			ExclusiveJobTests.this.now += 60_000;
@@ -176,7 +177,7 @@ class ExclusiveJobTests {
 
 		@Test
 		void jobWithoutCatchUpIsNeitherRunLateNorRepeated() {
-			Instance next = cron("0 0 2 * * *", RetryPolicy.NEVER);
+			Instance next = cron("0 0 2 * * *", InterruptedRunPolicy.NEVER);
 			ExclusiveJobTests.this.now = time("01T02:00");
 			next.call();
 			assertThat(next.acquire().catchUp()).isNull();
@@ -212,7 +213,7 @@ class ExclusiveJobTests {
 		void changedExpressionDoesNotCatchUpTriggersFromBeforeItsDeployment() {
 			ExclusiveJobTests.this.now = time("01T14:30");
 			ExclusiveJobTests.this.stored = new StoredJobState(ExclusiveJobTests.this.now, 0, time("01T02:00"), null);
-			Instance changed = cron("0 0 14 * * *", RetryPolicy.DEFAULT).acquire();
+			Instance changed = cron("0 0 14 * * *", InterruptedRunPolicy.DEFAULT).acquire();
 
 			assertThat(changed.catchUp()).isNull();
 			assertThat(changed.job.latenessMillis()).isZero();
@@ -363,9 +364,9 @@ class ExclusiveJobTests {
 				"IF_SAFE, no-connection, false, true", "IF_SAFE, no-connection, true, false",
 				"IF_SAFE, stopped, true, true", "IF_SAFE, stopped-for-shutdown, true, true",
 				"ALWAYS, holder-gone, true, true" })
-		void interruptedRunIsRepeatedOnlyIfThatIsSafe(RetryPolicy.Repetition repetition, String reason,
+		void interruptedRunIsRepeatedOnlyIfThatIsSafe(InterruptedRunPolicy.Repetition repetition, String reason,
 				boolean committed, boolean repeated) {
-			Instance former = cron("0 0 2 * * *", new RetryPolicy(repetition, 1)).acquire();
+			Instance former = cron("0 0 2 * * *", new InterruptedRunPolicy(repetition, 1)).acquire();
 			former.finish(former.start(false), new RunOutcome(RunOutcome.INTERRUPTED, reason), committed);
 
 			assertThat(ExclusiveJobTests.this.stored.isAbandoned()).isEqualTo(!repeated);
@@ -374,7 +375,8 @@ class ExclusiveJobTests {
 
 		@Test
 		void failedRunIsNotRepeatedEvenIfTheJobIsResumable() {
-			Instance former = cron("0 0 2 * * *", new RetryPolicy(RetryPolicy.Repetition.ALWAYS, 5)).acquire();
+			Instance former = cron("0 0 2 * * *", new InterruptedRunPolicy(InterruptedRunPolicy.Repetition.ALWAYS, 5))
+				.acquire();
 			former.finish(former.start(false), RunOutcome.failed(new IllegalStateException()), false);
 
 			assertThat(daily().acquire().catchUp()).isNull();
@@ -383,7 +385,7 @@ class ExclusiveJobTests {
 		@ParameterizedTest
 		@ValueSource(ints = { 0, 1, 3 })
 		void retriesAreLimitedOnAllInstancesTogether(int retries) {
-			RetryPolicy policy = new RetryPolicy(RetryPolicy.Repetition.IF_SAFE, retries);
+			InterruptedRunPolicy policy = new InterruptedRunPolicy(InterruptedRunPolicy.Repetition.IF_SAFE, retries);
 			for (int i = 0; i < 10; i++) {
 				Instance next = cron("0 0 2 * * *", policy).acquire();
 				RunRecord run = next.start(i > 0);
@@ -452,7 +454,7 @@ class ExclusiveJobTests {
 		private final Instance instance = new Instance(
 				JobDefinition.ofCaller("payouts", "key", "name", new ScheduledCaller(this.task,
 						new CronSchedule(times("0 0 2 * * *", ZoneOffset.UTC), ExclusiveJobTests.this.wallClock))),
-				RetryPolicy.DEFAULT);
+				InterruptedRunPolicy.DEFAULT);
 
 		@BeforeEach
 		void beginAnInvocation() {
@@ -565,7 +567,8 @@ class ExclusiveJobTests {
 	@Nested
 	class StalledHolder {
 
-		private final StalledHolderDetector detector = new StalledHolderDetector(() -> ExclusiveJobTests.this.now);
+		private final StalledLockHolderDetector detector = new StalledLockHolderDetector(
+				() -> ExclusiveJobTests.this.now);
 
 		@Test
 		void instanceClaimsTheLockWhenTheHolderDoesNotRunATrigger() {
@@ -573,7 +576,7 @@ class ExclusiveJobTests {
 			ExclusiveJobTests.this.now = time("01T02:00");
 			other.call();
 
-			assertThat(claimsAfter(other, StalledHolderDetector.TIMEOUT_MILLIS - 1)).isFalse();
+			assertThat(claimsAfter(other, StalledLockHolderDetector.TIMEOUT_MILLIS - 1)).isFalse();
 			assertThat(claimsAfter(other, 1)).isTrue();
 		}
 
@@ -584,7 +587,7 @@ class ExclusiveJobTests {
 			other.call();
 			daily().acquire().call();
 
-			assertThat(claimsAfter(other, StalledHolderDetector.TIMEOUT_MILLIS)).isFalse();
+			assertThat(claimsAfter(other, StalledLockHolderDetector.TIMEOUT_MILLIS)).isFalse();
 		}
 
 		@Test
@@ -594,7 +597,7 @@ class ExclusiveJobTests {
 			Instance ahead = daily();
 			ahead.call();
 
-			assertThat(claimsAfter(ahead, StalledHolderDetector.TIMEOUT_MILLIS)).isFalse();
+			assertThat(claimsAfter(ahead, StalledLockHolderDetector.TIMEOUT_MILLIS)).isFalse();
 		}
 
 		@Test
@@ -604,20 +607,20 @@ class ExclusiveJobTests {
 			other.call();
 
 			assertThat(claimsAfter(other, PERIOD.toMillis())).isFalse();
-			assertThat(claimsAfter(other, StalledHolderDetector.TIMEOUT_MILLIS)).isTrue();
+			assertThat(claimsAfter(other, StalledLockHolderDetector.TIMEOUT_MILLIS)).isTrue();
 		}
 
 		@ParameterizedTest
 		@CsvSource({ "1, false, false", "2, false, true", "2, true, false" })
 		void unscheduledCallsClaimOnlyAfterTwoSkipsWithoutARunBetween(int skips, boolean runBetween, boolean claims) {
-			List<ExclusiveJob> jobs = List.of(new ExclusiveJob(JobDefinition.ofCalls("payouts"), RetryPolicy.DEFAULT,
-					ExclusiveJobTests.this.databaseClock));
+			List<ExclusiveJob> jobs = List.of(new ExclusiveJob(JobDefinition.ofCalls("payouts"),
+					InterruptedRunPolicy.DEFAULT, ExclusiveJobTests.this.databaseClock));
 			for (int i = 0; i < skips; i++) {
 				this.detector.update(jobs, runBetween ? i : 0);
 				this.detector.onUnscheduledCallSkipped();
 			}
 			this.detector.update(jobs, runBetween ? skips - 1 : 0);
-			ExclusiveJobTests.this.now += StalledHolderDetector.TIMEOUT_MILLIS;
+			ExclusiveJobTests.this.now += StalledLockHolderDetector.TIMEOUT_MILLIS;
 
 			assertThat(this.detector.isClaiming()).isEqualTo(claims);
 		}
@@ -638,7 +641,7 @@ class ExclusiveJobTests {
 		Instance holder = interval(false, Duration.ZERO).acquire();
 		HeldLease next = new HeldLease("payouts", new LockRow(9, 1, 0, ""), null);
 
-		assertThat(holder.job.start(JobCall.of(holder.job, RetryPolicy.DEFAULT), next, "a:1")).isNull();
+		assertThat(holder.job.start(JobCall.of(holder.job, InterruptedRunPolicy.DEFAULT), next, "a:1")).isNull();
 	}
 
 	/** A simulated application instance, whose scheduler starts when it is created. */
@@ -646,7 +649,7 @@ class ExclusiveJobTests {
 
 		final ExclusiveJob job;
 
-		final RetryPolicy policy;
+		final InterruptedRunPolicy policy;
 
 		HeldLease lease;
 
@@ -656,12 +659,12 @@ class ExclusiveJobTests {
 
 		Object invocation;
 
-		Instance(JobSchedule schedule, RetryPolicy policy) {
+		Instance(JobSchedule schedule, InterruptedRunPolicy policy) {
 			this(JobDefinition.ofMethod("payouts", "bean.pay", schedule, () -> {
 			}), policy);
 		}
 
-		Instance(JobDefinition definition, RetryPolicy policy) {
+		Instance(JobDefinition definition, InterruptedRunPolicy policy) {
 			this.job = new ExclusiveJob(definition, policy, ExclusiveJobTests.this.databaseClock);
 			this.policy = policy;
 			this.job.schedulerStarted(0);

@@ -1,0 +1,26 @@
+package io.membership.benchmark.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The host on which a process of a benchmarked membership library runs.
+ *
+ * @param prefix the command prefix that runs a program on the host
+ * @param address the host's address
+ * @param seedAddress the seed node's address
+ */
+public record BenchmarkHost(List<String> prefix, String address, String seedAddress) {
+
+	/**
+	 * Wraps a command so that it runs on this host. The host's address and the seed
+	 * node's address are passed as environment variables.
+	 */
+	List<String> command(String... arguments) {
+		List<String> command = new ArrayList<>(this.prefix);
+		command.addAll(List.of("env", "NODE_HOST=" + this.address, "SEED_HOST=" + this.seedAddress));
+		command.addAll(List.of(arguments));
+		return command;
+	}
+
+}

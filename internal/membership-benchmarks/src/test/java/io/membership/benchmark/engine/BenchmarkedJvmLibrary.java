@@ -1,0 +1,141 @@
+package io.membership.benchmark.engine;
+
+import java.io.IOException;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+import com.hazelcast.core.Hazelcast;
+import io.membership.Membership;
+import io.membership.process.JavaCommand;
+import io.scalecube.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.jgroups.JChannel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The benchmarked membership libraries that run in a JVM.
+ */
+enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
+
+	MEMBERSHIP("membership", Membership.class, "default options, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
+
+	MEMBERSHIP_GCM("membership, encrypted", Membership.class,
+			"default options and a key, AES-256-GCM, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
+
+	MEMBERSHIP_PROBES("membership, no lifelines", Membership.class,
+			"default options but no lifelines, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
+
+	MEMBERSHIP_REFERENCE("membership, no extensions", Membership.class,
+			"`MembershipOptions.REFERENCE`, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
+
+	SCALECUBE("ScaleCube cluster", Cluster.class, "default (LAN) configuration, TCP transport", 100, true),
+
+	JGROUPS("JGroups", JChannel.class,
+			"its tcp.xml, by which a node whose first request is lost joins by a merge, after about 48 s", 25, false),
+
+	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join, no data", 25, false),
+
+	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver",
+			100, false);
+
+	/** The setup that the documentation recommends for many nodes in one process. */
+	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";
+
+	/** The JVM options that Hazelcast requires. */
+	private static final String[] HAZELCAST_JVM_OPTIONS = { "--add-modules=java.se",
+			"--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED",
+			"--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.management/sun.management=ALL-UNNAMED",
+			"--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED" };
+
+	private final String name;
+
+	private final Class<?> type;
+
+	private final String setup;
+
+	private final int nodesPerProcess;
+
+	private final boolean payload;
+
+	BenchmarkedJvmLibrary(String name, Class<?> type, String setup, int nodesPerProcess, boolean payload) {
+		this.name = name;
+		this.type = type;
+		this.setup = setup;
+		this.nodesPerProcess = nodesPerProcess;
+		this.payload = payload;
+	}
+
+	BenchmarkNodeLauncher driver() {
+		return switch (this) {
+			case MEMBERSHIP -> MembershipBenchmarkDriver.plain();
+			case MEMBERSHIP_GCM -> MembershipBenchmarkDriver.encrypted();
+			case MEMBERSHIP_PROBES -> MembershipBenchmarkDriver.withoutLifelines();
+			case MEMBERSHIP_REFERENCE -> MembershipBenchmarkDriver.withoutExtensions();
+			case SCALECUBE -> new ScaleCubeDriver();
+			case JGROUPS -> new JGroupsDriver();
+			case HAZELCAST -> new HazelcastDriver();
+			case PEKKO -> new PekkoDriver();
+		};
+	}
+
+	@Override
+	public String id() {
+		return name().toLowerCase(Locale.ROOT).replace('_', '-');
+	}
+
+	/** Reads the version from the jar's file name, because some manifests omit it. */
+	@Override
+	public String title() {
+		String jar = this.type.getProtectionDomain().getCodeSource().getLocation().getPath();
+		String version = jar.replaceFirst(".*?-(\\d[^/]*)\\.jar$", "$1");
+		return version.equals(jar) ? this.name : this.name + " " + version;
+	}
+
+	@Override
+	public String setup() {
+		return this.setup;
+	}
+
+	@Override
+	public @Nullable String unavailableReason() {
+		return null;
+	}
+
+	@Override
+	public int nodesPerProcess() {
+		return this.nodesPerProcess;
+	}
+
+	@Override
+	public boolean hasPayload() {
+		return this.payload;
+	}
+
+	/**
+	 * Extends the timeouts for engines that join slowly by default. Pekko waits seconds
+	 * between join attempts. A JGroups node forms its own cluster after 2 seconds without
+	 * a seed response, and looks for other clusters every 48 seconds. Hazelcast admits
+	 * members in batches, after 5 seconds without a new request or 20 seconds in total.
+	 */
+	@Override
+	public int timeoutFactor() {
+		return switch (this) {
+			case PEKKO, JGROUPS, HAZELCAST -> 3;
+			case MEMBERSHIP, MEMBERSHIP_GCM, MEMBERSHIP_PROBES, MEMBERSHIP_REFERENCE, SCALECUBE -> 1;
+		};
+	}
+
+	/**
+	 * Uses the serial collector for all engines, because the default depends on the
+	 * machine.
+	 */
+	@Override
+	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
+		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, name())
+			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC")
+			.withPrefix(site.command());
+		return new LineProtocolEngineProcess(
+				((this == HAZELCAST) ? command.withOptions(HAZELCAST_JVM_OPTIONS) : command).start(lines));
+	}
+
+}

@@ -1,0 +1,98 @@
+package io.membership.benchmark.engine;
+
+import java.util.List;
+
+import io.membership.Encryption;
+import io.membership.EncryptionKey;
+import io.membership.Member;
+import io.membership.MemberPayloadChangedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.Membership;
+import io.membership.MembershipCipher;
+import io.membership.MembershipEvent;
+import io.membership.MembershipOptions;
+import io.membership.net.EventLoopGroup;
+
+/**
+ * Starts nodes of this project. Nodes in one process share an event loop group, as the
+ * documentation recommends.
+ */
+final class MembershipBenchmarkDriver implements BenchmarkNodeLauncher {
+
+	private static final String KEY = "payload";
+
+	private final MembershipOptions options;
+
+	private final Encryption encryption;
+
+	private final EventLoopGroup threads = new EventLoopGroup(Runtime.getRuntime().availableProcessors());
+
+	private MembershipBenchmarkDriver(MembershipOptions options, Encryption encryption) {
+		this.options = options;
+		this.encryption = encryption;
+	}
+
+	static MembershipBenchmarkDriver plain() {
+		return new MembershipBenchmarkDriver(MembershipOptions.DEFAULTS, Encryption.NONE);
+	}
+
+	static MembershipBenchmarkDriver encrypted() {
+		return new MembershipBenchmarkDriver(MembershipOptions.DEFAULTS,
+				Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("the key of a benchmark")));
+	}
+
+	static MembershipBenchmarkDriver withoutLifelines() {
+		return new MembershipBenchmarkDriver(MembershipOptions.DEFAULTS.toBuilder().lifelines(false).build(),
+				Encryption.NONE);
+	}
+
+	static MembershipBenchmarkDriver withoutExtensions() {
+		return new MembershipBenchmarkDriver(MembershipOptions.REFERENCE, Encryption.NONE);
+	}
+
+	@Override
+	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
+		Membership node = Membership.builder()
+			.platform(this.threads)
+			.bindAddress(HOST)
+			.advertisedHost(HOST)
+			.port(port)
+			.options(this.options)
+			.encryption(this.encryption)
+			.seeds(BenchmarkNodeLauncher.addresses(seeds).toArray(String[]::new))
+			.build();
+		node.subscribe((event) -> report(event, eventWriter));
+		node.start();
+		return new BenchmarkNode() {
+
+			@Override
+			public void setPayload(String value) {
+				node.setPayload(KEY, value);
+			}
+
+			@Override
+			public void leave() {
+				node.leave();
+			}
+
+		};
+	}
+
+	private static void report(MembershipEvent event, NodeEventWriter eventWriter) {
+		Member member = event.member();
+		int port = member.uri().port();
+		if (event instanceof MemberStatusChangedEvent) {
+			if (member.status().compareTo(MemberStatus.DEAD) >= 0) {
+				eventWriter.down(port);
+			}
+			else if (member.status() == MemberStatus.ALIVE) {
+				eventWriter.up(port);
+			}
+		}
+		else if (event instanceof MemberPayloadChangedEvent) {
+			eventWriter.payload(port, String.valueOf(member.payload().get(KEY)));
+		}
+	}
+
+}

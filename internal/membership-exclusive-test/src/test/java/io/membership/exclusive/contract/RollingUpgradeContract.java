@@ -1,0 +1,153 @@
+package io.membership.exclusive.contract;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.membership.spring.boot.exclusive.LeaseLostException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.support.rowset.SqlRowSetMetaData;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/**
+ * Verifies that the current version of this library can share tables and jobs with an
+ * older release, which does not record runs.
+ */
+abstract class RollingUpgradeContract extends DatabaseContract {
+
+	private static final String DONE = "SELECT DONE FROM MEMBERSHIP_CRON";
+
+	RollingUpgradeContract(TestDatabaseFactory databases) {
+		super(databases);
+	}
+
+	/** Migration tools reject a script whose checksum has changed. */
+	@Test
+	void scriptOfTheLockTablesIsUnchanged() throws IOException {
+		assertThat(new ClassPathResource(this.vendor.script("")).getContentAsByteArray()).isEqualTo(
+				new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader).getContentAsByteArray());
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void tablesOfOneVersionOpenUnchangedAndItsTriggerTimeIsNotRepeated(LibraryVersion first) {
+		TestDatabase shared = newDatabase();
+		try (ExclusiveJobTestApplication before = writer(first, shared).start()) {
+			before.triggerUntil(() -> shared.lines() > 0);
+		}
+		List<String> columns = columnsOfLockTables(shared);
+		long epoch = shared.number("SELECT EPOCH FROM MEMBERSHIP_WORK");
+		ExclusiveJobTestApplication after = writer(first.other(), shared).start();
+		after.triggerUntil(() -> shared.number("SELECT EPOCH FROM MEMBERSHIP_WORK") > epoch);
+		after.trigger();
+		assertThat(shared.lines()).isOne();
+		assertThat(columnsOfLockTables(shared)).isEqualTo(columns);
+
+		// Control case: without the stored trigger time, the job does run
+		after.close();
+		shared.jdbc.update("UPDATE MEMBERSHIP_CRON SET DONE = 1");
+		shared.jdbc.update("DELETE FROM MEMBERSHIP_RUN");
+		writer(first.other(), shared).start().triggerUntil(() -> shared.lines() == 2);
+	}
+
+	private ExclusiveJobTestApplication writer(LibraryVersion version, TestDatabase shared) {
+		ExclusiveJobTestApplication application = newInstance(version, shared.url());
+		return application.withJob(ScheduledJobs.Cron.class, (valid) -> application.jdbc().write());
+	}
+
+	private static List<String> columnsOfLockTables(TestDatabase shared) {
+		SqlRowSetMetaData columns = shared.jdbc
+			.queryForRowSet("SELECT * FROM MEMBERSHIP_SESSION, MEMBERSHIP_WORK, MEMBERSHIP_CRON, MEMBERSHIP_TASK")
+			.getMetaData();
+		return IntStream.rangeClosed(1, columns.getColumnCount())
+			.mapToObj((i) -> columns.getColumnName(i) + " " + columns.getColumnTypeName(i) + columns.getPrecision(i))
+			.toList();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void otherVersionWaitsForARunAndReplacesAPausedHolderThatThenCommitsNothing(LibraryVersion first) {
+		TestDatabase shared = newDatabase();
+		CompletableFuture<@Nullable Void> paused = new CompletableFuture<>();
+		CompletableFuture<@Nullable Void> resumed = new CompletableFuture<>();
+		CompletableFuture<@Nullable Throwable> failure = new CompletableFuture<>();
+		ExclusiveJobTestApplication holder = newInstance(first, shared.url());
+		holder.withJob(ScheduledJobs.Cron.class,
+				(valid) -> failure.complete(catchThrowable(() -> holder.jdbc().writeAnd(() -> {
+					paused.complete(null);
+					resumed.join();
+				}))))
+			.start();
+		CompletableFuture<Void> call = onAnotherThread(() -> holder.triggerUntil(paused::isDone));
+		try {
+			eventually().until(paused::isDone);
+			long session = shared.number("SELECT SESSION_ID FROM MEMBERSHIP_WORK");
+			ExclusiveJobTestApplication successor = writer(first.other(), shared).start();
+			successor.trigger();
+			assertThat(shared.lines()).isZero();
+			shared.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent' WHERE ID = ?", session);
+			successor.triggerUntil(() -> shared.lines() > 0);
+		}
+		finally {
+			resumed.complete(null);
+		}
+		call.join();
+		assertThat(failure.join()).extracting((ex) -> ex.getClass().getName())
+			.isEqualTo(LeaseLostException.class.getName());
+		holder.close();
+		assertThat(shared.lines()).isOne();
+	}
+
+	/** Uses the real scheduler, with a trigger time every second. */
+	@Test
+	@Tag("slow")
+	void rollingUpgradesAndRollbacksRunNoTriggerTimeTwiceAndNoRunsOverlap() {
+		TestDatabase shared = newDatabase();
+		AtomicInteger running = new AtomicInteger();
+		List<Commit> commits = new CopyOnWriteArrayList<>();
+		ExclusiveJobTestApplication previous = null;
+		for (LibraryVersion version : List.of(LibraryVersion.RELEASED, LibraryVersion.CURRENT, LibraryVersion.RELEASED,
+				LibraryVersion.CURRENT)) {
+			ExclusiveJobTestApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
+			next.withJob(ScheduledJobs.Cron.class, (valid) -> {
+				int concurrent = running.incrementAndGet();
+				try {
+					next.jdbc().write();
+					commits.add(new Commit(version, shared.number(DONE), Math.max(concurrent, running.get())));
+				}
+				finally {
+					running.decrementAndGet();
+				}
+			}).start();
+			if (previous != null) {
+				// Keep both versions running for two more runs, so that their schedulers
+				// compete for the job
+				int count = commits.size();
+				eventually().until(() -> commits.size() >= count + 2);
+				previous.close();
+			}
+			int count = commits.size();
+			eventually().until(() -> commits.size() > count);
+			assertThat(commits.get(count).version()).isEqualTo(version);
+			previous = next;
+		}
+		List<Commit> all = List.copyOf(commits);
+		assertThat(all).extracting(Commit::triggerTime).isSorted().doesNotHaveDuplicates();
+		assertThat(all).extracting(Commit::concurrentRuns).containsOnly(1);
+	}
+
+	private record Commit(LibraryVersion version, long triggerTime, int concurrentRuns) {
+	}
+
+}

@@ -1,0 +1,72 @@
+package io.membership.exclusive.faults;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Reads PostgreSQL's write-ahead log or MariaDB's binary log, to find the true order of
+ * lock takeovers and job commits. A step is one transaction of a test job.
+ */
+final class TransactionLogReader {
+
+	private static final String LOCK_AND_EPOCH = ".*'(team\\d+-[a-z]+)'\\D+(\\d+)";
+
+	private static final Pattern STEP = Pattern.compile("ledger" + LOCK_AND_EPOCH);
+
+	private static final Pattern TAKEOVER = Pattern.compile("(?:_work: UPDATE|SET EPOCH)" + LOCK_AND_EPOCH);
+
+	private final JdbcTemplate jdbc;
+
+	private final boolean isPostgreSql;
+
+	TransactionLogReader(JdbcTemplate jdbc, boolean isPostgreSql) {
+		this.jdbc = jdbc;
+		this.isPostgreSql = isPostgreSql;
+	}
+
+	void start() {
+		if (this.isPostgreSql) {
+			this.jdbc.execute("SELECT pg_create_logical_replication_slot('commits', 'test_decoding')");
+		}
+	}
+
+	/** Returns the committed steps of each lock, in the order of the log. */
+	Map<String, List<Commit>> read() {
+		Map<String, Long> epochs = new HashMap<>();
+		Map<String, List<Commit>> commits = new HashMap<>();
+		this.jdbc
+			.query(this.isPostgreSql ? "SELECT data AS info FROM pg_logical_slot_get_changes('commits', NULL, NULL)"
+					+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
+						Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
+						if (found.find()) {
+							// The epoch counts the acquisitions of a lock. MariaDB logs
+							// the UPDATE statement, whose WHERE clause has the value
+							// before the increment.
+							long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
+							epochs.merge(found.group(1), epoch, Math::max);
+						}
+						else if (found.reset().usePattern(STEP).find()) {
+							commits.computeIfAbsent(found.group(1), (lock) -> new ArrayList<>())
+								.add(new Commit(Long.parseLong(found.group(2)),
+										epochs.getOrDefault(found.group(1), 0L)));
+						}
+					});
+		return commits;
+	}
+
+	/**
+	 * One committed step.
+	 *
+	 * @param epoch the lock's acquisition counter when the committing run began
+	 * @param currentEpoch the lock's acquisition counter at the time of the commit
+	 */
+	record Commit(long epoch, long currentEpoch) {
+	}
+
+}

@@ -1,0 +1,264 @@
+package io.membership.net;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.membership.AddressSeed;
+import io.membership.MemberUri;
+import io.membership.Seed;
+import io.membership.SeedProvider;
+import io.membership.ServiceSeed;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Discovers seed nodes, which are the members that a node contacts to join the cluster.
+ * It queries two kinds of source: DNS names and {@link SeedProvider} instances.
+ * <p>
+ * Each source is queried on its own thread, so a hanging source does not delay the
+ * others. Everything else runs on the node's protocol thread. If a query fails, the
+ * source's previous result stays in use. That result is needed after a network partition,
+ * which often makes DNS unreachable too.
+ * <p>
+ * The sources are polled even after this node has joined. Otherwise, if two groups of
+ * nodes formed separate clusters at startup, they would never find each other. Polling
+ * assumes that sources cannot push changes, and that all addresses of a name fit in one
+ * DNS response.
+ */
+public final class SeedNodeDiscovery implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.SeedFinder");
+
+	/**
+	 * The maximum number of concurrent queries. If all threads are busy, a source is
+	 * skipped until the next call to {@link #find}.
+	 */
+	static final int MAX_THREADS = 32;
+
+	private final Executor protocolThread;
+
+	private final AddressBook.Lookup names;
+
+	private final Runnable onFailure;
+
+	private final BiConsumer<String, Throwable> onError;
+
+	private final LookupExecutor threads;
+
+	private final List<Seed> configuredSeeds;
+
+	private final List<Source> providers;
+
+	/** The DNS names in use, whether configured or returned by a provider. */
+	private final Map<Seed, Source> dnsSources = new HashMap<>();
+
+	/**
+	 * Creates an instance. No query starts until {@link #find} is called.
+	 * @param threadName the name of the query threads
+	 * @param protocolThread runs tasks on the protocol thread
+	 * @param names resolves DNS names, and may block
+	 * @param configuredSeeds the configured DNS names
+	 * @param providers supply further seed nodes, and may block
+	 * @param onFailure called on any thread when a query fails
+	 * @param onError called on any thread after an unexpected error, with a description
+	 * of the operation and the error
+	 */
+	public SeedNodeDiscovery(String threadName, Executor protocolThread, AddressBook.Lookup names,
+			Collection<? extends Seed> configuredSeeds, Collection<? extends SeedProvider> providers,
+			Runnable onFailure, BiConsumer<String, Throwable> onError) {
+		this.protocolThread = protocolThread;
+		this.names = names;
+		this.onFailure = onFailure;
+		this.onError = onError;
+		this.threads = LookupExecutor.withoutQueue(threadName, MAX_THREADS);
+		this.configuredSeeds = List.copyOf(configuredSeeds);
+		this.providers = providers.stream()
+			.map((provider) -> new Source("the seed provider " + provider, provider))
+			.toList();
+	}
+
+	/**
+	 * Queries every source that has no query in progress, without blocking. Must be
+	 * called on the protocol thread.
+	 * @param onFound called on the protocol thread after each result, with all seed nodes
+	 * known so far
+	 */
+	public void find(Consumer<Collection<MemberUri>> onFound) {
+		this.providers.forEach((provider) -> startQuery(provider, onFound));
+		queryNames(allSeeds(), onFound);
+	}
+
+	private void queryNames(Collection<Seed> seeds, Consumer<Collection<MemberUri>> onFound) {
+		for (Seed seed : seeds) {
+			if (!(seed instanceof MemberUri)) {
+				startQuery(this.dnsSources.computeIfAbsent(seed,
+						(name) -> new Source(name.toString(), () -> resolve(name))), onFound);
+			}
+		}
+	}
+
+	private void startQuery(Source source, Consumer<Collection<MemberUri>> onFound) {
+		if (source.isQueryRunning) {
+			return;
+		}
+		source.isQueryRunning = true;
+		try {
+			Executor executor = this.names.isImmediate() ? Runnable::run : this.threads;
+			executor.execute(LookupExecutor.lookup(() -> query(source), source.lastResult, this.protocolThread,
+					(result) -> onResult(source, result, onFound)));
+		}
+		catch (RejectedExecutionException ex) {
+			source.isQueryRunning = false;
+			logger.debug("Postponing the query for seed nodes from {} because all lookup threads are busy",
+					source.name);
+		}
+		catch (Throwable ex) {
+			// For example, there is no memory for a new thread
+			source.isQueryRunning = false;
+			this.onError.accept("starting the seed lookup", ex);
+		}
+	}
+
+	/** Queries a source, and returns its previous result if the query fails. */
+	private Collection<Seed> query(Source source) {
+		try {
+			List<Seed> result = List.copyOf(source.provider.seeds());
+			source.lastFailureType = null;
+			return result;
+		}
+		catch (Exception ex) {
+			reportFailure(source, ex);
+		}
+		catch (Throwable ex) {
+			this.onError.accept("the seed lookup of " + source.name, ex);
+		}
+		return source.lastResult;
+	}
+
+	/**
+	 * Logs a failure, unless the source's previous query failed with the same exception
+	 * type. An interruption by {@link #close()} does not count as a failure.
+	 */
+	private void reportFailure(Source source, Exception failure) {
+		if (this.threads.isClosed()) {
+			logger.debug("The seed lookup of {} was canceled because the node is stopping", source.name, failure);
+			return;
+		}
+		this.onFailure.run();
+		if (failure.getClass() == source.lastFailureType) {
+			return;
+		}
+		source.lastFailureType = failure.getClass();
+		if (failure instanceof UnknownHostException) {
+			logger.warn("No seeds from {} because the name does not resolve: {}. Check the DNS record. Still retrying",
+					source.name, failure.getMessage());
+		}
+		else {
+			logger.warn("No seeds from {} because the lookup threw an exception. Still retrying", source.name, failure);
+		}
+	}
+
+	private void onResult(Source source, Collection<Seed> result, Consumer<Collection<MemberUri>> onFound) {
+		source.isQueryRunning = false;
+		source.lastResult = result;
+		Set<Seed> seeds = allSeeds();
+		this.dnsSources.keySet().retainAll(seeds);
+		queryNames(seeds.stream().filter((seed) -> !this.dnsSources.containsKey(seed)).toList(), onFound);
+		Set<MemberUri> found = new LinkedHashSet<>();
+		for (Seed seed : seeds) {
+			if (seed instanceof MemberUri uri) {
+				found.add(uri);
+			}
+			else {
+				Source name = this.dnsSources.get(seed);
+				((name != null) ? name.lastResult : List.<Seed>of()).forEach((member) -> found.add((MemberUri) member));
+			}
+		}
+		onFound.accept(found);
+	}
+
+	private Set<Seed> allSeeds() {
+		Set<Seed> seeds = new LinkedHashSet<>(this.configuredSeeds);
+		this.providers.forEach((provider) -> seeds.addAll(provider.lastResult));
+		return seeds;
+	}
+
+	/** Resolves a DNS name to member URIs. */
+	private List<MemberUri> resolve(Seed name) throws UnknownHostException {
+		if (name instanceof AddressSeed host) {
+			return Stream.of(this.names.allByName(host.name()))
+				.map(InetAddress::getHostAddress)
+				.map((address) -> MemberUri.of(address, host.port()))
+				.toList();
+		}
+		return this.names.byService(((ServiceSeed) name).name());
+	}
+
+	/**
+	 * Returns whether seed nodes may still be undiscovered. That is the case if a source
+	 * has returned no seed nodes so far, and its query is either still running or has
+	 * failed. Must be called on the protocol thread.
+	 * @return {@code true} if there is such a source
+	 */
+	public boolean isFailing() {
+		return Stream.concat(this.providers.stream(), this.dnsSources.values().stream())
+			.anyMatch((source) -> (source.isQueryRunning || source.lastFailureType != null)
+					&& source.lastResult.isEmpty());
+	}
+
+	/**
+	 * Returns whether any DNS name has not resolved to an address yet. Must be called on
+	 * the protocol thread.
+	 * @return {@code true} if such a name exists
+	 */
+	public boolean hasUnresolvedName() {
+		return this.dnsSources.values().stream().anyMatch((name) -> name.lastResult.isEmpty());
+	}
+
+	/** Stops all queries and waits briefly for the threads. */
+	@Override
+	public void close() {
+		this.threads.close();
+	}
+
+	/** A DNS name or a provider, with its latest result. */
+	private static final class Source {
+
+		private final String name;
+
+		private final SeedProvider provider;
+
+		private boolean isQueryRunning;
+
+		/**
+		 * The result of the last successful query. The protocol thread writes this field
+		 * while no query is in progress.
+		 */
+		private volatile Collection<Seed> lastResult = List.of();
+
+		/**
+		 * The exception type of the last query, or {@code null} if it succeeded. The
+		 * query thread writes this field, and only one query per source runs at a time.
+		 */
+		private volatile @Nullable Class<?> lastFailureType;
+
+		Source(String name, SeedProvider provider) {
+			this.name = name;
+			this.provider = provider;
+		}
+
+	}
+
+}

@@ -1,0 +1,304 @@
+package io.membership.node;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.membership.Member;
+import io.membership.MemberUri;
+import io.membership.MembershipException;
+import io.membership.MembershipTransport;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.net.AddressBook;
+import io.membership.net.DatagramPort;
+import io.membership.net.Platform;
+import io.membership.net.ProtocolThread;
+import io.membership.net.SeedAddressResolver;
+import io.membership.wire.PacketCipherContext;
+import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
+import io.membership.wire.SenderReplayCache;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries seed nodes for their member lists without joining the cluster. Each response
+ * holds a random sample of members that fits one packet, so a large cluster takes several
+ * requests.
+ * <p>
+ * The client sends from an ephemeral port. A current seed node responds to the packet's
+ * source address. Older releases of this library and Tarantool respond only to the sender
+ * address written in the request, and so does any node that is queried by TCP. That
+ * address may be wrong behind NAT. While no seed responds, the client therefore adds
+ * these fallbacks in order:
+ * <ol>
+ * <li>It writes the advertised host and the ephemeral port as the sender address. This
+ * works through NAT that preserves source ports.</li>
+ * <li>It also sends by TCP, if the configured transport allows TCP.</li>
+ * <li>It binds the node's own port, if that port is free, and writes the advertised URI
+ * as the sender address. This works through a port that a container publishes.</li>
+ * </ol>
+ */
+public final class SeedMemberListClient implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Visitor");
+
+	/**
+	 * The length of one round of requests. If no new member is learned for this long, the
+	 * requests are repeated.
+	 */
+	private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	/** Each further fallback starts after this many rounds without a response. */
+	private static final int ROUNDS_PER_FALLBACK = 3;
+
+	private final SeedClientSettings settings;
+
+	private final PacketCipherContext encryptionContext;
+
+	private final PacketCodec codec;
+
+	private final @Nullable InetAddress bindAddress;
+
+	private final SeedAddressResolver seeds;
+
+	/** The only thread that may use the codec, the sockets and the mutable fields. */
+	private final ProtocolThread loop;
+
+	private final SeedClientSocket ephemeral;
+
+	private final Map<MemberUri, Rumor> known = new ConcurrentSkipListMap<>();
+
+	/**
+	 * Released whenever {@link #known} changes, to wake the thread that waits in
+	 * {@link #find}.
+	 */
+	private final Semaphore updates = new Semaphore(0);
+
+	private volatile @Nullable SeedClientSocket nodePortSocket;
+
+	private Set<InetSocketAddress> queried = Set.of();
+
+	private int unansweredRounds;
+
+	/**
+	 * Creates a client.
+	 * @param settings the seeds and how to reach them
+	 * @param names resolves DNS names
+	 * @throws MembershipException if no socket can be bound at the configured address
+	 */
+	public SeedMemberListClient(SeedClientSettings settings, AddressBook.Lookup names) {
+		this.settings = settings;
+		// The cipher needs a URI for this side. Any URI works, because a seed binds a
+		// packet to its recipient only if the recipient is a member.
+		MemberUri self = Objects.requireNonNullElse(settings.advertised(), MemberUri.of("localhost", 0));
+		this.encryptionContext = new PacketCipherContext(settings.clusterName(), settings.acceptedNames(), () -> self,
+				new SecureRandom(), new SenderReplayCache(), Platform.REAL::wallMicros, System::nanoTime);
+		this.codec = PacketCodec.of(settings.encryption(), this.encryptionContext);
+		this.seeds = new SeedAddressResolver(settings.seeds(), names);
+		DatagramPort socket;
+		try {
+			String host = settings.bindAddress();
+			this.bindAddress = (host != null) ? names.allByName(host)[0] : null;
+			socket = Platform.REAL.bind(this.bindAddress, 0, 1);
+		}
+		catch (IOException ex) {
+			throw new MembershipException("Cannot bind a socket to query the seeds before joining", ex);
+		}
+		try {
+			this.loop = Platform.REAL.createProtocolThread("membership-lookup", () -> {
+			}, (error) -> logger.warn("Failed to handle a packet while querying the seeds before joining", error));
+		}
+		catch (RuntimeException ex) {
+			socket.close();
+			throw ex;
+		}
+		this.ephemeral = new SeedClientSocket(this.loop, socket, this::receive);
+	}
+
+	/**
+	 * Queries the seeds until one of them returns a matching member. May be called only
+	 * once. An interrupt ends the lookup, and the thread stays interrupted.
+	 * @param filter selects the members to return
+	 * @param timeout the maximum time to query
+	 * @return the matching members that are known by then
+	 */
+	public List<Member> find(Predicate<Member> filter, Duration timeout) {
+		long deadline = System.nanoTime() + timeout.toNanos();
+		this.loop.start();
+		List<Member> found = List.of();
+		try {
+			while (found.isEmpty() && deadline - System.nanoTime() > 0) {
+				Set<InetSocketAddress> addresses = this.seeds.current();
+				// No seed name is resolved yet. That usually takes much less than a
+				// round, so check again soon.
+				long wait = addresses.isEmpty() ? ROUND_NANOS / 10 : ROUND_NANOS;
+				this.loop.execute(() -> query(addresses));
+				if (this.updates.tryAcquire(Math.min(wait, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+					this.updates.drainPermits();
+					found = this.known.values().stream().map(SeedMemberListClient::member).filter(filter).toList();
+				}
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return found;
+	}
+
+	private static Member member(Rumor known) {
+		return new Member(known.uri(), known.status(), known.incarnation(), known.content(), Instant.now(), null, null,
+				null);
+	}
+
+	private void query(Set<InetSocketAddress> addresses) {
+		this.queried = addresses;
+		if (!addresses.isEmpty() && this.known.isEmpty()) {
+			this.unansweredRounds++;
+		}
+		int fallbacks = (this.unansweredRounds - 1) / ROUNDS_PER_FALLBACK;
+		MembershipTransport transport = this.settings.transport();
+		if (transport != MembershipTransport.TCP) {
+			addresses.forEach((seed) -> query(seed, false, fallbacks));
+		}
+		if (transport == MembershipTransport.TCP || (transport == MembershipTransport.AUTO && fallbacks >= 2)) {
+			addresses.forEach((seed) -> query(seed, true, fallbacks));
+		}
+	}
+
+	private void query(InetSocketAddress seed, boolean byTcp, int fallbacks) {
+		int port = this.ephemeral.localAddress().getPort();
+		InetAddress source = sourceAddressFor(seed);
+		if (source == null) {
+			return;
+		}
+		MemberUri local = MemberUri.of(new InetSocketAddress(source, port));
+		request(this.ephemeral, local, seed, byTcp);
+		MemberUri advertised = this.settings.advertised();
+		if (advertised == null) {
+			return;
+		}
+		if (fallbacks >= 1 && !byTcp && !advertised.host().equals(local.host())) {
+			request(this.ephemeral, MemberUri.of(advertised.host(), port), seed, false);
+		}
+		SeedClientSocket own = (fallbacks >= 3) ? bindNodePort() : null;
+		if (own != null) {
+			request(own, advertised, seed, byTcp);
+		}
+	}
+
+	private void request(SeedClientSocket endpoint, MemberUri sender, InetSocketAddress seed, boolean byTcp) {
+		endpoint.send(this.codec.encode(new Message.SyncRequest(sender, List.of(), List.of())), seed, byTcp);
+	}
+
+	private @Nullable SeedClientSocket bindNodePort() {
+		if (this.nodePortSocket == null && this.settings.port() != 0) {
+			try {
+				DatagramPort socket = Platform.REAL.bind(this.bindAddress, this.settings.port(), 1);
+				this.nodePortSocket = new SeedClientSocket(this.loop, socket, this::receive);
+			}
+			catch (IOException ex) {
+				logger.debug("Cannot bind port {} to query the seeds: {}", this.settings.port(), ex.toString());
+			}
+		}
+		return this.nodePortSocket;
+	}
+
+	/** Returns the local address of packets to a seed, or null if there is no route. */
+	private @Nullable InetAddress sourceAddressFor(InetSocketAddress seed) {
+		if (this.bindAddress != null && !this.bindAddress.isAnyLocalAddress()) {
+			return this.bindAddress;
+		}
+		try (DatagramSocket route = new DatagramSocket()) {
+			route.connect(seed);
+			return route.getLocalAddress();
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.debug("There is no route to the seed {}", seed, ex);
+			return null;
+		}
+	}
+
+	private boolean receive(SeedClientSocket endpoint, byte[] packet, int length, InetSocketAddress from,
+			boolean byTcp) {
+		if (!(this.codec.decode(packet, length) instanceof PacketDecodeResult.Success decoded)) {
+			return false;
+		}
+		if (decoded.message() instanceof Message.Ping ping) {
+			acknowledge(ping.data(), endpoint, from, byTcp);
+		}
+		else if (decoded.message() instanceof Message.SyncAck response) {
+			merge(response.entries());
+		}
+		return true;
+	}
+
+	/**
+	 * Answers a PING from a seed. Before a seed sends its member list, it pings the
+	 * client to check that the client's address is real. If the PING came by TCP through
+	 * NAT, the client cannot tell which seed sent it, so it sends the ACK to all seeds.
+	 */
+	private void acknowledge(ProbeData ping, SeedClientSocket endpoint, InetSocketAddress from, boolean byTcp) {
+		MemberUri target = ping.target();
+		if (target == null || !isOfThisCluster(ping)) {
+			return;
+		}
+		Message ack = new Message.Ack(target, ping.withAnsweredAt(Platform.REAL.wallMicros()), List.of());
+		for (InetSocketAddress to : (!byTcp || this.queried.contains(from)) ? Set.of(from) : this.queried) {
+			endpoint.send(this.codec.encode(ack), to, byTcp);
+		}
+	}
+
+	private void merge(List<Rumor> entries) {
+		boolean changed = false;
+		for (Rumor entry : entries) {
+			if (entry.supersedes(this.known.get(entry.uri()))) {
+				this.known.put(entry.uri(), entry);
+				changed = true;
+			}
+		}
+		if (changed) {
+			this.updates.release();
+		}
+	}
+
+	/**
+	 * Returns whether a PING comes from this cluster. Members without encryption include
+	 * a hash of their cluster name in their probes.
+	 */
+	private boolean isOfThisCluster(ProbeData data) {
+		Object announcement = data.extra().get(ProbeData.SOURCE_ANNOUNCEMENT);
+		if (!(announcement instanceof List<?> values)) {
+			return true;
+		}
+		Object cluster = (values.size() > 2) ? values.get(2) : Long.valueOf(0);
+		return this.encryptionContext.acceptedClusterTags().contains(cluster);
+	}
+
+	@Override
+	public void close() {
+		this.loop.close();
+		this.ephemeral.close();
+		SeedClientSocket own = this.nodePortSocket;
+		if (own != null) {
+			own.close();
+		}
+		this.seeds.close();
+	}
+
+}

@@ -1,0 +1,168 @@
+package io.membership.node.state;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.swim.state.MemberSnapshot;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The member list that application threads read without waiting for the protocol. The
+ * protocol thread writes it while the node runs; other threads write it only before
+ * startup and after shutdown. Entries are stored in the protocol's compact form, and
+ * converted to a {@link Member} when they are read.
+ */
+public final class ReadableMemberList {
+
+	private final ConcurrentMemberTable members;
+
+	/**
+	 * For each member that does not answer direct probes, the member through which an
+	 * indirect probe reached it. Usually empty.
+	 */
+	private final Map<MemberUri, MemberUri> via = new ConcurrentHashMap<>(0);
+
+	private volatile Member self;
+
+	/**
+	 * Creates a list that contains only this node.
+	 * @param self this node
+	 * @param seed a secret random number for the hash function, so that others cannot
+	 * provoke collisions
+	 */
+	public ReadableMemberList(Member self, long seed) {
+		this.members = new ConcurrentMemberTable(seed);
+		this.self = self;
+	}
+
+	public Member self() {
+		return this.self;
+	}
+
+	public @Nullable Member get(MemberUri uri) {
+		Member own = this.self;
+		if (uri.equals(own.uri())) {
+			return own;
+		}
+		MemberSnapshot other = this.members.get(uri);
+		return (other != null) ? toMember(other) : null;
+	}
+
+	/**
+	 * Returns the stored instance of a member's URI, to avoid duplicates in memory. The
+	 * URI of a non-member is returned unchanged.
+	 */
+	public MemberUri intern(MemberUri uri) {
+		MemberSnapshot member = this.members.get(uri);
+		return (member != null) ? member.state().uri() : uri;
+	}
+
+	public boolean contains(MemberUri uri) {
+		return uri.equals(this.self.uri()) || this.members.get(uri) != null;
+	}
+
+	public boolean isAlive(MemberUri uri) {
+		Member own = this.self;
+		if (uri.equals(own.uri())) {
+			return own.status() == MemberStatus.ALIVE;
+		}
+		MemberSnapshot other = this.members.get(uri);
+		return other != null && other.state().status() == MemberStatus.ALIVE;
+	}
+
+	/**
+	 * Returns the boot ID of another member, which differs for each of its processes.
+	 */
+	public @Nullable Long bootId(MemberUri uri) {
+		MemberSnapshot other = this.members.get(uri);
+		return (other != null) ? other.state().bootId() : null;
+	}
+
+	/**
+	 * Returns a copy of the member list. The copy is not atomic: a member that changes
+	 * during the call appears in either its old or its new state.
+	 */
+	public Map<MemberUri, Member> snapshot() {
+		Map<MemberUri, Member> copy = new HashMap<>();
+		this.members.forEach((snapshot) -> copy.put(snapshot.state().uri(), toMember(snapshot)));
+		Member own = this.self;
+		copy.put(own.uri(), own);
+		return Collections.unmodifiableMap(copy);
+	}
+
+	/**
+	 * Changes the URI of this node. The old URI remains in the list as another member.
+	 */
+	public void renameSelf(MemberUri uri) {
+		this.self = new Member(uri, this.self.status(), this.self.incarnation(), this.self.payload(),
+				this.self.timestamp(), null, null, null, this.self.bootId());
+	}
+
+	/** Returns the key fingerprints of each member that publishes them. */
+	public Map<MemberUri, List<String>> keyFingerprints() {
+		Map<MemberUri, List<String>> fingerprints = new TreeMap<>();
+		this.members.forEach((snapshot) -> {
+			List<Integer> keys = snapshot.state().supplement().keys();
+			if (!keys.isEmpty()) {
+				fingerprints.put(snapshot.state().uri(), keys.stream().map(HexFormat.of()::toHexDigits).toList());
+			}
+		});
+		return Collections.unmodifiableMap(fingerprints);
+	}
+
+	/**
+	 * Stores a member's state.
+	 * @return {@code false} if only the time of the last contact has changed
+	 */
+	@SuppressWarnings("ReferenceEquality") // If only the contact time changed, the state
+											// is the same object
+	public boolean put(MemberSnapshot snapshot) {
+		MemberSnapshot previous = this.members.put(snapshot);
+		if (snapshot.state().uri().equals(this.self.uri())) {
+			this.self = snapshot.toMember();
+		}
+		return previous == null || previous.state() != snapshot.state();
+
+	}
+
+	/**
+	 * Records the indirect prober that reached a member, or {@code null} if the member
+	 * answered directly.
+	 */
+	public void setVia(MemberUri member, @Nullable MemberUri prober) {
+		if (prober != null && contains(member)) {
+			this.via.put(member, prober);
+		}
+		else {
+			this.via.remove(member);
+		}
+	}
+
+	private Member toMember(MemberSnapshot snapshot) {
+		Member member = snapshot.toMember();
+		MemberUri prober = this.via.get(member.uri());
+		boolean isAliveOrSuspect = member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
+		return (prober != null && isAliveOrSuspect) ? member.withVia(prober) : member;
+	}
+
+	public void remove(MemberUri uri) {
+		this.members.remove(uri);
+		this.via.remove(uri);
+	}
+
+	/** Removes all other members and replaces the state of this node. */
+	public void reset(Member newSelf) {
+		this.self = newSelf;
+		this.members.clear();
+		this.via.clear();
+	}
+
+}

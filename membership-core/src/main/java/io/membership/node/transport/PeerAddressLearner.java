@@ -1,0 +1,74 @@
+package io.membership.node.transport;
+
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
+import io.membership.net.AddressBook;
+import io.membership.net.NodeAddressManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Learns the IP addresses of members from received messages, so that a member is
+ * reachable before DNS knows its name. It learns nothing in Tarantool mode (all
+ * extensions off), because Tarantool sends only to the addresses that a name resolves to.
+ * Confined to the protocol thread.
+ */
+public final class PeerAddressLearner {
+
+	private final AddressBook addresses;
+
+	private final NodeAddressManager ownAddress;
+
+	private final Supplier<InetSocketAddress> boundAddress;
+
+	private final BooleanSupplier isTarantoolMode;
+
+	/** The source address of the message that the protocol is handling. */
+	private @Nullable InetSocketAddress currentSource;
+
+	public PeerAddressLearner(AddressBook addresses, NodeAddressManager ownAddress,
+			Supplier<InetSocketAddress> boundAddress, BooleanSupplier isTarantoolMode) {
+		this.addresses = addresses;
+		this.ownAddress = ownAddress;
+		this.boundAddress = boundAddress;
+		this.isTarantoolMode = isTarantoolMode;
+	}
+
+	/** Records the source address of a message, and the addresses in its gossip. */
+	void learn(Message message, InetSocketAddress source) {
+		if (!this.isTarantoolMode.getAsBoolean()) {
+			if (message.sender() != null) {
+				this.addresses.onPacket(message.sender(), source);
+			}
+			for (Rumor rumor : message.rumors()) {
+				if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0
+						&& !pointsToThisNode(rumor)) {
+					this.addresses.onGossipedAddress(rumor.uri(), rumor.supplement().address());
+				}
+			}
+		}
+		this.currentSource = source;
+	}
+
+	/**
+	 * Returns whether a gossiped address is this node's own socket. That can happen
+	 * because containers and bridges on different hosts often have the same address.
+	 */
+	private boolean pointsToThisNode(Rumor rumor) {
+		return rumor.uri().port() == this.boundAddress.get().getPort()
+				&& this.ownAddress.listensAt(rumor.supplement().address());
+	}
+
+	/** Confirms the source of the current message as the address of a member. */
+	public void confirm(MemberUri member) {
+		if (this.currentSource != null) {
+			this.addresses.onAck(member, this.currentSource);
+		}
+	}
+
+}

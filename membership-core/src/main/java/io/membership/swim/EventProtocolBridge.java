@@ -1,0 +1,194 @@
+package io.membership.swim;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.message.WireFormat;
+import io.membership.support.RandomOrderIterator;
+import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.gossip.PacketBuilder;
+import io.membership.swim.gossip.RumorDisseminator;
+import io.membership.swim.probe.EventReplayProtection;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEnvironment;
+import io.membership.swim.state.ProtocolRunState;
+
+/**
+ * Connects the membership protocol to the event protocol, which broadcasts the events
+ * that applications publish. This class gives the event protocol access to the member
+ * list, the transport and the clock. The membership protocol calls the event protocol
+ * through {@link EventProtocol}.
+ */
+public final class EventProtocolBridge {
+
+	private final ProtocolEnvironment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final AmplificationLimiter addresses;
+
+	private final ProtocolRunState runState;
+
+	private final RumorDisseminator dissemination;
+
+	private final EventReplayProtection replayProtection;
+
+	EventProtocolBridge(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
+			ProtocolRunState runState, RumorDisseminator dissemination, EventReplayProtection replayProtection) {
+		this.environment = environment;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.runState = runState;
+		this.dissemination = dissemination;
+		this.replayProtection = replayProtection;
+	}
+
+	/**
+	 * Returns whether the membership protocol is running. Call this before handling an
+	 * application request, because it also detects whether this process was paused.
+	 */
+	public boolean enter() {
+		return this.runState.enter();
+	}
+
+	public ProtocolEnvironment environment() {
+		return this.environment;
+	}
+
+	public MembershipOptions settings() {
+		return this.options.get();
+	}
+
+	public PauseAwareClock clock() {
+		return this.clock;
+	}
+
+	public EventReplayProtection replayProtection() {
+		return this.replayProtection;
+	}
+
+	/** Returns this node's own member state. */
+	public Rumor self() {
+		return this.table.self();
+	}
+
+	public long bootId() {
+		return this.capabilities.bootId();
+	}
+
+	public int aliveCount() {
+		return this.table.aliveCount();
+	}
+
+	public boolean isMember(MemberUri uri) {
+		return this.table.get(uri) != null;
+	}
+
+	public boolean isAllowed(MemberUri uri) {
+		return this.table.isAllowed(uri);
+	}
+
+	/** Returns whether both this node and the member support published events. */
+	public boolean supportsEvents(MemberUri member) {
+		return this.capabilities.isSupportedBy(member, Capability.PUBLICATIONS);
+	}
+
+	/**
+	 * Selects random other members that support published events and are alive or
+	 * suspect.
+	 * @param unknown an output parameter that receives the alive members that were
+	 * skipped because this node does not know yet whether they support published events
+	 */
+	public List<MemberUri> selectRecipients(int limit, Collection<MemberUri> unknown) {
+		List<MemberUri> selected = new ArrayList<>();
+		RandomOrderIterator<Rumor> members = this.table.sample();
+		while (members.hasNext() && selected.size() < limit) {
+			Rumor member = members.next();
+			boolean isOther = !this.table.isSelf(member.uri());
+			if (isOther && !member.isGone() && supportsEvents(member.uri())) {
+				selected.add(member.uri());
+			}
+			else if (isOther && member.isAlive() && this.table.capabilities(member.uri()) == RumorSupplement.UNKNOWN) {
+				unknown.add(member.uri());
+			}
+		}
+		return selected;
+	}
+
+	/**
+	 * Returns whether a round of membership gossip is overdue. Membership gossip takes
+	 * priority over published events.
+	 */
+	public boolean areRumorsDue() {
+		return this.dissemination.isRoundDue();
+	}
+
+	/**
+	 * Returns a builder for a packet that is small enough for every recipient.
+	 */
+	public <T> PacketBuilder<T> newPacketBuilder(List<MemberUri> recipients, Function<List<T>, Message> envelope) {
+		MemberUri narrowest = recipients.stream()
+			.min(Comparator
+				.comparingInt((to) -> this.environment.maxUnfragmentedSize(to, this.options.get().maxPacketSize())))
+			.orElse(this.table.selfUri());
+		WireFormat format = this.environment.format();
+		Message empty = envelope.apply(List.of());
+		int size = format.sizeOf(empty);
+		return new PacketBuilder<>(this.environment, this.options.get().maxPacketSize(), narrowest, empty,
+				(item) -> format.sizeOf(envelope.apply(List.of(item))) - size);
+	}
+
+	public void send(List<MemberUri> recipients, Message message) {
+		recipients.forEach((to) -> this.addresses.send(to, message));
+	}
+
+	/**
+	 * The event protocol's callbacks, which the membership protocol invokes. There is no
+	 * stop callback: the event protocol's timers are canceled when the membership
+	 * protocol stops.
+	 */
+	public interface EventProtocol {
+
+		/** Called when this node starts. */
+		void start();
+
+		/**
+		 * Handles a message, and returns whether its type belongs to the event protocol.
+		 */
+		boolean receive(MemberUri sender, Message message);
+
+		/**
+		 * Asks a member for the published events that this node has missed. Called when
+		 * the member has answered a {@linkplain EventReplayProtection#challenge
+		 * challenge}, which proves that its packets are not replays.
+		 */
+		void requestMissed(MemberUri member);
+
+		/** Called just before this node leaves the cluster gracefully. */
+		void leave();
+
+	}
+
+}

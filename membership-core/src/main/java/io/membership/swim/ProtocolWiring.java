@@ -1,0 +1,457 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.gossip.DeathVerifier;
+import io.membership.swim.gossip.DuplicateUriDetector;
+import io.membership.swim.gossip.ForeignClusterFilter;
+import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.gossip.LocalMemberAnnouncer;
+import io.membership.swim.gossip.MemberAdmission;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.gossip.RumorDisseminator;
+import io.membership.swim.gossip.TarantoolSuspicionVerifier;
+import io.membership.swim.join.ClusterJoiner;
+import io.membership.swim.join.DeadMemberReaper;
+import io.membership.swim.join.IsolationDetector;
+import io.membership.swim.join.LeaveAnnouncer;
+import io.membership.swim.probe.AckHandler;
+import io.membership.swim.probe.EventReplayProtection;
+import io.membership.swim.probe.FailureDetector;
+import io.membership.swim.probe.FailureReporter;
+import io.membership.swim.probe.FinalPingSender;
+import io.membership.swim.probe.HostFailureDetector;
+import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.probe.InflightProbes;
+import io.membership.swim.probe.LifelineMonitor;
+import io.membership.swim.probe.OneShotPinger;
+import io.membership.swim.probe.PingHandler;
+import io.membership.swim.probe.Probe;
+import io.membership.swim.probe.ProbeRouting;
+import io.membership.swim.probe.ProbeSchedule;
+import io.membership.swim.probe.SelfReachabilityCheck;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.CompactMemberStorage;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEnvironment;
+import io.membership.swim.state.ProtocolRunState;
+import io.membership.swim.state.Suspicion;
+import io.membership.swim.sync.AntiEntropyScheduler;
+import io.membership.swim.sync.MemberListDivergenceTracker;
+import io.membership.swim.sync.PauseRecovery;
+import io.membership.swim.sync.PushPullExchange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Constructs and connects the protocol components of one node. This class contains no
+ * protocol rules.
+ * <p>
+ * Some components must call a component that is constructed after them. They receive a
+ * listener or callback instead, and this class forwards the call.
+ */
+final class ProtocolWiring {
+
+	private final ProtocolEnvironment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final PauseAwareClock clock;
+
+	private final ProtocolRunState runState;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final AmplificationLimiter addresses;
+
+	private final RumorDisseminator dissemination;
+
+	private final PiggybackSender piggyback;
+
+	private final DuplicateUriDetector duplicates;
+
+	private final LocalMemberAnnouncer localMember;
+
+	private final LifelineMonitor lifelines;
+
+	private final IcmpRefusalFilter refusals;
+
+	private final DeathVerifier verifier;
+
+	private final ClusterJoiner joiner;
+
+	private final MemberAdmission admission;
+
+	private final GossipHandler gossip;
+
+	private final IsolationDetector isolation;
+
+	private final DeadMemberReaper reaper;
+
+	private final LeaveAnnouncer leaveAnnouncer;
+
+	private final PushPullExchange pushPull;
+
+	private final MemberListDivergenceTracker divergence;
+
+	private final AntiEntropyScheduler antiEntropy;
+
+	private final PauseRecovery pauseRecovery;
+
+	private final ProbeRouting routing;
+
+	private final InflightProbes probes;
+
+	private final OneShotPinger pinger;
+
+	private final FailureReporter reporter;
+
+	private final HostFailureDetector hostFailures;
+
+	private final FailureDetector detector;
+
+	private final FinalPingSender finalPings;
+
+	private final PingHandler pingHandler;
+
+	private final EventProtocolBridge.EventProtocol publications;
+
+	private final MessageReceiver receiver;
+
+	/**
+	 * Constructs all components.
+	 * @param options supplies the current options, which may change while the node runs
+	 * @param selfUri this node's advertised URI
+	 * @param overlay creates the protocol for published events
+	 * @param onCapabilitiesChanged runs when this node starts or stops sending the digest
+	 * (hash) of its member list
+	 */
+	ProtocolWiring(ProtocolEnvironment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
+			Function<EventProtocolBridge, EventProtocolBridge.EventProtocol> overlay, Runnable onCapabilitiesChanged) {
+		this.environment = environment;
+		this.options = options;
+		this.health = new LocalHealth(environment, environment, options);
+		this.clock = new PauseAwareClock(environment, environment, options, this.health, new ClockListener());
+		this.runState = new ProtocolRunState(this.clock);
+		CompactMemberStorage members = new CompactMemberStorage();
+		this.table = new MemberTable(environment, environment, environment, options, this.clock, members, selfUri,
+				new TableListener(), new SuspicionListener());
+		this.capabilities = new CapabilityNegotiator(environment, environment, environment, options, this.table);
+
+		TarantoolSuspicionVerifier suspicionVerifier = new TarantoolSuspicionVerifier(options, this.clock,
+				this::pingDirectly);
+		this.addresses = new AmplificationLimiter(environment, environment, options, this.clock, this.health,
+				this.table, this.capabilities, members, suspicionVerifier, this::validate);
+		this.dissemination = new RumorDisseminator(environment, environment, environment, options, this.clock,
+				this.health, this.table, this.capabilities, this.addresses);
+		this.piggyback = new PiggybackSender(this.health, this.table, this.capabilities, this.addresses,
+				this.dissemination);
+		this.duplicates = new DuplicateUriDetector(environment, environment, options, this.table, this.capabilities);
+		this.localMember = new LocalMemberAnnouncer(environment, environment, environment, options, this.health,
+				this.table, this.capabilities, this.dissemination, this.duplicates);
+		this.lifelines = new LifelineMonitor(environment, options, this.clock, this.table, this.capabilities,
+				this.addresses, this::lifelineBroke);
+		this.refusals = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
+				this.capabilities, this.lifelines);
+		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusals, this.dissemination,
+				new VerifierRequests());
+		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
+				this.clock, this.table, this.capabilities, this.dissemination, this::contact);
+		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
+				this::broadcast);
+		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
+				this.capabilities, this.addresses, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
+		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.dissemination, this.localMember,
+				this.verifier, clusterFilter, this.admission);
+
+		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner);
+		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip,
+				this.joiner);
+		this.leaveAnnouncer = new LeaveAnnouncer(environment, options, this.table, this.capabilities, this.gossip,
+				this.joiner);
+
+		this.pushPull = new PushPullExchange(environment, environment, environment, options, this.clock, this.health,
+				this.table, this.capabilities, this.addresses);
+		this.divergence = new MemberListDivergenceTracker(environment, options, this.clock, this.table,
+				this.capabilities, this.pushPull);
+		this.antiEntropy = new AntiEntropyScheduler(environment, environment, environment, options, this.clock,
+				this.health, this.table, this.capabilities, this.dissemination, this.pushPull, this.divergence,
+				this.gossip::receive);
+		this.pauseRecovery = new PauseRecovery(environment, options, this.clock, this.health, this.table,
+				this.dissemination, this.antiEntropy, this::contact);
+
+		this.routing = new ProbeRouting(environment, environment, options, this.health, this.table, this.capabilities,
+				this.piggyback, this.refusals);
+		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.addresses, this::newProbe);
+		this.pinger = new OneShotPinger(environment, this.table, this.addresses, this.runState, this.probes,
+				this.piggyback);
+		SelfReachabilityCheck selfCheck = new SelfReachabilityCheck(this.table);
+		this.reporter = new FailureReporter(environment, options, this.health, this.table, this.capabilities,
+				this.gossip, this.piggyback, this.refusals, selfCheck);
+		this.hostFailures = new HostFailureDetector(environment, options, this.clock, this.table, this.capabilities,
+				this.probes, this::probeOnSameHost);
+		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.addresses);
+		this.detector = new FailureDetector(environment, options, this.clock, this.health, this.table, this.probes,
+				this.verifier, this.refusals, this.joiner, this.isolation, schedule, selfCheck, this.hostFailures,
+				this.reporter);
+		this.finalPings = new FinalPingSender(this.health, this.table, this.probes, this.routing,
+				this.verifier::onFinalPingUnanswered);
+		this.pingHandler = new PingHandler(environment, environment, options, this.clock, this.table, this.capabilities,
+				this.piggyback, this.routing, this.antiEntropy, this.probes);
+		AckHandler acks = new AckHandler(environment, environment, environment, this.clock, this.health, this.table,
+				this.capabilities, this.addresses, this.probes, this.routing, this.isolation, this.antiEntropy);
+		EventReplayProtection replayProtection = new EventReplayProtection(environment, environment, options,
+				this.clock, this.table, this.capabilities, this.addresses, acks::roundTripNanos);
+
+		this.publications = overlay.apply(new EventProtocolBridge(environment, options, this.clock, this.table,
+				this.capabilities, this.addresses, this.runState, this.dissemination, replayProtection));
+		MessageDispatcher dispatcher = new MessageDispatcher(environment, this.table, this.capabilities,
+				this.pingHandler, acks, this.antiEntropy, replayProtection, this.publications);
+		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, this.addresses,
+				this.runState, this.pauseRecovery, clusterFilter, this.duplicates, this.gossip, dispatcher);
+	}
+
+	private Probe newProbe(Probe.Reason reason, ProbeData data, Probe.Listener listener) {
+		return new Probe(this.environment, this.environment, this.environment, this.options, this.clock, this.health,
+				this.table, this.capabilities, this.addresses, this.piggyback, this.routing, this.antiEntropy,
+				this.probes, reason, data, listener);
+	}
+
+	// Callbacks to components that are constructed later
+
+	private void contact(MemberUri uri) {
+		this.pinger.contact(uri);
+	}
+
+	private void contactTrusted(MemberUri uri) {
+		this.pinger.contactTrusted(uri);
+	}
+
+	private void ping(MemberUri uri, Consumer<ProbeResult> callback) {
+		this.pinger.ping(uri, callback);
+	}
+
+	private void pingDirectly(MemberUri member, Runnable onAnswered) {
+		this.pinger.pingVia(member, member, onAnswered);
+	}
+
+	private void validate(MemberUri address) {
+		this.pinger.validate(address);
+	}
+
+	private void broadcast(int port) {
+		this.pinger.broadcast(port);
+	}
+
+	private void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
+		this.detector.lifelineBroke(member, otherWatcher);
+	}
+
+	private void probeOnSameHost(MemberUri member) {
+		this.detector.probe(Probe.Reason.SAME_HOST, member);
+	}
+
+	// Accessors
+
+	LocalHealth health() {
+		return this.health;
+	}
+
+	PauseAwareClock clock() {
+		return this.clock;
+	}
+
+	ProtocolRunState runState() {
+		return this.runState;
+	}
+
+	MemberTable table() {
+		return this.table;
+	}
+
+	CapabilityNegotiator capabilities() {
+		return this.capabilities;
+	}
+
+	AmplificationLimiter addresses() {
+		return this.addresses;
+	}
+
+	RumorDisseminator dissemination() {
+		return this.dissemination;
+	}
+
+	DuplicateUriDetector duplicates() {
+		return this.duplicates;
+	}
+
+	LocalMemberAnnouncer localMember() {
+		return this.localMember;
+	}
+
+	LifelineMonitor lifelines() {
+		return this.lifelines;
+	}
+
+	DeathVerifier verifier() {
+		return this.verifier;
+	}
+
+	ClusterJoiner joiner() {
+		return this.joiner;
+	}
+
+	MemberAdmission admission() {
+		return this.admission;
+	}
+
+	GossipHandler gossip() {
+		return this.gossip;
+	}
+
+	IsolationDetector isolation() {
+		return this.isolation;
+	}
+
+	DeadMemberReaper reaper() {
+		return this.reaper;
+	}
+
+	LeaveAnnouncer leaveAnnouncer() {
+		return this.leaveAnnouncer;
+	}
+
+	MemberListDivergenceTracker divergence() {
+		return this.divergence;
+	}
+
+	AntiEntropyScheduler antiEntropy() {
+		return this.antiEntropy;
+	}
+
+	InflightProbes probes() {
+		return this.probes;
+	}
+
+	OneShotPinger pinger() {
+		return this.pinger;
+	}
+
+	FailureReporter reporter() {
+		return this.reporter;
+	}
+
+	FailureDetector detector() {
+		return this.detector;
+	}
+
+	FinalPingSender finalPings() {
+		return this.finalPings;
+	}
+
+	PingHandler pingHandler() {
+		return this.pingHandler;
+	}
+
+	EventProtocolBridge.EventProtocol publications() {
+		return this.publications;
+	}
+
+	MessageReceiver receiver() {
+		return this.receiver;
+	}
+
+	private final class ClockListener implements PauseAwareClock.Listener {
+
+		@Override
+		public void onPause(Duration pause) {
+			ProtocolWiring.this.pauseRecovery.onPause(pause);
+		}
+
+		@Override
+		public void onMissedPeriod() {
+			ProtocolWiring.this.pauseRecovery.onMissedPeriod();
+		}
+
+		@Override
+		public void onLongPause() {
+			ProtocolWiring.this.pauseRecovery.onLongPause();
+		}
+
+	}
+
+	private final class TableListener implements MemberTable.Listener {
+
+		@Override
+		public void onRumorApplied(Rumor known) {
+			ProtocolWiring.this.addresses.onMemberUpdated(known);
+			ProtocolWiring.this.pushPull.recordUpdate(known.uri());
+		}
+
+		@Override
+		public void onMemberChanged() {
+			ProtocolWiring.this.lifelines.scheduleSelection();
+			ProtocolWiring.this.admission.scheduleCapacityCheck();
+		}
+
+		@Override
+		public void onAck(MemberUri target) {
+			ProtocolWiring.this.refusals.onAck(target);
+			ProtocolWiring.this.verifier.onAck(target);
+		}
+
+	}
+
+	private final class SuspicionListener implements Suspicion.Listener {
+
+		@Override
+		public void onConfirmed(Suspicion suspicion) {
+			ProtocolWiring.this.hostFailures.onSuspicionConfirmed(suspicion);
+		}
+
+		@Override
+		public boolean mayShortenSuspicion(MemberUri suspect) {
+			return ProtocolWiring.this.refusals.mayShortenSuspicion(suspect);
+		}
+
+		@Override
+		public void onExpiring(MemberUri suspect) {
+			ProtocolWiring.this.finalPings.sendToSuspect(suspect);
+		}
+
+		@Override
+		public void onExpired(MemberUri suspect) {
+			ProtocolWiring.this.reporter.declareDead(suspect);
+		}
+
+	}
+
+	private final class VerifierRequests implements DeathVerifier.Requests {
+
+		@Override
+		public void probe(Rumor rumor) {
+			ProtocolWiring.this.detector.verifyDeath(rumor);
+		}
+
+		@Override
+		public void finalPing(Rumor rumor, boolean isShort) {
+			ProtocolWiring.this.finalPings.send(rumor, isShort);
+		}
+
+	}
+
+}

@@ -1,0 +1,390 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.support.BoundedMap;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.CompactMemberStorage;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.SendResult;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the traffic to an address until that address is <em>validated</em>, which means
+ * that it has answered a ping. This prevents amplification attacks with forged senders or
+ * forged members. All outgoing messages pass through this class.
+ * <p>
+ * An unvalidated address has a <em>credit</em>: the number of bytes that may be sent to
+ * it. As in QUIC (RFC 9000 §8), each packet that claims to come from the address adds
+ * three times its size. A member that is reported alive also gets a small initial credit.
+ * <p>
+ * Messages that exceed the credit are queued while the address is pinged. PINGs and ACKs
+ * are never delayed, but the rumors (gossiped member states) that they carry can be.
+ * <p>
+ * Addresses that the application supplies need no validation. In Tarantool mode (all
+ * protocol extensions off), no address does, because Tarantool has no such limit.
+ * <p>
+ * The {@link TarantoolDeathRumorFilter} runs when a message is actually sent rather than
+ * when it is queued, so that it uses the latest knowledge about the recipient.
+ */
+public final class AmplificationLimiter {
+
+	/** The credit of a validated address. */
+	private static final short UNLIMITED = Short.MAX_VALUE;
+
+	private static final int AMPLIFICATION_FACTOR = 3;
+
+	/**
+	 * The initial credit of an alive member, so that the first few rumors to it are not
+	 * delayed.
+	 */
+	private static final int INITIAL_CREDIT = 320;
+
+	/**
+	 * The part of a member's credit that is reserved for validation pings, including
+	 * retries.
+	 */
+	private static final int PING_RESERVE = 100;
+
+	/**
+	 * The number of validation pings per protocol period. Messages stay queued for one
+	 * period, so this is also the number of attempts.
+	 */
+	private static final int PINGS_PER_PERIOD = 4;
+
+	private static final int MAX_NON_MEMBERS = 256;
+
+	/** The maximum number of queued bytes for all addresses together. */
+	private static final int MAX_QUEUED_BYTES = 1 << 20;
+
+	/**
+	 * The estimated memory overhead of one queued message, including the probe that
+	 * validates its recipient.
+	 */
+	private static final int TASK_OVERHEAD_BYTES = 512;
+
+	private final Transport transport;
+
+	private final ProtocolEventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final CompactMemberStorage members;
+
+	private final TarantoolDeathRumorFilter verdictFilter;
+
+	private final Listener listener;
+
+	/** The credits of non-members. */
+	private final Map<MemberUri, Short> nonMemberCredits = new BoundedMap<>(MAX_NON_MEMBERS);
+
+	private final Map<MemberUri, AddressQueue> queues = new LinkedHashMap<>(0);
+
+	private int queuedBytes;
+
+	private boolean trustsAll;
+
+	public AmplificationLimiter(Transport transport, ProtocolEventSink events, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, LocalHealth health, MemberTable table, CapabilityNegotiator capabilities,
+			CompactMemberStorage members, TarantoolSuspicionVerifier verifier, Listener listener) {
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.clock = clock;
+		this.health = health;
+		this.table = table;
+		this.members = members;
+		this.verdictFilter = new TarantoolDeathRumorFilter(table, capabilities, verifier, this::send);
+		this.listener = listener;
+	}
+
+	// Credit
+
+	/** Returns whether unlimited traffic may be sent to an address. */
+	public boolean isValid(MemberUri uri) {
+		return this.trustsAll || this.table.isTarantoolMode() || this.table.isSelf(uri) || creditOf(uri) == UNLIMITED;
+	}
+
+	/**
+	 * Returns whether an address has enough credit for a message. {@link #send} never
+	 * holds back a PING, so a caller that sends an optional PING checks the credit first.
+	 */
+	public boolean hasCreditFor(MemberUri to, Message message) {
+		return isValid(to) || sizeOf(message) <= creditOf(to);
+	}
+
+	/**
+	 * Marks an address as validated, because it answered or the application supplied it,
+	 * and sends its queued messages.
+	 */
+	public void trust(MemberUri uri) {
+		setCredit(uri, UNLIMITED);
+		release(uri, true);
+	}
+
+	/** Adds credit to the address that a received packet names as its sender. */
+	public void onPacketReceived(MemberUri sender, int length) {
+		if (!isValid(sender)) {
+			int bytes = this.transport.format().capacity(length);
+			setCredit(sender, Math.min(creditOf(sender) + AMPLIFICATION_FACTOR * bytes, UNLIMITED - 1));
+		}
+	}
+
+	/**
+	 * Grants an alive member its initial credit. A new member keeps the credit that it
+	 * earned as a non-member.
+	 */
+	public void onMemberUpdated(Rumor known) {
+		Short before = this.nonMemberCredits.remove(known.uri());
+		setCredit(known.uri(),
+				Math.max((before != null) ? before : creditOf(known.uri()), known.isAlive() ? INITIAL_CREDIT : 0));
+	}
+
+	private int creditOf(MemberUri uri) {
+		int slot = this.members.find(uri);
+		return (slot != CompactMemberStorage.ABSENT) ? this.members.credit(slot)
+				: this.nonMemberCredits.getOrDefault(uri, (short) 0);
+	}
+
+	private void setCredit(MemberUri uri, int bytes) {
+		int slot = this.members.find(uri);
+		if (slot != CompactMemberStorage.ABSENT) {
+			this.members.setCredit(slot, (short) bytes);
+		}
+		else {
+			this.nonMemberCredits.put(uri, (short) bytes);
+		}
+	}
+
+	/** Returns the number of bytes by which a message exceeds the available credit. */
+	private int excessOf(MemberUri to, Message message) {
+		return sizeOf(message) + (this.table.isUnknown(to) ? 0 : PING_RESERVE) - creditOf(to);
+	}
+
+	private Message charge(MemberUri to, Message message) {
+		setCredit(to, Math.max(creditOf(to) - sizeOf(message), 0));
+		return message;
+	}
+
+	private int sizeOf(Message message) {
+		return this.transport.format().sizeOf(message);
+	}
+
+	// Sending
+
+	/**
+	 * Sends a message, and queues any part that exceeds the credit until the recipient is
+	 * validated.
+	 */
+	public SendResult send(MemberUri to, Message message) {
+		if (isValid(to)) {
+			return transmit(to, message);
+		}
+		Message part = (excessOf(to, message) <= 0) ? message : truncate(to, message);
+		if (part == null) {
+			long since = this.clock.nanoTime();
+			Runnable later = () -> send(to,
+					message.withQueueDelay(TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - since)));
+			return enqueue(to, message, false, later) ? SendResult.SENT : SendResult.FAILED;
+		}
+		SendResult result = transmit(to, charge(to, part));
+		if (result == SendResult.SENT && part.rumors().size() < message.rumors().size()) {
+			queueRemainder(to, message, message.rumors().subList(part.rumors().size(), message.rumors().size()));
+		}
+		return result;
+	}
+
+	/**
+	 * Filters and sends a message. A gossip message is skipped if the filter removes all
+	 * its rumors.
+	 */
+	private SendResult transmit(MemberUri to, Message message) {
+		Message filtered = this.verdictFilter.apply(to, message);
+		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
+				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
+		return isEmptyGossip ? SendResult.SENT : this.transport.send(to, filtered);
+	}
+
+	/**
+	 * Resends a PING or an ACK so that an ICMP port unreachable error can be detected,
+	 * see {@link Transport#probeRefusal}.
+	 */
+	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
+		Message part = isValid(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
+		this.transport.probeRefusal(to, this.verdictFilter.apply(to, part), onRefused);
+	}
+
+	/**
+	 * Removes rumors from the end of a PING or an ACK until the credit covers the
+	 * message. If the first rumor reports the recipient as not alive, it is always kept,
+	 * so that the recipient can refute it.
+	 * @return the truncated message, or {@code null} if the message is not urgent and can
+	 * be queued whole
+	 */
+	private @Nullable Message truncate(MemberUri to, Message message) {
+		List<Rumor> rumors = message.rumors();
+		int minCount = (!rumors.isEmpty() && rumors.get(0).uri().equals(to) && !rumors.get(0).isAlive()) ? 1 : 0;
+		int count = rumors.size();
+		int excess = excessOf(to, message);
+		while (excess > 0 && count > minCount) {
+			count--;
+			excess -= this.transport.format().sizeOfRumor(rumors.get(count));
+		}
+		return message.isUrgent() ? message.withRumors(rumors.subList(0, count)) : null;
+	}
+
+	/**
+	 * Queues the rumors that were removed from a message, to be sent after validation.
+	 * There are two special cases:
+	 * <ul>
+	 * <li>A full ACK from this node is queued whole. It identifies this node's cluster,
+	 * which a message with only rumors cannot do.</li>
+	 * <li>The rumors of a short (compact) ACK are not queued if periodic gossip will
+	 * deliver them. A short ACK may answer the peer's own validation ping, so queuing
+	 * would let each validation ping trigger another.</li>
+	 * </ul>
+	 */
+	private void queueRemainder(MemberUri to, Message message, List<Rumor> rumors) {
+		if (message instanceof Message.ShortAck && this.options.get().uses(MembershipExtension.GOSSIP)) {
+			return;
+		}
+		boolean isOwnAck = message instanceof Message.Ack ack && this.table.isSelf(ack.data().target());
+		boolean isOwnPing = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
+				&& this.table.isSelf(ping.data().source()) && to.equals(ping.data().target()));
+		Message rest = isOwnAck ? message : Capability.GOSSIP.isIn(this.table.capabilities(to))
+				? new Message.Gossip(message.sender(), rumors) : new Message.Leave(message.sender(), rumors);
+		if (isOwnPing || !this.table.isUnknown(to) || creditOf(to) >= PING_RESERVE) {
+			enqueue(to, rest, isOwnPing, () -> send(to, rest));
+		}
+	}
+
+	/** Runs the response to a request once the sender's address is validated. */
+	public void whenValid(MemberUri sender, Message request, Runnable response) {
+		if (isValid(sender)) {
+			response.run();
+		}
+		else {
+			enqueue(sender, request, false, response);
+		}
+	}
+
+	// Queuing
+
+	boolean isValidating() {
+		return !this.queues.isEmpty();
+	}
+
+	/**
+	 * Queues an action until an address is validated, and returns whether the action was
+	 * queued.
+	 * @param retained the message that the action keeps in memory, whose size counts
+	 * against the queue's limit
+	 * @param isPinged whether a PING has just been sent to the address, so that no extra
+	 * validation ping is needed
+	 */
+	private boolean enqueue(MemberUri to, Message retained, boolean isPinged, Runnable action) {
+		Task task = new Task(action, sizeOf(retained) + TASK_OVERHEAD_BYTES);
+		boolean needsPing = !isPinged && !this.queues.containsKey(to);
+		if ((needsPing && creditOf(to) == 0) || this.queuedBytes + task.bytes() > MAX_QUEUED_BYTES) {
+			drop();
+			return false;
+		}
+		this.queues.computeIfAbsent(to, this::createQueue).tasks().add(task);
+		this.queuedBytes += task.bytes();
+		if (needsPing) {
+			this.listener.validate(to);
+		}
+		return true;
+	}
+
+	private AddressQueue createQueue(MemberUri to) {
+		Duration period = this.health.scale(this.options.get().protocolPeriod());
+		AddressQueue queue = new AddressQueue(new ArrayList<>(1), this.clock.nanoTime() + period.toNanos(),
+				this.clock.timer());
+		queue.timer().schedule(period.dividedBy(PINGS_PER_PERIOD), () -> retryValidation(to, queue));
+		return queue;
+	}
+
+	private void retryValidation(MemberUri to, AddressQueue queue) {
+		queue.timer()
+			.schedule(this.health.scale(this.options.get().protocolPeriod()).dividedBy(PINGS_PER_PERIOD),
+					() -> retryValidation(to, queue));
+		if (this.clock.nanoTime() - queue.deadlineNanos() >= 0) {
+			release(to, false);
+		}
+		else if (creditOf(to) > 0) {
+			this.listener.validate(to);
+		}
+	}
+
+	private void release(MemberUri to, boolean isAnswered) {
+		AddressQueue queue = this.queues.remove(to);
+		if (queue != null) {
+			queue.timer().cancel();
+			queue.tasks().forEach((task) -> this.queuedBytes -= task.bytes());
+			boolean isInTime = isAnswered && this.clock.nanoTime() - queue.deadlineNanos() <= 0;
+			queue.tasks().forEach(isInTime ? (task) -> task.action().run() : (task) -> drop());
+		}
+	}
+
+	private void drop() {
+		this.events.observer().dropped(DropReason.FORWARD_LIMITED);
+	}
+
+	/**
+	 * Disables validation and sends all queued messages. A node that is leaving cannot
+	 * wait for responses.
+	 */
+	public void trustAll() {
+		this.trustsAll = true;
+		List.copyOf(this.queues.keySet()).forEach(this::trust);
+	}
+
+	public void stop() {
+		List.copyOf(this.queues.keySet()).forEach((to) -> release(to, false));
+	}
+
+	/** Validates addresses for which messages are queued. */
+	@FunctionalInterface
+	public interface Listener {
+
+		/**
+		 * Sends the smallest possible ping to the address. The ACK releases the queued
+		 * messages.
+		 */
+		void validate(MemberUri address);
+
+	}
+
+	/** The actions that are queued until one address is validated. */
+	private record AddressQueue(List<Task> tasks, long deadlineNanos, PauseAwareClock.Timer timer) {
+	}
+
+	private record Task(Runnable action, int bytes) {
+	}
+
+}

@@ -1,0 +1,246 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.PacketSizeValidator;
+import io.membership.message.Payload;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.support.Backoff;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Announces the state of the local member, and refutes incorrect rumors (gossiped states)
+ * about it (SWIM §4.2). Every change and every refutation uses a new incarnation, because
+ * other members accept only one version of each incarnation.
+ * <p>
+ * With {@link MembershipExtension#IDENTITY}, the first incarnation is taken from the wall
+ * clock. A restarted node therefore starts with a higher incarnation than it had before,
+ * and needs no refutation to rejoin.
+ * <p>
+ * Two kinds of refutation could repeat indefinitely, and therefore use a backoff:
+ * refuting another process with the same URI (see {@link DuplicateUriDetector}), and
+ * correcting a wrong payload (metadata).
+ */
+public final class LocalMemberAnnouncer {
+
+	/**
+	 * The largest plausible increase of an incarnation. Incarnations can be based on the
+	 * time in seconds, and this value equals 34,000 years. Without the limit, one forged
+	 * rumor could push this node to the maximum incarnation, after which it could never
+	 * refute again.
+	 */
+	private static final long MAX_INCARNATION_JUMP = 1L << 40;
+
+	private static final Logger logger = LoggerFactory.getLogger(GossipHandler.class);
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final ProtocolEventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final RumorDisseminator dissemination;
+
+	private final DuplicateUriDetector duplicates;
+
+	private final Backoff correctionBackoff;
+
+	private boolean irrefutableLogged;
+
+	public LocalMemberAnnouncer(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+			Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
+			CapabilityNegotiator capabilities, RumorDisseminator dissemination, DuplicateUriDetector duplicates) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.dissemination = dissemination;
+		this.duplicates = duplicates;
+		this.correctionBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(),
+				() -> Duration.ofMinutes(10));
+	}
+
+	// Announcements
+
+	/**
+	 * Announces this node as alive, at startup or under a new URI.
+	 * <p>
+	 * In Tarantool mode (all protocol extensions off), a node with a payload starts at
+	 * incarnation 2. A member that added this node by URI has already stored incarnation
+	 * 1 without a payload, and would ignore a second version of incarnation 1.
+	 * @param minIncarnation the lowest incarnation that other members are expected to
+	 * accept
+	 */
+	public void announceAlive(long minIncarnation, Payload payload) {
+		long lowest = (this.table.isTarantoolMode() && !payload.toMap().isEmpty()) ? 2 : 1;
+		long seconds = this.capabilities.usesBootIds() ? TimeUnit.MICROSECONDS.toSeconds(this.scheduler.nowMicros())
+				: 0;
+		announce(MemberStatus.ALIVE, Math.max(Math.max(minIncarnation, lowest), seconds), payload,
+				Evidence.own(Cause.STARTED));
+	}
+
+	public Payload payload() {
+		Payload payload = this.table.self().payload();
+		return (payload != null) ? payload : this.transport.format().emptyPayload();
+	}
+
+	public void updatePayload(Map<String, ? extends @Nullable Object> changes) {
+		Rumor self = this.table.self();
+		Payload before = payload();
+		Payload after = before.with(changes);
+		if (after != before) {
+			checkFits(after);
+			if (self.incarnation() == Rumor.MAX_INCARNATION) {
+				throw new IllegalStateException(
+						"Cannot change the payload because this node has reached the maximum incarnation");
+			}
+			announce(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
+		}
+	}
+
+	/**
+	 * Announces a new incarnation if this node's capabilities or other extension fields
+	 * have changed.
+	 */
+	public void announceIfChanged() {
+		Rumor self = this.table.self();
+		if (!self.hasSupplement(this.capabilities.ownSupplement()) && self.incarnation() < Rumor.MAX_INCARNATION) {
+			announce(self.status(), self.incarnation() + 1, self.payload(), Evidence.own(Cause.REQUESTED));
+		}
+	}
+
+	private void announce(MemberStatus status, long incarnation, @Nullable Payload payload, Evidence evidence) {
+		int members = this.table.size();
+		double timeToLive = (evidence.cause() == Cause.REFUTED) ? members
+				: RumorDisseminator.initialTimeToLive(members);
+		if (members == 0 && incarnation == 1 && this.table.isTarantoolMode()) {
+			// Match Tarantool, which computes this TTL from the logarithm of a member
+			// count of 0
+			timeToLive = Double.NEGATIVE_INFINITY;
+		}
+		Rumor rumor = new Rumor(this.table.selfUri(), status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload,
+				timeToLive, this.capabilities.ownSupplement());
+		if (this.table.apply(rumor, evidence)) {
+			this.dissemination.add(rumor);
+		}
+	}
+
+	public void checkFits(Payload payload) {
+		PacketSizeValidator.checkPayload(payload, this.table.selfUri(), this.transport.format(), this.options.get());
+	}
+
+	// Rumors about this node
+
+	/**
+	 * Refutes a rumor about this node if the rumor is wrong. The rumor's payload is never
+	 * applied.
+	 */
+	void refuteIfWrong(Rumor rumor, Evidence evidence) {
+		Rumor self = this.table.self();
+		if (!isWrong(rumor, self)) {
+			return;
+		}
+		if (rumor.incarnation() >= Rumor.MAX_INCARNATION) {
+			logIrrefutable(rumor, evidence);
+			return;
+		}
+		if (!rumor.isAlive()) {
+			this.health.degrade();
+		}
+		else if (!this.duplicates.mayRefute(rumor, evidence.reporter())) {
+			return;
+		}
+		// This process may have been restored from a VM snapshot and be reusing packet
+		// sequence numbers. Peers would drop such packets as replays, so start a new
+		// session.
+		this.transport.format().renewSessionKey();
+		announce(MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(),
+				Evidence.reported(Cause.REFUTED, evidence.reporter())
+					.accusedBy(rumor.supplement().suspectedBy(), rumor.supplement().refused()));
+	}
+
+	/**
+	 * Returns whether a rumor about this node needs a refutation. A rumor with a higher
+	 * incarnation always does. A rumor with the current incarnation does in three cases:
+	 * <ul>
+	 * <li>Its status is not ALIVE.</li>
+	 * <li>It describes another process with this URI.</li>
+	 * <li>It has a different payload. That payload dates from before a restart, or comes
+	 * from a member that added this node by URI.</li>
+	 * </ul>
+	 */
+	private boolean isWrong(Rumor rumor, Rumor self) {
+		if (rumor.incarnation() != self.incarnation()) {
+			return rumor.incarnation() > self.incarnation();
+		}
+		boolean hasWrongPayload = !this.table.isTarantoolMode() && self.isAlive() && rumor.payload() != null
+				&& Payload.hashOf(rumor.payload()) != Payload.hashOf(self.payload());
+		return !rumor.isAlive() || this.duplicates.isFromAnotherProcess(rumor)
+				|| (hasWrongPayload && this.correctionBackoff.isDue());
+	}
+
+	/**
+	 * Logs a rumor that cannot be refuted. It is logged only once, because every later
+	 * packet may repeat it.
+	 */
+	private void logIrrefutable(Rumor rumor, Evidence evidence) {
+		if (!this.irrefutableLogged) {
+			this.irrefutableLogged = true;
+			logger.error(
+					"Member {} reports this node as {} with the highest possible incarnation number, so this node cannot"
+							+ " refute the report. The report is probably forged or corrupt."
+							+ " Restart this node with a different URI,"
+							+ " and set membership.encryption.key to authenticate packets",
+					evidence.reporter(), rumor.status());
+		}
+	}
+
+	/**
+	 * Returns whether to drop a rumor because its incarnation is implausibly far ahead.
+	 * <p>
+	 * The check covers only rumors about this node and about members that announce a boot
+	 * id (a random process identifier). Those members run the same check, so they never
+	 * reach such an incarnation. Any other member may have refuted a forged rumor, and
+	 * then really has that incarnation.
+	 */
+	boolean rejectsAsImplausible(Rumor rumor) {
+		Rumor known = (rumor.incarnation() > MAX_INCARNATION_JUMP && this.capabilities.usesBootIds())
+				? this.table.get(rumor.uri()) : null;
+		boolean isImplausible = known != null && rumor.incarnation() - known.incarnation() > MAX_INCARNATION_JUMP
+				&& (this.table.isSelf(rumor.uri()) || known.bootId() != RumorSupplement.UNKNOWN);
+		if (isImplausible) {
+			this.events.observer().dropped(DropReason.IMPLAUSIBLE);
+		}
+		return isImplausible;
+	}
+
+}

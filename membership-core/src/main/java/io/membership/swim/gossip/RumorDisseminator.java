@@ -1,0 +1,612 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+import io.membership.DropReason;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.SendResult;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queues the rumors (member state updates) that still have to be gossiped, and runs the
+ * gossip rounds. The queue holds one rumor per member. Each rumor is sent a limited
+ * number of times, counted across all recipients.
+ * <p>
+ * There are two retransmission policies:
+ * <ul>
+ * <li>Tarantool's policy ({@code events.lua}) decrements a rumor's time to live (TTL)
+ * with each transmission. Each rumor is sent at least once, oldest first. With this
+ * policy alone, a rumor misses a quarter of a large cluster.</li>
+ * <li>With {@link MembershipExtension#GOSSIP}, each node sends each rumor a fixed number
+ * of times, regardless of the received TTL. The least-sent rumors go first, and the
+ * newest among equals (SWIM §4.1).</li>
+ * </ul>
+ * If the policy changes at runtime, queued rumors keep their position and expire by the
+ * new policy.
+ * <p>
+ * Rumors are piggybacked on probes. With the gossip extension, they are also sent to a
+ * few random members in periodic rounds, until the queue is empty (memberlist: {@code
+ * GossipInterval}).
+ * <p>
+ * Most rumors wait for the next round, but two kinds are sent immediately. One is the
+ * first rumor after an idle period. The other is a rumor that changes a status that is
+ * still being gossiped, because a refutation has to spread faster than the suspicion.
+ */
+public final class RumorDisseminator {
+
+	/**
+	 * The retransmission multiplier λ (SWIM §4.1). Each node sends a rumor λ ×
+	 * ⌈log2(members + 1)⌉ times.
+	 */
+	private static final int LAMBDA = 3;
+
+	/**
+	 * The retransmission multiplier for rumors that arrive with an expired TTL. These are
+	 * not recent updates: they come from push-pull, or were added to fill spare room in a
+	 * packet. Other members nearly always know them already. With the normal multiplier,
+	 * a node that joins 1,000 members would send each of their states 30 times.
+	 * <p>
+	 * Such a state can still be new to others, as when two clusters merge. A recipient to
+	 * which the state is new gossips it with the normal multiplier.
+	 * <p>
+	 * In measurements, two clusters of 50 members merged in 1 s with this multiplier or a
+	 * higher one. With a fixed limit of 3 transmissions, they took up to 6 s.
+	 */
+	private static final int LAMBDA_FOR_EXPIRED_TTL = 1;
+
+	/**
+	 * The memory limit of the queue. Beyond it the lowest-priority rumors are dropped,
+	 * and anti-entropy delivers them.
+	 */
+	public static final int MAX_BYTES = 8 << 20;
+
+	static final int FANOUT = 3;
+
+	/**
+	 * The number of rumors that may fail to fit into a packet before the packet counts as
+	 * full.
+	 */
+	private static final int MAX_SKIPPED = 4;
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final ProtocolEventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final AmplificationLimiter addresses;
+
+	private final DeathBroadcast deathBroadcast;
+
+	private Map<MemberUri, QueuedRumor> bySubject = new HashMap<>();
+
+	private final TreeSet<QueuedRumor> queue = new TreeSet<>();
+
+	private long sequence;
+
+	private long bytes;
+
+	private final PauseAwareClock.Timer nextRound;
+
+	private boolean running;
+
+	/** The earliest time for the next gossip round. */
+	private long dueNanos;
+
+	/**
+	 * The earliest time at which another urgent rumor, such as a refutation, may start a
+	 * gossip round ahead of schedule.
+	 */
+	private long nextExpediteNanos;
+
+	public RumorDisseminator(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
+			CapabilityNegotiator capabilities, AmplificationLimiter addresses) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.deathBroadcast = new DeathBroadcast(scheduler, options, clock, health, table, capabilities, this);
+		this.nextRound = clock.timer();
+	}
+
+	// The queue
+
+	/**
+	 * Returns whether {@link MembershipExtension#GOSSIP} is enabled.
+	 */
+	boolean isGossipEnabled() {
+		return this.options.get().uses(MembershipExtension.GOSSIP);
+	}
+
+	/**
+	 * Starts disseminating a rumor, and replaces any queued rumor about the same member.
+	 * A report of a proven crash goes to the faster {@link DeathBroadcast}. Any other
+	 * rumor is {@linkplain #enqueue queued} for gossip.
+	 */
+	public void add(Rumor rumor) {
+		if (isGossipEnabled() && this.table.mayGossipAbout(rumor.uri()) && this.deathBroadcast.offer(rumor)) {
+			remove(pendingAbout(rumor.uri()));
+		}
+		else {
+			enqueue(rumor);
+		}
+	}
+
+	/** Broadcasts a reported crash that this node is still verifying. */
+	public void broadcastUnverified(Rumor death) {
+		if (isGossipEnabled() && this.table.mayGossipAbout(death.uri())) {
+			this.deathBroadcast.offerUnverified(death);
+		}
+	}
+
+	/**
+	 * Returns whether this node is currently broadcasting crash reports. More deaths are
+	 * likely to be reported during that time.
+	 */
+	public boolean isBroadcastingDeaths() {
+		return this.deathBroadcast.isInProgress();
+	}
+
+	/**
+	 * Queues a rumor for gossip, unless the member's state is unconfirmed after a long
+	 * pause of this process. The payload (metadata) of a member that is dead or has left
+	 * is omitted. After a rolling restart, those payloads would otherwise fill the
+	 * packets for minutes.
+	 */
+	void enqueue(Rumor rumor) {
+		if (!this.table.mayGossipAbout(rumor.uri())) {
+			return;
+		}
+		QueuedRumor before = pendingAbout(rumor.uri());
+		remove(before);
+		this.sequence++;
+		boolean gossipEnabled = isGossipEnabled();
+		QueuedRumor pending = new QueuedRumor((gossipEnabled && rumor.isGone()) ? rumor.withoutPayload() : rumor,
+				gossipEnabled && rumor.timeToLive() <= 0, gossipEnabled ? -this.sequence : this.sequence);
+		this.bySubject.put(rumor.uri(), pending);
+		this.queue.add(pending);
+		this.bytes += pending.bytes;
+		while (this.bytes > MAX_BYTES && !this.queue.isEmpty()) {
+			remove(this.queue.last());
+		}
+		if ((before != null) ? before.transmissions > 0 && before.rumor.status() != rumor.status()
+				: rumor.isAlive() && this.deathBroadcast.isInProgress()) {
+			expediteRound();
+		}
+		scheduleRound();
+	}
+
+	/**
+	 * Resets the TTL of a rumor in which a member that was declared dead reports itself
+	 * alive.
+	 * <p>
+	 * After a pause, such a member answers all queued pings at once. The first few ACKs
+	 * use up the rumor's transmissions, so most recipients get the member's state with an
+	 * expired TTL. They would retransmit it less often, and some members would miss it.
+	 */
+	Rumor withFreshTimeToLive(Rumor rumor) {
+		return isGossipEnabled() ? rumor.withTimeToLive(initialTimeToLive(this.table.size())) : rumor;
+	}
+
+	/**
+	 * Moves a rumor behind all rumors with the same transmission count. A rumor that does
+	 * not fit now may never fit, and must not block the others.
+	 */
+	void postpone(QueuedRumor pending) {
+		if (this.queue.remove(pending)) {
+			pending.position = ++this.sequence;
+			this.queue.add(pending);
+		}
+	}
+
+	/** Removes a rumor from the queue. */
+	void remove(@Nullable QueuedRumor pending) {
+		if (pending != null && this.queue.remove(pending)) {
+			removeFromMap(pending);
+		}
+	}
+
+	private void removeFromMap(QueuedRumor pending) {
+		this.bySubject.remove(pending.rumor.uri());
+		this.bytes -= pending.bytes;
+		if (this.bySubject.isEmpty()) {
+			// Replace the map, because a HashMap never shrinks
+			this.bySubject = new HashMap<>();
+		}
+	}
+
+	public void removeAll(Predicate<Rumor> condition) {
+		matching(condition).forEach(this::remove);
+	}
+
+	/** Returns the queued rumors that match a condition, in priority order. */
+	public List<QueuedRumor> matching(Predicate<Rumor> condition) {
+		return this.queue.stream().filter((pending) -> condition.test(pending.rumor)).toList();
+	}
+
+	/** Removes the extension fields from all queued rumors. */
+	public void clearSupplements() {
+		this.queue.forEach((pending) -> pending.rumor = pending.rumor.with(RumorSupplement.NONE));
+	}
+
+	public @Nullable QueuedRumor pendingAbout(MemberUri uri) {
+		return this.bySubject.get(uri);
+	}
+
+	/**
+	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. With the
+	 * gossip extension, this node ignores TTLs, but Tarantool members obey them. The TTL
+	 * is therefore kept between 1 and the usual initial TTL. A higher TTL would make
+	 * those members resend the rumor for minutes, and a TTL of 0 would mark the rumor as
+	 * an old state rather than an update.
+	 */
+	Rumor piggybackCopyOf(Rumor pending) {
+		double left = pending.timeToLive() - 1;
+		return pending.withTimeToLive(
+				isGossipEnabled() ? Math.max(1, Math.min(left, initialTimeToLive(this.table.size()))) : left);
+	}
+
+	/**
+	 * Returns the copy of a queued rumor for a packet that carries only rumors. The copy
+	 * has a TTL of 1, because this node's gossip rounds already send the rumor often
+	 * enough. Tarantool members obey the TTL and forward the rumor once.
+	 */
+	static Rumor gossipCopyOf(Rumor pending) {
+		return pending.withTimeToLive(1);
+	}
+
+	/**
+	 * Counts one transmission of each rumor, and removes the rumors that reach their
+	 * limit.
+	 */
+	void countTransmissions(Iterable<QueuedRumor> copied) {
+		boolean gossipEnabled = isGossipEnabled();
+		int doublings = initialTimeToLive(this.table.size()) - 1;
+		for (QueuedRumor pending : copied) {
+			if (this.queue.remove(pending)) {
+				if (gossipEnabled ? pending.countTransmission(doublings) : pending.decrementTimeToLive()) {
+					this.queue.add(pending);
+				}
+				else {
+					removeFromMap(pending);
+				}
+			}
+		}
+	}
+
+	/**
+	 * Counts one transmission of each queued ALIVE rumor, without sending it. Call this
+	 * when a peer's member list digest (hash) equals this node's digest, because that
+	 * peer already knows these rumors.
+	 * <p>
+	 * This mainly expires large rumors. Few of them fit into a packet, so they would stay
+	 * queued long after anti-entropy has delivered them.
+	 */
+	public void onMatchingDigest() {
+		if (isGossipEnabled() && !this.queue.isEmpty()) {
+			countTransmissions(matching(Rumor::isAlive));
+		}
+	}
+
+	/**
+	 * Returns the TTL of a rumor that this node originates: ⌊log2(members)⌋ + 2.
+	 * @param members the number of known members
+	 */
+	public static int initialTimeToLive(int members) {
+		return Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(members, 1)) + 1;
+	}
+
+	/** Returns the TTL for states that this node learns by push-pull. */
+	public int timeToLiveOfFullState() {
+		return isGossipEnabled() ? 0 : initialTimeToLive(this.table.size());
+	}
+
+	public int size() {
+		return this.bySubject.size();
+	}
+
+	// Gossip rounds
+
+	public void start() {
+		this.running = true;
+		this.dueNanos = this.scheduler.nanoTime();
+		this.nextExpediteNanos = this.dueNanos;
+		scheduleRound();
+	}
+
+	/** Makes the next round due immediately, at most once per gossip period. */
+	private void expediteRound() {
+		long now = this.scheduler.nanoTime();
+		if (now - this.nextExpediteNanos >= 0) {
+			this.nextExpediteNanos = now + this.options.get().gossipPeriod().toNanos();
+			this.dueNanos = now;
+			this.nextRound.cancel();
+		}
+	}
+
+	/** Schedules the next round if rumors are queued. */
+	public void scheduleRound() {
+		if (this.running && !this.nextRound.isScheduled() && isGossipEnabled() && size() > 0) {
+			this.nextRound.schedule(Duration.ofNanos(Math.max(0, this.dueNanos - this.scheduler.nanoTime())),
+					this::runRound);
+		}
+	}
+
+	/** Returns whether a round is due and has not run yet because this node is busy. */
+	public boolean isRoundDue() {
+		return this.nextRound.isScheduled() && this.dueNanos - this.scheduler.nanoTime() <= 0;
+	}
+
+	/**
+	 * Runs one gossip round. If there are no recipients, no further round is scheduled.
+	 * The rounds resume when a member joins, because that queues a new rumor.
+	 */
+	private void runRound() {
+		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos();
+		List<Rumor> recipients = isGossipEnabled()
+				? selectRecipients(FANOUT, this.addresses.isValidating(), this::isEligibleRecipient) : List.of();
+		if (!recipients.isEmpty()) {
+			recipients.forEach((recipient) -> gossip(recipient.uri()));
+			scheduleRound();
+		}
+	}
+
+	/**
+	 * Selects random recipients.
+	 * @param preferValidated whether to prefer members whose addresses have already
+	 * answered a ping. A message to any other member may have to wait for such an answer,
+	 * which matters if the message is urgent or members are overloaded
+	 */
+	List<Rumor> selectRecipients(int count, boolean preferValidated, Predicate<Rumor> condition) {
+		List<Rumor> valid = preferValidated
+				? this.table.sample().take(count, condition.and((member) -> this.addresses.isValid(member.uri())))
+				: List.of();
+		return (valid.size() >= count) ? valid : this.table.sample().take(count, condition);
+	}
+
+	/**
+	 * Returns whether a member may receive gossip. A dead member qualifies while the
+	 * rumor of its death is queued, so that it can refute (memberlist: {@code
+	 * GossipToTheDeadTime}).
+	 */
+	private boolean isEligibleRecipient(Rumor member) {
+		return !this.table.isSelf(member.uri())
+				&& (!member.isGone() || (member.status() == MemberStatus.DEAD && pendingAbout(member.uri()) != null));
+	}
+
+	/** Sends queued rumors to a member, starting with any rumor about that member. */
+	void gossip(MemberUri to) {
+		OutgoingPacket packet = newPacket(to);
+		QueuedRumor aboutRecipient = pendingAbout(to);
+		if (aboutRecipient != null && this.health.mayGossip(aboutRecipient.rumor)) {
+			packet.force(aboutRecipient, false);
+		}
+		List<QueuedRumor> skipped = addPending(packet);
+		if (!packet.builder.isEmpty()) {
+			send(packet);
+			return;
+		}
+		// A rumor that does not fit into an empty packet can never be sent
+		for (QueuedRumor oversized : skipped) {
+			remove(oversized);
+			this.events.observer().dropped(DropReason.TOO_LARGE);
+		}
+	}
+
+	// Building packets
+
+	/**
+	 * Starts a packet that carries only rumors. A member that does not understand GOSSIP
+	 * messages, such as a Tarantool node, gets a LEAVE message instead. Such members
+	 * apply all rumors in a LEAVE, whichever member they are about.
+	 */
+	OutgoingPacket newPacket(MemberUri to) {
+		MemberUri self = this.table.selfUri();
+		boolean capable = this.capabilities.isSupportedBy(to, Capability.GOSSIP);
+		return new OutgoingPacket(to,
+				(rumors) -> capable ? new Message.Gossip(self, rumors) : new Message.Leave(self, rumors),
+				RumorDisseminator::gossipCopyOf);
+	}
+
+	/** Starts a packet that carries piggybacked rumors. */
+	OutgoingPacket newPacket(MemberUri to, Function<List<Rumor>, Message> envelope) {
+		return new OutgoingPacket(to, envelope, this::piggybackCopyOf);
+	}
+
+	/**
+	 * Fills a packet with queued rumors, and returns the rumors that did not fit and were
+	 * postponed.
+	 */
+	List<QueuedRumor> addPending(OutgoingPacket packet) {
+		if (size() == 0 || isLoopback(packet)) {
+			return List.of();
+		}
+		Set<MemberUri> included = packet.subjects();
+		List<QueuedRumor> skipped = new ArrayList<>();
+		for (QueuedRumor pending : this.queue) {
+			if (!included.contains(pending.rumor.uri()) && this.health.mayGossip(pending.rumor)
+					&& !packet.add(pending)) {
+				skipped.add(pending);
+			}
+			if (skipped.size() == maxSkipped()) {
+				break;
+			}
+		}
+		skipped.forEach(this::postpone);
+		return skipped;
+	}
+
+	int maxSkipped() {
+		return this.table.isTarantoolMode() ? 1 : MAX_SKIPPED;
+	}
+
+	/** Sends a packet, and counts the transmission of its rumors. */
+	SendResult send(OutgoingPacket packet) {
+		SendResult result = this.addresses.send(packet.to, packet.message());
+		if (result == SendResult.SENT && !isLoopback(packet)) {
+			countTransmissions(packet.copied);
+		}
+		return result;
+	}
+
+	/**
+	 * Returns whether a packet is addressed to this node itself and should not count as a
+	 * transmission. Without the gossip extension, such a packet does count, as in
+	 * Tarantool.
+	 */
+	private boolean isLoopback(OutgoingPacket packet) {
+		return this.table.isSelf(packet.to) && isGossipEnabled();
+	}
+
+	/** An outgoing packet that tracks which queued rumors it contains. */
+	final class OutgoingPacket {
+
+		private final MemberUri to;
+
+		private final PacketBuilder<Rumor> builder;
+
+		private final Function<List<Rumor>, Message> envelope;
+
+		private final UnaryOperator<Rumor> copier;
+
+		private final List<QueuedRumor> copied = new ArrayList<>();
+
+		private OutgoingPacket(MemberUri to, Function<List<Rumor>, Message> envelope, UnaryOperator<Rumor> copier) {
+			this.to = to;
+			this.envelope = envelope;
+			this.copier = copier;
+			this.builder = new PacketBuilder<>(RumorDisseminator.this.transport,
+					RumorDisseminator.this.options.get().maxPacketSize(), to, envelope.apply(List.of()),
+					RumorDisseminator.this.transport.format()::sizeOfRumor);
+		}
+
+		MemberUri to() {
+			return this.to;
+		}
+
+		PacketBuilder<Rumor> builder() {
+			return this.builder;
+		}
+
+		private boolean add(QueuedRumor pending) {
+			return this.builder.add(this.copier.apply(pending.rumor)) && this.copied.add(pending);
+		}
+
+		boolean force(QueuedRumor pending, boolean withPayload) {
+			Rumor copy = this.copier.apply(pending.rumor);
+			return this.builder.forceAdd(withPayload ? copy : copy.withoutPayload()) && this.copied.add(pending);
+		}
+
+		/**
+		 * Returns the members that the packet already has rumors about, so that callers
+		 * can avoid duplicates.
+		 */
+		Set<MemberUri> subjects() {
+			Set<MemberUri> subjects = new HashSet<>();
+			this.builder.items().forEach((rumor) -> subjects.add(rumor.uri()));
+			return subjects;
+		}
+
+		Message message() {
+			return this.envelope.apply(this.builder.items());
+		}
+
+	}
+
+	/**
+	 * A queued rumor. The fields that define its order may change only while it is
+	 * outside the sorted set.
+	 */
+	public static final class QueuedRumor implements Comparable<QueuedRumor> {
+
+		/** Whether the rumor arrived with an expired TTL. */
+		private final boolean expiredOnArrival;
+
+		private final int bytes;
+
+		private Rumor rumor;
+
+		private int transmissions;
+
+		/**
+		 * The rumor's place in the queue among the rumors with the same transmission
+		 * count. No two rumors have the same value.
+		 */
+		private long position;
+
+		private QueuedRumor(Rumor rumor, boolean expiredOnArrival, long position) {
+			this.rumor = rumor;
+			this.expiredOnArrival = expiredOnArrival;
+			this.bytes = rumor.bytes();
+			this.position = position;
+		}
+
+		public Rumor rumor() {
+			return this.rumor;
+		}
+
+		/**
+		 * Counts a transmission, and returns whether the rumor is still below its limit
+		 * of λ × ⌈log2(members + 1)⌉.
+		 */
+		private boolean countTransmission(int doublings) {
+			return ++this.transmissions < doublings * (this.expiredOnArrival ? LAMBDA_FOR_EXPIRED_TTL : LAMBDA);
+		}
+
+		/** Decrements the TTL, and returns whether the rumor should be sent again. */
+		private boolean decrementTimeToLive() {
+			this.rumor = this.rumor.withTimeToLive(this.rumor.timeToLive() - 1);
+			return this.rumor.timeToLive() > 0;
+		}
+
+		@Override
+		public int compareTo(QueuedRumor other) {
+			if (this.expiredOnArrival != other.expiredOnArrival) {
+				return this.expiredOnArrival ? 1 : -1;
+			}
+			return (this.transmissions != other.transmissions)
+					? Integer.compare(this.transmissions, other.transmissions)
+					: Long.compare(this.position, other.position);
+		}
+
+	}
+
+}

@@ -1,0 +1,138 @@
+package io.membership.swim.gossip;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.support.BoundedMap;
+import io.membership.swim.state.PauseAwareClock;
+
+/**
+ * Confirms that a suspected member is really unreachable, before this node reports the
+ * suspicion to a Tarantool node. {@link TarantoolDeathRumorFilter} requests the checks.
+ * <p>
+ * A node that returns from a partition suspects healthy members. Tarantool nodes spread a
+ * refutation only by piggybacking it on their probes. With about ten nodes or more, that
+ * takes longer than their default suspect timeout, so they would declare the healthy
+ * members dead.
+ * <p>
+ * A check involves the suspected member (the <em>subject</em>) and the Tarantool node
+ * (the <em>recipient</em>). It pings the recipient, then the subject, then the recipient
+ * again. The subject is unreachable if only the recipient answers. The two pings to the
+ * recipient show that this node was not cut off just before or just after it pinged the
+ * subject. The ping to the subject carries the suspicion, so a healthy subject refutes
+ * it.
+ */
+public final class TarantoolSuspicionVerifier {
+
+	/**
+	 * The maximum number of checks that may start within {@link #CHECK_PERIODS} protocol
+	 * periods.
+	 */
+	public static final int MAX_CHECKS = 16;
+
+	/**
+	 * The lifetime of a check in protocol periods. After this time, the same member can
+	 * be checked again.
+	 */
+	public static final int CHECK_PERIODS = 2;
+
+	/** The size of the result cache. An evicted result only costs another check. */
+	private static final int MAX_RESULTS = 4096;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final BiConsumer<MemberUri, Runnable> ping;
+
+	private final Map<MemberUri, Check> checks = new HashMap<>(0);
+
+	/** The incarnation in which each member was found unreachable. */
+	private final Map<MemberUri, Long> unreachable = new BoundedMap<>(MAX_RESULTS);
+
+	/**
+	 * Creates the verifier of one node.
+	 * @param ping pings a member and runs the action if it answers
+	 */
+	public TarantoolSuspicionVerifier(Supplier<MembershipOptions> options, PauseAwareClock clock,
+			BiConsumer<MemberUri, Runnable> ping) {
+		this.options = options;
+		this.clock = clock;
+		this.ping = ping;
+	}
+
+	/**
+	 * Returns whether a check found the suspected member unreachable, in the incarnation
+	 * that the suspicion names.
+	 */
+	boolean isVerified(Rumor suspicion) {
+		Long incarnation = this.unreachable.get(suspicion.uri());
+		return incarnation != null && incarnation == suspicion.incarnation();
+	}
+
+	/** Returns whether a check of a member may start now. */
+	boolean canVerify(MemberUri subject) {
+		return this.checks.size() < MAX_CHECKS && !this.checks.containsKey(subject);
+	}
+
+	/**
+	 * Starts a check asynchronously. The caller must test {@link #canVerify} first.
+	 * @param onVerified runs if the subject is unreachable
+	 */
+	void verify(Rumor suspicion, MemberUri recipient, Runnable onVerified) {
+		MemberUri subject = suspicion.uri();
+		Check check = new Check(subject, suspicion.incarnation(), recipient, onVerified);
+		this.checks.put(subject, check);
+		this.clock.timer()
+			.schedule(this.options.get().protocolPeriod().multipliedBy(CHECK_PERIODS),
+					() -> this.checks.remove(subject));
+		this.clock.timer().schedule(Duration.ZERO, () -> this.ping.accept(recipient, check::pingSubject));
+	}
+
+	private final class Check {
+
+		private final MemberUri subject;
+
+		private final long incarnation;
+
+		private final MemberUri recipient;
+
+		private final Runnable onVerified;
+
+		private boolean subjectAnswered;
+
+		Check(MemberUri subject, long incarnation, MemberUri recipient, Runnable onVerified) {
+			this.subject = subject;
+			this.incarnation = incarnation;
+			this.recipient = recipient;
+			this.onVerified = onVerified;
+		}
+
+		void pingSubject() {
+			TarantoolSuspicionVerifier.this.ping.accept(this.subject, () -> this.subjectAnswered = true);
+			TarantoolSuspicionVerifier.this.clock.deadline()
+				.schedule(TarantoolSuspicionVerifier.this.options.get().ackTimeout(), this::pingRecipientAgain);
+		}
+
+		private void pingRecipientAgain() {
+			if (!this.subjectAnswered) {
+				TarantoolSuspicionVerifier.this.ping.accept(this.recipient, this::finish);
+			}
+		}
+
+		private void finish() {
+			if (!this.subjectAnswered) {
+				TarantoolSuspicionVerifier.this.unreachable.put(this.subject, this.incarnation);
+				this.onVerified.run();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,264 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.support.BoundedMap;
+import io.membership.support.Durations;
+import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.DepartedMembers;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Protects published application events against replay attacks. It checks that a message
+ * is <em>fresh</em>: sent recently, and after this process started. Gossiped member
+ * states need no such check, because a replayed state loses to the member's newer
+ * incarnation.
+ * <p>
+ * When a member answers a request from this process, the answer is known to be fresh.
+ * Authenticated packets carry sequence numbers, so every later packet from that member is
+ * known to be fresh too. OSCORE recovers its replay window in the same way (RFC 8613
+ * §B.1.2).
+ * <p>
+ * The ACK of any probe can serve as that answer. If there is no recent ACK, this node
+ * sends a <em>challenge</em>: a PING with a token, which members of every release echo in
+ * their ACK. An unanswered challenge starts no suspicion, and the answer is accepted even
+ * after the ack timeout.
+ */
+public final class EventReplayProtection {
+
+	/**
+	 * The key of the boot id in the PING of a challenge. The boot id is a random number
+	 * that identifies this process. Together with the uptime, it forms the token that the
+	 * member must echo.
+	 */
+	private static final String BOOT_ID_KEY = "b";
+
+	private static final String UPTIME_KEY = "u";
+
+	/** How long after a challenge its answer is accepted as proof of freshness. */
+	private static final long PROOF_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	/**
+	 * The longest pause of a member, in protocol periods, that may pass without the
+	 * member being declared dead.
+	 */
+	private static final int UNDETECTED_PAUSE_PERIODS = 10;
+
+	private static final int MAX_CHALLENGES = 64;
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final AmplificationLimiter addresses;
+
+	private final LongSupplier roundTripNanos;
+
+	private final long startNanos;
+
+	/** The latest challenge for each recently challenged member. */
+	private final Map<MemberUri, Challenge> challenges = new BoundedMap<>(MAX_CHALLENGES);
+
+	public EventReplayProtection(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
+			LongSupplier roundTripNanos) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.addresses = addresses;
+		this.roundTripNanos = roundTripNanos;
+		this.startNanos = clock.nanoTime();
+	}
+
+	/**
+	 * Returns the estimated maximum transit time of a packet in nanoseconds, which is the
+	 * round-trip time of the last direct probe.
+	 */
+	public long transitTimeNanos() {
+		return this.roundTripNanos.getAsLong();
+	}
+
+	/**
+	 * Challenges the member that started a probe, unless its PING is known to be fresh.
+	 * This has two purposes:
+	 * <ul>
+	 * <li>A replayed PING may announce the capabilities from before the member restarted.
+	 * The answer to the challenge provides the current capabilities.</li>
+	 * <li>A joining member is verified before it publishes its first event. This node can
+	 * then accept the event even if the member stops right after publishing it.</li>
+	 * </ul>
+	 */
+	public void challengeUnprovenSource(ProbeData ping) {
+		MemberUri source = ping.source();
+		if (!this.transport.format().wasSentSince(this.startNanos) && this.capabilities.ownCapabilities() != 0
+				&& this.table.isSelf(ping.target()) && !ping.extra().containsKey(BOOT_ID_KEY) && source != null
+				&& !this.table.isSelf(source) && this.table.get(source) != null) {
+			challenge(source);
+		}
+	}
+
+	/**
+	 * Processes the challenge token in an ACK, if there is one. Returns whether the ACK
+	 * answers a pending challenge.
+	 */
+	public boolean completeChallenge(MemberUri sender, ProbeData data) {
+		if (!(data.extra().get(BOOT_ID_KEY) instanceof Long bootId
+				&& data.extra().get(UPTIME_KEY) instanceof Long millis) || bootId != this.capabilities.bootId()
+				|| !sender.equals(data.target())) {
+			return false;
+		}
+		long sentNanos = this.startNanos + TimeUnit.MILLISECONDS.toNanos(millis);
+		long elapsed = this.clock.nanoTime() - sentNanos;
+		if (elapsed < 0 || elapsed > PROOF_VALIDITY_NANOS) {
+			return false;
+		}
+		this.transport.format().markSenderFresh(sentNanos);
+		this.capabilities.recordTarget(data);
+		Challenge last = this.challenges.get(sender);
+		if (last == null || last.clockLagNanos != null) {
+			return false;
+		}
+		long clockLag = TimeUnit.MICROSECONDS.toNanos(Math.max(0, data.sentAt() - data.answeredAt()));
+		this.challenges.put(sender, new Challenge(this.scheduler.nanoTime(), clockLag, last.isRetry));
+		return true;
+	}
+
+	/**
+	 * Sends a challenge to a member, unless one was sent within the retry interval and is
+	 * still pending.
+	 */
+	public void challenge(MemberUri member) {
+		long now = this.scheduler.nanoTime();
+		Challenge last = this.challenges.get(member);
+		if (last != null && last.clockLagNanos == null && now - last.nanos < retryInterval().toNanos()) {
+			return;
+		}
+		this.challenges.put(member, new Challenge(now, null, isChallengePending(member)));
+		Map<String, Long> token = new LinkedHashMap<>();
+		token.put(BOOT_ID_KEY, this.capabilities.bootId());
+		token.put(UPTIME_KEY, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.startNanos));
+		ProbeData data = new ProbeData(this.table.selfUri(), member, this.scheduler.nowMicros(), ProbeData.UNKNOWN,
+				token);
+		Message ping = new Message.Ping(this.table.selfUri(), this.capabilities.withIntroduction(data), List.of());
+		if (this.addresses.hasCreditFor(member, ping)) {
+			this.addresses.send(member, ping);
+		}
+	}
+
+	/** Returns the minimum interval before a request to a member is repeated. */
+	public Duration retryInterval() {
+		return Durations.longer(this.options.get().ackTimeout().dividedBy(4), Duration.ofMillis(10));
+	}
+
+	/** Returns whether a challenge to the member is still unanswered. */
+	public boolean isChallengePending(MemberUri member) {
+		Challenge last = this.challenges.get(member);
+		return last != null && last.clockLagNanos == null;
+	}
+
+	/** Returns whether the member answered its last challenge on the first attempt. */
+	public boolean answeredFirstAttempt(MemberUri member) {
+		Challenge last = this.challenges.get(member);
+		return last != null && last.clockLagNanos != null && !last.isRetry;
+	}
+
+	/**
+	 * Checks whether a published event in the current message is fresh. Challenges the
+	 * sender if freshness cannot be proven yet.
+	 * @param ageNanos the age of the event according to the sender
+	 * @param marginNanos the tolerated error in that age. If the event were older by more
+	 * than this margin, it would have been published before this process started
+	 */
+	public Verdict check(MemberUri sender, long ageNanos, long marginNanos) {
+		boolean proven = this.transport.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
+		Verdict verdict = proven ? checkAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
+		if (verdict == Verdict.UNPROVEN) {
+			challenge(sender);
+		}
+		return verdict;
+	}
+
+	/**
+	 * Checks whether an event may be older than its sender claims. The clocks of a
+	 * suspended virtual machine stop, so after resuming, the sender reports old events as
+	 * new.
+	 * <p>
+	 * A suspension leaves two signs: the sender was dead or unknown for some time, and
+	 * its clock is now behind. Either sign alone is harmless. The event is therefore
+	 * stale only if both the absence and the clock lag exceed the margin.
+	 */
+	private Verdict checkAge(MemberUri sender, long ageNanos, long marginNanos) {
+		long now = this.scheduler.nanoTime();
+		Rumor known = this.table.get(sender);
+		DepartedMembers.Absence absence = (known != null && known.status() != MemberStatus.LEFT)
+				? this.table.departed().lastAbsence(sender) : null;
+		long undetectedPauseNanos = UNDETECTED_PAUSE_PERIODS * this.options.get().protocolPeriod().toNanos();
+		if (absence == null || now - absence.untilNanos() > ageNanos
+				|| absence.nanos() <= marginNanos - undetectedPauseNanos) {
+			return Verdict.FRESH;
+		}
+		Challenge last = this.challenges.get(sender);
+		if (last == null || last.clockLagNanos == null
+				|| absence.untilNanos() - last.nanos > this.clock.maxUndetectedPauseNanos()) {
+			return Verdict.UNPROVEN;
+		}
+		return (last.clockLagNanos <= marginNanos) ? Verdict.FRESH : Verdict.STALE;
+	}
+
+	/** The result of a freshness check. */
+	public enum Verdict {
+
+		FRESH,
+
+		/**
+		 * Freshness is not proven yet. The caller should request the event again after
+		 * the sender has answered the challenge.
+		 */
+		UNPROVEN,
+
+		STALE
+
+	}
+
+	/**
+	 * A challenge sent to a member.
+	 *
+	 * @param nanos when the answer arrived, or when the challenge was sent if it is still
+	 * unanswered
+	 * @param clockLagNanos a lower bound of how far the member's clock is behind this
+	 * node's clock, or {@code null} if the challenge is still unanswered
+	 * @param isRetry whether the previous challenge was unanswered
+	 */
+	private record Challenge(long nanos, @Nullable Long clockLagNanos, boolean isRetry) {
+
+	}
+
+}

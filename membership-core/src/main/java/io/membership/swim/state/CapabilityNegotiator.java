@@ -1,0 +1,268 @@
+package io.membership.swim.state;
+
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.CapabilityAnnouncement;
+import io.membership.message.Message.Capability;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.message.RumorSupplement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Negotiates which protocol extensions (<em>capabilities</em>) this node and its peers
+ * support. A member announces its capabilities when it gossips its own state. A gossiped
+ * announcement is only a hint, because another process may since have taken over the
+ * member's URI. A direct PING or ACK from the member confirms or corrects the hint.
+ */
+public final class CapabilityNegotiator {
+
+	private static final CapabilityAnnouncement NO_CAPABILITIES = new CapabilityAnnouncement(0, null, 0);
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final AddressResolver resolver;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final long bootId;
+
+	private boolean acceptsLifelines;
+
+	private boolean rejectsLiveMembers;
+
+	public CapabilityNegotiator(Scheduler scheduler, Transport transport, AddressResolver resolver,
+			Supplier<MembershipOptions> options, MemberTable table) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.resolver = resolver;
+		this.options = options;
+		this.table = table;
+		this.bootId = scheduler.random().nextLong(1, RumorSupplement.MAX_BOOT_ID + 1);
+	}
+
+	/**
+	 * Returns the boot id: a random number that distinguishes this process from other
+	 * processes with the same URI.
+	 */
+	public long bootId() {
+		return this.bootId;
+	}
+
+	/** Returns the bit set of the capabilities that this node has enabled. */
+	public int ownCapabilities() {
+		int capabilities = 0;
+		for (Capability capability : Capability.values()) {
+			if (has(capability)) {
+				capabilities |= capability.bit();
+			}
+		}
+		return capabilities;
+	}
+
+	/**
+	 * Returns whether this node has enabled a capability. Comparing member list digests
+	 * (hashes) is disabled while an allow list is set or the member list is full. This
+	 * node's list is then incomplete, so its digest would never match another member's
+	 * digest.
+	 */
+	public boolean has(Capability capability) {
+		return capability.isAllowedBy(this.options.get()) && switch (capability) {
+			case VIEW_DIGEST -> !this.table.isRestricted() && !this.rejectsLiveMembers;
+			case LIFELINES -> this.acceptsLifelines;
+			default -> true;
+		};
+	}
+
+	/**
+	 * Records whether this node accepts lifelines (idle TCP connections for crash
+	 * detection).
+	 */
+	public void acceptsLifelines(boolean accepts) {
+		this.acceptsLifelines = accepts;
+	}
+
+	/**
+	 * Records whether this node rejects live members because its member list is full, see
+	 * {@code MemberAdmission}.
+	 */
+	public void rejectsLiveMembers(boolean rejects) {
+		this.rejectsLiveMembers = rejects;
+	}
+
+	/**
+	 * Returns the digest of the member list, or {@code null} if digests are disabled.
+	 */
+	public @Nullable Long digest() {
+		return has(Capability.VIEW_DIGEST) ? this.table.digest() : null;
+	}
+
+	/**
+	 * Returns whether this node names the suspecting members when it gossips a suspicion.
+	 */
+	public boolean reportsSuspectingMembers() {
+		MembershipOptions current = this.options.get();
+		return current.uses(MembershipExtension.DYNAMIC_SUSPICION) || current.uses(MembershipExtension.REFUSAL_PROBE);
+	}
+
+	/**
+	 * Returns the extension fields, such as capabilities and boot id, that this node adds
+	 * when it gossips its own state.
+	 */
+	public RumorSupplement ownSupplement() {
+		if (this.table.isTarantoolMode()) {
+			return RumorSupplement.NONE;
+		}
+		int capabilities = ownCapabilities();
+		boolean identified = this.options.get().uses(MembershipExtension.IDENTITY);
+		return RumorSupplement
+			.ofSelf((capabilities != 0) ? capabilities : RumorSupplement.UNKNOWN,
+					identified ? this.bootId : RumorSupplement.UNKNOWN)
+			.withKeys(this.transport.keys())
+			.withAddress(identified ? this.resolver.ownAddress() : 0);
+	}
+
+	/**
+	 * Removes the extension fields from a rumor (gossiped member state) if all of this
+	 * node's protocol extensions are off.
+	 */
+	public Rumor stripUnsupportedFields(Rumor rumor) {
+		return this.table.isTarantoolMode() ? rumor.with(RumorSupplement.NONE) : rumor;
+	}
+
+	/**
+	 * Returns whether both this node and a member are known to have a capability.
+	 */
+	public boolean isSupportedBy(MemberUri member, Capability capability) {
+		return has(capability) && capability.isIn(this.table.capabilities(member));
+	}
+
+	/** Returns whether a member is known to have at least one capability. */
+	public boolean isCapable(MemberUri member) {
+		return this.table.capabilities(member) > 0;
+	}
+
+	/**
+	 * Returns whether the current incarnation of a member is known to be a Java member
+	 * with protocol extensions.
+	 * <p>
+	 * Gossiped capabilities do not prove this, because members keep relaying them after a
+	 * Tarantool node has taken over the URI. The result therefore depends on what is
+	 * known:
+	 * <ul>
+	 * <li>If the member has a boot id, that boot id must have arrived with the current
+	 * incarnation.</li>
+	 * <li>If the member has no boot id, its last direct PING or ACK must have announced
+	 * capabilities.</li>
+	 * <li>If this node does not use boot ids, it has to rely on the gossiped
+	 * capabilities.</li>
+	 * </ul>
+	 */
+	public boolean hasExtensions(MemberUri member) {
+		if (this.table.isSelf(member)) {
+			return !this.table.isTarantoolMode();
+		}
+		Rumor known = this.table.get(member);
+		if (known == null) {
+			return this.table.departed().hadExtensions(member);
+		}
+		if (!usesBootIds()) {
+			return isCapable(member);
+		}
+		return (known.bootId() != RumorSupplement.UNKNOWN) ? !this.table.flags(member).isBootIdOutdated()
+				: this.table.measurements(member).capabilities() > 0;
+	}
+
+	/**
+	 * Returns whether this node identifies processes by boot id, and expects its peers to
+	 * do the same.
+	 */
+	public boolean usesBootIds() {
+		return this.options.get().uses(MembershipExtension.IDENTITY);
+	}
+
+	/**
+	 * Adds this node's <em>introduction</em> to the data of an outgoing PING. An
+	 * introduction contains the capabilities, the member list digest, and a tag that
+	 * identifies the cluster.
+	 */
+	public ProbeData withIntroduction(ProbeData ping) {
+		return sendsClusterTag() ? addIntroduction(ProbeData.SOURCE_ANNOUNCEMENT, ping) : ping;
+	}
+
+	/**
+	 * Returns whether this node's PINGs carry the tag that identifies its cluster. If a
+	 * cluster name is configured, they always do, even if this node has no capabilities.
+	 */
+	public boolean sendsClusterTag() {
+		return ownCapabilities() != 0 || this.transport.cluster() != 0;
+	}
+
+	/**
+	 * Returns the data of the ACK for a PING. The ACK announces this node's capabilities
+	 * only if the PING announced the capabilities of its source.
+	 */
+	public ProbeData ackDataFor(ProbeData ping) {
+		ProbeData ack = ping.withAnsweredAt(this.scheduler.nowMicros());
+		boolean isIntroduced = CapabilityAnnouncement.ofSource(ping) != null;
+		return (isIntroduced && ownCapabilities() != 0) ? addIntroduction(ProbeData.TARGET_ANNOUNCEMENT, ack) : ack;
+	}
+
+	private ProbeData addIntroduction(String key, ProbeData data) {
+		return data.with(key,
+				new CapabilityAnnouncement(ownCapabilities(), digest(), this.transport.cluster()).toValue());
+	}
+
+	/**
+	 * Records the capabilities of the source of a PING.
+	 * @return the digest of the source's member list, or {@code null} if the PING has
+	 * none
+	 */
+	public @Nullable Long recordSource(ProbeData ping) {
+		CapabilityAnnouncement introduction = CapabilityAnnouncement.ofSource(ping);
+		return (introduction != null) ? recordIntroduction(ping.source(), introduction) : null;
+	}
+
+	/**
+	 * Records the capabilities of the member that answered a probe of this node. If the
+	 * PING announced this node's capabilities and the ACK announces none in return, the
+	 * member has no capabilities.
+	 * @return the digest of the target's member list, or {@code null} if the ACK has none
+	 */
+	public @Nullable Long recordTarget(ProbeData ack) {
+		MemberUri target = ack.extra().containsKey(ProbeData.SOURCE_ANNOUNCEMENT) ? ack.target() : null;
+		return recordIntroduction(target,
+				Objects.requireNonNullElse(CapabilityAnnouncement.ofTarget(ack), NO_CAPABILITIES));
+	}
+
+	private @Nullable Long recordIntroduction(@Nullable MemberUri member, CapabilityAnnouncement introduction) {
+		if (member != null && !this.table.isSelf(member)
+				&& recordedCapabilities(member) != introduction.capabilities()) {
+			this.table.recordPeerData(member, introduction.capabilities());
+		}
+		return introduction.digest();
+	}
+
+	/**
+	 * Returns the stored capabilities with which a member's direct PING or ACK is
+	 * compared. The directly reported capabilities are stored only if they differ, which
+	 * saves memory.
+	 * <p>
+	 * Gossiped capabilities normally count as stored. For a member without a boot id they
+	 * do not, because {@link #hasExtensions} then needs the directly reported value.
+	 */
+	private int recordedCapabilities(MemberUri member) {
+		Rumor known = this.table.get(member);
+		boolean needsExchange = usesBootIds() && known != null && known.bootId() == RumorSupplement.UNKNOWN;
+		return needsExchange ? this.table.measurements(member).capabilities() : this.table.capabilities(member);
+	}
+
+}

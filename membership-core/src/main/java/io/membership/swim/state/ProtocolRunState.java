@@ -1,0 +1,38 @@
+package io.membership.swim.state;
+
+/**
+ * Tracks whether the protocol is running. Received packets and application calls pass
+ * through {@link #enter} first, so that a pause of this process is detected before the
+ * protocol acts on them.
+ */
+public final class ProtocolRunState {
+
+	private final PauseAwareClock clock;
+
+	private boolean running;
+
+	public ProtocolRunState(PauseAwareClock clock) {
+		this.clock = clock;
+	}
+
+	public void start() {
+		this.running = true;
+	}
+
+	public void stop() {
+		this.running = false;
+	}
+
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	/** Returns whether the protocol is running, and if so checks for a pause. */
+	public boolean enter() {
+		if (this.running) {
+			this.clock.tick();
+		}
+		return this.running;
+	}
+
+}

@@ -1,0 +1,287 @@
+package io.membership.swim.sync;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ViewDifference;
+import io.membership.message.MemberListDigest;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.MemberFlags;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which members have the same member list as this node. Members send a digest
+ * (hash) of their list with their PINGs and ACKs, and this class records each mismatch
+ * with this node's digest.
+ * <p>
+ * While gossip is spreading an update, the lists differ for a short time. A mismatch is
+ * therefore ignored if it occurs within a grace period before or after a change of this
+ * node's list.
+ * <p>
+ * An operator can also request a <em>comparison</em>, which lists the exact differences
+ * from one member. This node applies the member states in the response as usual, so a
+ * comparison also repairs most of the differences that it reports. The lists are reported
+ * as equal only if the member answers with the same digest, never merely because it sent
+ * no differences.
+ */
+public final class MemberListDivergenceTracker {
+
+	/**
+	 * The length of the grace period in protocol periods. An update needs about this long
+	 * to reach all members.
+	 */
+	private static final int PROPAGATION_PERIODS = 2;
+
+	/**
+	 * The maximum number of concurrent comparisons. Further requests get an empty result.
+	 */
+	private static final int MAX_COMPARISONS = 8;
+
+	/**
+	 * The idle timeout of a comparison. A response can consist of many packets, and
+	 * counts as complete when no packet has arrived for this long.
+	 */
+	private static final Duration IDLE_TIMEOUT = Duration.ofMillis(500);
+
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final PushPullExchange pushPull;
+
+	private final Map<MemberUri, PendingComparison> comparisons = new HashMap<>();
+
+	private long lastDigest;
+
+	private long lastListChangeNanos;
+
+	public MemberListDivergenceTracker(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, CapabilityNegotiator capabilities, PushPullExchange pushPull) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.pushPull = pushPull;
+		this.lastListChangeNanos = scheduler.nanoTime();
+	}
+
+	/** Records whether the digest of a peer's member list matches this node's digest. */
+	void recordDigest(MemberUri peer, boolean isSame) {
+		long now = this.scheduler.nanoTime();
+		if (this.table.digest() != this.lastDigest) {
+			this.lastDigest = this.table.digest();
+			// This node's list has changed. Mismatches seen just before the change were
+			// probably caused by the same update, so clear them. Skip the scan if the
+			// previous change was also recent: no mismatch can have been recorded since
+			// then.
+			if (now - this.lastListChangeNanos >= gracePeriodNanos()) {
+				this.table.membersWithFlags((flags) -> flags.divergedSinceNanos() != null && agrees(flags, now))
+					.forEach(this::clearMismatch);
+			}
+			this.lastListChangeNanos = now;
+		}
+		if (isSame) {
+			clearMismatch(peer);
+		}
+		else if (now - this.lastListChangeNanos >= gracePeriodNanos()
+				&& this.table.flags(peer).divergedSinceNanos() == null) {
+			this.table.updateFlags(peer, (flags) -> flags.setDivergedSinceNanos(now));
+		}
+	}
+
+	/** Clears the mismatch recorded for a peer. */
+	void clearMismatch(MemberUri peer) {
+		if (this.table.flags(peer).divergedSinceNanos() != null) {
+			this.table.updateFlags(peer, (flags) -> flags.setDivergedSinceNanos(null));
+		}
+	}
+
+	/**
+	 * Returns, for each member, whether its member list matches this node's list. The
+	 * result includes only members that support digests and have answered a probe.
+	 */
+	public Map<MemberUri, Boolean> agreement() {
+		long now = this.scheduler.nanoTime();
+		Map<MemberUri, Boolean> agreement = new HashMap<>();
+		this.table.forEach((known) -> {
+			MemberUri peer = known.uri();
+			if (!this.table.isSelf(peer) && this.table.measurements(peer).hasAnswered() && supportsDigests(peer)) {
+				agreement.put(peer, agrees(this.table.flags(peer), now));
+			}
+		});
+		return agreement;
+	}
+
+	private boolean agrees(MemberFlags flags, long now) {
+		return flags.divergedSinceNanos() == null || now - flags.divergedSinceNanos() < gracePeriodNanos();
+	}
+
+	private long gracePeriodNanos() {
+		return PROPAGATION_PERIODS * this.options.get().protocolPeriod().toNanos();
+	}
+
+	private boolean supportsDigests(MemberUri peer) {
+		return Capability.VIEW_DIGEST.isIn(this.table.capabilities(peer));
+	}
+
+	// Comparisons requested by an operator
+
+	/**
+	 * Starts a comparison, which requests the differences between a member's list and
+	 * this node's list.
+	 * @param callback receives the differences, or an empty optional if the member does
+	 * not respond
+	 * @return whether the caller must now probe the member. A member with an identical
+	 * list does not respond to the request, so only the digest in its ACK can confirm
+	 * that the lists are equal
+	 */
+	public boolean requestDifferences(MemberUri peer, Consumer<Optional<List<ViewDifference>>> callback) {
+		PendingComparison comparison = this.comparisons.get(peer);
+		if (comparison != null) {
+			comparison.callbacks.add(callback);
+			return false;
+		}
+		if (this.comparisons.size() == MAX_COMPARISONS || !this.capabilities.has(Capability.VIEW_DIGEST)
+				|| this.table.isSelf(peer) || this.table.get(peer) == null) {
+			callback.accept(Optional.empty());
+			return false;
+		}
+		comparison = new PendingComparison(peer);
+		comparison.callbacks.add(callback);
+		this.comparisons.put(peer, comparison);
+		comparison.send();
+		return true;
+	}
+
+	/**
+	 * Handles the result of the probe that the caller sent after
+	 * {@link #requestDifferences}.
+	 * @param isSame whether the digest in the member's ACK equals this node's digest
+	 */
+	public void onProbeCompleted(MemberUri peer, boolean isSame) {
+		PendingComparison comparison = this.comparisons.get(peer);
+		if (comparison != null) {
+			comparison.agrees = isSame && supportsDigests(peer);
+			comparison.send();
+			comparison.restartIdleTimer();
+		}
+	}
+
+	/**
+	 * Compares one part of a member's list with the same part of this node's list, if a
+	 * comparison with that member is pending. Call this before the received states are
+	 * applied to the member table.
+	 */
+	void receive(Message.SyncRange range) {
+		PendingComparison comparison = this.comparisons.get(range.sender());
+		if (comparison != null && range.complete()) {
+			comparison.compare(range);
+			comparison.restartIdleTimer();
+		}
+	}
+
+	/** Ends all pending comparisons with an empty result. */
+	void stop() {
+		List.copyOf(this.comparisons.values()).forEach((comparison) -> comparison.complete(false));
+	}
+
+	/** A pending comparison with one member. */
+	private final class PendingComparison {
+
+		private final MemberUri peer;
+
+		private final MemberListDigest localList = MemberListDivergenceTracker.this.table.gossipSnapshot();
+
+		private final PauseAwareClock.Timer idleTimer = MemberListDivergenceTracker.this.clock.timer();
+
+		private final List<Consumer<Optional<List<ViewDifference>>>> callbacks = new ArrayList<>(1);
+
+		private final Map<MemberUri, ViewDifference> differences = new TreeMap<>();
+
+		private boolean isSent;
+
+		private boolean agrees;
+
+		PendingComparison(MemberUri peer) {
+			this.peer = peer;
+		}
+
+		/**
+		 * Sends the comparison request, unless it has already been sent. Does nothing
+		 * while it is unknown whether the member supports digests. This method is called
+		 * again after the probe, whose ACK provides that information.
+		 */
+		void send() {
+			if (!this.isSent && supportsDigests(this.peer)) {
+				this.isSent = true;
+				MemberListDivergenceTracker.this.pushPull.requestRanges(this.peer, this.localList);
+			}
+		}
+
+		void restartIdleTimer() {
+			this.idleTimer.schedule(IDLE_TIMEOUT, () -> complete(this.agrees || !this.differences.isEmpty()));
+		}
+
+		void complete(boolean hasResult) {
+			this.idleTimer.cancel();
+			MemberListDivergenceTracker.this.comparisons.remove(this.peer);
+			List<ViewDifference> result = hasResult ? List.copyOf(this.differences.values()) : null;
+			this.callbacks.forEach((callback) -> callback.accept(Optional.ofNullable(result)));
+		}
+
+		void compare(Message.SyncRange range) {
+			Map<MemberUri, Rumor> theirs = PushPullExchange.byMember(range.entries());
+			theirs.values().removeIf((entry) -> !MemberListDigest.isIncluded(entry.status()));
+			for (MemberListDigest.Entry entry : this.localList
+				.within(new MemberListDigest.Range(range.from(), range.to()))) {
+				if (MemberListDigest.isIncluded(entry.known().status())) {
+					compare(entry.known(), theirs.remove(entry.known().uri()));
+				}
+			}
+			theirs.forEach(
+					(uri, only) -> addDifference(new ViewDifference(uri, null, only.status(), 0, only.incarnation())));
+		}
+
+		private void compare(Rumor mine, @Nullable Rumor theirs) {
+			if (theirs == null) {
+				addDifference(new ViewDifference(mine.uri(), mine.status(), null, mine.incarnation(), 0));
+				return;
+			}
+			// Ignore the payload if the peer omitted it because it did not fit in the
+			// packet
+			Rumor comparable = (theirs.payload() != null) ? mine : mine.withoutPayload();
+			if (MemberListDigest.contribution(comparable) != MemberListDigest.contribution(theirs)) {
+				addDifference(new ViewDifference(mine.uri(), mine.status(), theirs.status(), mine.incarnation(),
+						theirs.incarnation()));
+			}
+		}
+
+		private void addDifference(ViewDifference difference) {
+			this.differences.put(difference.uri(), difference);
+		}
+
+	}
+
+}

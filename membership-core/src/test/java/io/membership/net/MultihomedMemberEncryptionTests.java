@@ -1,0 +1,110 @@
+package io.membership.net;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipBuilder;
+import io.membership.MembershipObserver;
+import io.membership.MembershipTransport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for encrypted packets to and from a member that has two addresses.
+ */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "Needs a second loopback address")
+class MultihomedMemberEncryptionTests {
+
+	@Test
+	void probesAndRefusalProbesAreEncryptedSeparatelyForEachAddress() throws IOException {
+		try (DatagramSocket first = socket("127.0.0.1", 0);
+				DatagramSocket second = socket("127.0.0.2", first.getLocalPort());
+				Membership node = builder().start()) {
+			List<ByteBuffer> packets = new ArrayList<>();
+			CompletableFuture<?> unused = node.probeUri(MemberUri.of("other", first.getLocalPort()));
+			for (DatagramSocket socket : List.of(first, second)) {
+				DatagramPacket packet = receive(socket);
+				packets.add(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
+			}
+			node.addMember(MemberUri.of("peer", first.getLocalPort()));
+			for (DatagramSocket socket : List.of(first, second)) {
+				DatagramPacket packet;
+				do {
+					packet = receive(socket);
+					packets.add(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
+				}
+				// The node checks for a closed port from a temporary socket, so wait for
+				// a packet whose source is not the node's main port
+				while (packet.getPort() == node.myself().uri().port());
+			}
+			assertThat(packets).doesNotHaveDuplicates();
+		}
+	}
+
+	@Test
+	void copyFromAnOlderSenderIsNotCountedButAReplayIs() throws IOException {
+		List<DropReason> drops = new CopyOnWriteArrayList<>();
+		MembershipObserver observer = new MembershipObserver() {
+
+			@Override
+			public void dropped(DropReason reason) {
+				drops.add(reason);
+			}
+
+		};
+		try (DatagramSocket first = socket("127.0.0.1", 0);
+				DatagramSocket second = socket("127.0.0.2", first.getLocalPort());
+				Membership sender = builder().seeds(MemberUri.of("127.0.0.1", first.getLocalPort())).start();
+				Membership receiver = builder().observer(observer).start()) {
+			DatagramPacket packet = receive(first);
+			assertThat(packet.getPort()).isEqualTo(sender.myself().uri().port());
+			packet.setPort(receiver.myself().uri().port());
+			first.send(packet);
+			second.send(packet);
+			second.send(packet);
+			packet.setLength(1);
+			first.send(packet);
+			await().until(() -> drops.contains(DropReason.UNDECRYPTABLE));
+			assertThat(drops).containsOnlyOnce(DropReason.REPLAYED);
+		}
+	}
+
+	private static MembershipBuilder builder() {
+		FakeAddressPlatform machine = new FakeAddressPlatform().with("lo", "127.0.0.1")
+			.withDnsRecord("peer", "127.0.0.1", "127.0.0.2")
+			.withDnsRecord("other", "127.0.0.1", "127.0.0.2");
+		return Membership.builder()
+			.platform(machine)
+			.bindAddress("127.0.0.1")
+			.port(0)
+			.transport(MembershipTransport.UDP)
+			.encryptionKey("a-long-pass-phrase-for-tests");
+	}
+
+	private static DatagramSocket socket(String host, int port) throws IOException {
+		DatagramSocket socket = new DatagramSocket(new InetSocketAddress(host, port));
+		socket.setSoTimeout(20_000);
+		return socket;
+	}
+
+	private static DatagramPacket receive(DatagramSocket socket) throws IOException {
+		DatagramPacket packet = new DatagramPacket(new byte[2048], 2048);
+		socket.receive(packet);
+		return packet;
+	}
+
+}

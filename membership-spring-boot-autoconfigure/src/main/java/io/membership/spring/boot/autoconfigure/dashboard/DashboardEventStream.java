@@ -1,0 +1,392 @@
+package io.membership.spring.boot.autoconfigure.dashboard;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.spring.boot.history.MembershipChange;
+import io.membership.spring.boot.history.MembershipHistory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Streams membership changes to dashboard clients (browser tabs) as server-sent events
+ * (SSE). A frame is one encoded SSE event.
+ * <p>
+ * {@link #onEvent} only records which members changed. A dedicated thread publishes the
+ * current state of those members in batches. Writes never block, so a slow client cannot
+ * delay other clients or the node's listeners.
+ */
+final class DashboardEventStream implements MembershipListener, SmartLifecycle {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.dashboard.DashboardFeed");
+
+	/**
+	 * The lifecycle phase. This bean stops after the node has left the cluster, so
+	 * clients see the leave. It stops before the web server's graceful shutdown, which
+	 * would wait for the open streams.
+	 */
+	static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
+
+	/** Changes within this window are batched into one frame. */
+	private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
+
+	/**
+	 * How often each member's round-trip time and relaying member are polled. Polling is
+	 * needed because no membership event reports changes to these values.
+	 */
+	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
+
+	/**
+	 * How long to wait, after this node has left the cluster, before its cleared member
+	 * list is sent to clients. During a shutdown, this bean stops within the delay, so
+	 * browsers keep showing the last member list.
+	 */
+	private static final Duration LEAVE_REFRESH_DELAY = Duration.ofSeconds(3);
+
+	private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+
+	/** How long a client may leave frames unread before it is disconnected. */
+	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
+	private static final byte[] HEARTBEAT_FRAME = "event: beat\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
+
+	/** The SSE field that sets the browser's reconnection delay, in milliseconds. */
+	private static final String RETRY_FIELD = "retry: 2000\n";
+
+	private static final byte[] END_FRAME = "event: end\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
+
+	private final Membership membership;
+
+	private final MembershipHistory history;
+
+	private final DashboardStateSerializer serializer;
+
+	private final int maxClients;
+
+	private final SseFrameBuffer frames;
+
+	private final Clock clock = Clock.systemUTC();
+
+	/**
+	 * A random prefix for SSE event IDs, renewed at each start. A reconnecting client
+	 * sends the last ID that it received. If that ID has another prefix, it predates a
+	 * restart, and the client gets the full state.
+	 */
+	private volatile String eventIdPrefix = "";
+
+	private final Set<DashboardClient> clients = ConcurrentHashMap.newKeySet();
+
+	private final Object monitor = new Object();
+
+	private final Set<MemberUri> changed = new LinkedHashSet<>();
+
+	private final Map<MemberUri, Reachability> reachability = new HashMap<>();
+
+	private long lastChangeId;
+
+	private @Nullable NodeDiagnostics diagnostics;
+
+	private @Nullable ScheduledExecutorService executor;
+
+	DashboardEventStream(Membership membership, MembershipHistory history, MembershipDashboardProperties properties,
+			SseFrameBuffer frames) {
+		this.membership = membership;
+		this.history = history;
+		this.serializer = new DashboardStateSerializer(properties.getZoneKey());
+		this.maxClients = properties.getMaxClients();
+		this.frames = frames;
+		membership.subscribe(this);
+	}
+
+	/**
+	 * Returns {@code true}, so that this listener is called on a separate thread from the
+	 * application's listeners, which therefore cannot delay the dashboard.
+	 */
+	@Override
+	public boolean isPrompt() {
+		return true;
+	}
+
+	@Override
+	public void onEvent(MembershipEvent event) {
+		this.serializer.recordEvent(event, this.clock.instant());
+		synchronized (this.monitor) {
+			if (this.changed.isEmpty() && this.executor != null) {
+				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishChanges),
+						BATCH_WINDOW.toMillis(), TimeUnit.MILLISECONDS);
+			}
+			this.changed.add(event.member().uri());
+			if (this.executor != null && hasLeft(event.member())) {
+				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishFullState),
+						LEAVE_REFRESH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+			}
+		}
+	}
+
+	private boolean hasLeft(Member member) {
+		return member.status() == MemberStatus.LEFT && member.uri().equals(this.membership.myself().uri());
+	}
+
+	// Clients
+
+	/**
+	 * Returns whether new clients are rejected, because the limit is reached or the feed
+	 * is stopped.
+	 */
+	boolean isFull() {
+		synchronized (this.monitor) {
+			return this.executor == null || this.clients.size() >= this.maxClients;
+		}
+	}
+
+	/**
+	 * Registers a new client.
+	 * @param lastEventId the ID of the last frame that the client received, if any
+	 * @param clientFactory creates the client from its cursor
+	 * @return the client, or empty if the limit is reached or the feed is stopped
+	 */
+	<C extends DashboardClient> Optional<C> open(@Nullable String lastEventId,
+			Function<SseFrameCursor, C> clientFactory) {
+		synchronized (this.monitor) {
+			if (isFull()) {
+				return Optional.empty();
+			}
+			C client = clientFactory.apply(cursor(lastEventId));
+			this.clients.add(client);
+			return Optional.of(client);
+		}
+	}
+
+	private SseFrameCursor cursor(@Nullable String lastEventId) {
+		long number = number(lastEventId);
+		if (number >= 0 && this.frames.canResumeFrom(number)) {
+			return new SseFrameCursor(this.frames, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
+		}
+		long last = this.frames.lastNumber();
+		// The new client is about to receive newer diagnostics than the other clients
+		// have. Forget the last published diagnostics, so that the next frame sends the
+		// current ones to all clients
+		this.diagnostics = null;
+		return new SseFrameCursor(this.frames, last, frame(RETRY_FIELD, "state", last, state()));
+	}
+
+	/**
+	 * Returns the frame number in an event ID, or -1 if this feed did not issue the ID.
+	 */
+	private long number(@Nullable String eventId) {
+		if (eventId == null || !eventId.startsWith(this.eventIdPrefix + "-")) {
+			return -1;
+		}
+		try {
+			return Long.parseLong(eventId.substring(this.eventIdPrefix.length() + 1));
+		}
+		catch (NumberFormatException ex) {
+			return -1;
+		}
+	}
+
+	void removeClient(DashboardClient client) {
+		this.clients.remove(client);
+	}
+
+	int clientCount() {
+		return this.clients.size();
+	}
+
+	/** Returns the full current state as JSON. */
+	String state() {
+		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(),
+				this.membership.members().values(), null, this.history.changes(), NodeDiagnostics.of(this.membership));
+	}
+
+	// Publishing
+
+	private void publishChanges() {
+		synchronized (this.monitor) {
+			List<MemberUri> uris = List.copyOf(this.changed);
+			this.changed.clear();
+			NodeDiagnostics now = NodeDiagnostics.of(this.membership);
+			NodeDiagnostics changedDiagnostics = now.equals(this.diagnostics) ? null : now;
+			this.diagnostics = now;
+			if (!uris.isEmpty() || changedDiagnostics != null) {
+				this.frames.append(frame("", "change", this.frames.lastNumber() + 1, change(uris, changedDiagnostics)));
+			}
+		}
+		this.clients.forEach(DashboardClient::writePending);
+	}
+
+	/**
+	 * Serializes the current state of the given members, not their state at the time of
+	 * the membership event. A client that has just connected already has the current
+	 * state, and older data would overwrite it.
+	 */
+	private String change(List<MemberUri> uris, @Nullable NodeDiagnostics changedDiagnostics) {
+		List<Member> members = new ArrayList<>();
+		List<MemberUri> removed = new ArrayList<>();
+		for (MemberUri uri : uris) {
+			this.membership.member(uri).ifPresentOrElse(members::add, () -> removed.add(uri));
+		}
+		long lastPublishedId = this.lastChangeId;
+		List<MembershipChange> changes = this.history.changes((change) -> change.id() > lastPublishedId);
+		if (!changes.isEmpty()) {
+			this.lastChangeId = changes.get(changes.size() - 1).id();
+		}
+		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(), members, removed,
+				changes, changedDiagnostics);
+	}
+
+	/**
+	 * Publishes the full state. When this node leaves, its member list is cleared without
+	 * an event for each member.
+	 */
+	private void publishFullState() {
+		synchronized (this.monitor) {
+			this.frames.append(frame("", "state", this.frames.lastNumber() + 1, state()));
+		}
+		this.clients.forEach(DashboardClient::writePending);
+	}
+
+	private void publishReachability() {
+		if (this.clients.isEmpty()) {
+			return;
+		}
+		Map<MemberUri, Member> members = this.membership.members();
+		synchronized (this.monitor) {
+			this.reachability.keySet().retainAll(members.keySet());
+			members.forEach((uri, member) -> {
+				Reachability now = new Reachability(member.roundTripTime(), member.via());
+				if (!now.equals(Objects.requireNonNullElse(this.reachability.put(uri, now), Reachability.NONE))) {
+					this.changed.add(uri);
+				}
+			});
+		}
+		publishChanges();
+	}
+
+	/**
+	 * Sends an SSE keep-alive event, which lets both the server and the browser detect a
+	 * dead connection. Also disconnects clients that have stopped reading.
+	 */
+	private void sendHeartbeat() {
+		if (this.clients.isEmpty()) {
+			return;
+		}
+		this.frames.append(HEARTBEAT_FRAME);
+		this.clients.forEach(DashboardClient::writePending);
+		this.clients.forEach((client) -> client.closeIfStalled(STALL_TIMEOUT));
+	}
+
+	private byte[] frame(String fields, String event, long number, String data) {
+		String frame = fields + "id: " + this.eventIdPrefix + '-' + number + "\nevent: " + event + "\ndata: " + data
+				+ "\n\n";
+		return frame.getBytes(StandardCharsets.US_ASCII);
+	}
+
+	// Lifecycle
+
+	@Override
+	public void start() {
+		synchronized (this.monitor) {
+			if (this.executor != null) {
+				return;
+			}
+			ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(
+					(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-dashboard"));
+			this.executor = started;
+			this.eventIdPrefix = UUID.randomUUID().toString().substring(0, 8);
+			scheduleEvery(started, REACHABILITY_POLL_INTERVAL, this::publishReachability);
+			scheduleEvery(started, HEARTBEAT_INTERVAL, this::sendHeartbeat);
+			started.execute(() -> runAndLogFailure(this::publishChanges));
+		}
+	}
+
+	private static void scheduleEvery(ScheduledExecutorService executor, Duration period, Runnable task) {
+		Future<?> unused = executor.scheduleWithFixedDelay(() -> runAndLogFailure(task), period.toMillis(),
+				period.toMillis(), TimeUnit.MILLISECONDS);
+	}
+
+	private static void runAndLogFailure(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Failed to publish an update to dashboard clients", ex);
+		}
+	}
+
+	/**
+	 * Publishes pending changes and closes all clients, so that a graceful shutdown does
+	 * not wait for them.
+	 */
+	@Override
+	public void stop() {
+		ScheduledExecutorService stopped;
+		synchronized (this.monitor) {
+			stopped = this.executor;
+			this.executor = null;
+		}
+		if (stopped == null) {
+			return;
+		}
+		stopped.shutdownNow();
+		runAndLogFailure(this::publishChanges);
+		this.frames.append(END_FRAME);
+		this.clients.forEach(DashboardClient::flushAndClose);
+		try {
+			stopped.awaitTermination(1, TimeUnit.SECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		synchronized (this.monitor) {
+			return this.executor != null;
+		}
+	}
+
+	@Override
+	public int getPhase() {
+		return PHASE;
+	}
+
+	/**
+	 * A member's round-trip time and, if the member is only indirectly reachable, the
+	 * member that relays the probes.
+	 */
+	private record Reachability(@Nullable Duration roundTripTime, @Nullable MemberUri via) {
+
+		static final Reachability NONE = new Reachability(null, null);
+
+	}
+
+}

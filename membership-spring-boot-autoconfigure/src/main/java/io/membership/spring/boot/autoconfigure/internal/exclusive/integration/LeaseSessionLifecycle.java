@@ -1,0 +1,57 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.integration;
+
+import java.util.function.Supplier;
+
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Opens and ends this process's session, the database row that shows other instances that
+ * the process is alive. When a session ends, another instance recovers the unfinished
+ * tasks of the process.
+ * <p>
+ * The session opens before the web server and the executors start, so that all their
+ * tasks can be recovered. It ends after they have stopped, so that no task is recovered
+ * while it is still running.
+ */
+public final class LeaseSessionLifecycle implements SmartLifecycle {
+
+	private final Supplier<JdbcExclusiveWork> exclusiveWork;
+
+	private volatile boolean running;
+
+	/**
+	 * Creates an instance. The parameter is a supplier, because Spring would order the
+	 * two beans by their dependency instead of by their lifecycle phases.
+	 */
+	public LeaseSessionLifecycle(Supplier<JdbcExclusiveWork> exclusiveWork) {
+		this.exclusiveWork = SingletonSupplier.of(exclusiveWork)::obtain;
+	}
+
+	@Override
+	public void start() {
+		this.exclusiveWork.get().prepare();
+		this.running = true;
+	}
+
+	@Override
+	public void stop() {
+		this.running = false;
+		this.exclusiveWork.get().stop();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	/**
+	 * Returns a phase that starts after connection pools and stops before them. The order
+	 * matters because pools are suspended for a JVM checkpoint.
+	 */
+	@Override
+	public int getPhase() {
+		return 1;
+	}
+
+}

@@ -1,0 +1,86 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+
+/**
+ * Detects that another instance holds a lock but is not running a job that this instance
+ * keeps calling. The holder's scheduler may be blocked, or the holder may not schedule
+ * the job at all. This instance then asks the holder to hand over the lock. Thread-safe.
+ */
+public final class StalledLockHolderDetector {
+
+	/**
+	 * How long the lock holder has to start a due job. The time is long enough for this
+	 * instance to read the database several times.
+	 */
+	public static final long TIMEOUT_MILLIS = 5000;
+
+	private final MonotonicClock clock;
+
+	/** The time at which each waiting job began to wait. */
+	private final Map<ExclusiveJob, Wait> waits = new HashMap<>();
+
+	/** Counts unscheduled calls that were skipped since the last run under the lock. */
+	private int skippedCalls;
+
+	private long lastRunVersion;
+
+	StalledLockHolderDetector(MonotonicClock clock) {
+		this.clock = clock;
+	}
+
+	public synchronized void onUnscheduledCallSkipped() {
+		this.skippedCalls = Math.min(this.skippedCalls + 1, 2);
+	}
+
+	/**
+	 * Updates which jobs are waiting for the lock. It is called after each database read
+	 * while another instance holds the lock.
+	 * <p>
+	 * An unscheduled job counts as waiting only after two skipped calls. After just one,
+	 * the holder may simply be about to make the same call.
+	 * @param jobs the jobs that this instance could start
+	 * @param runVersion a value that changes whenever a run under the lock starts or ends
+	 */
+	synchronized void update(Collection<ExclusiveJob> jobs, long runVersion) {
+		if (runVersion != this.lastRunVersion) {
+			this.lastRunVersion = runVersion;
+			this.skippedCalls = 0;
+		}
+		Map<ExclusiveJob, Wait> earlier = Map.copyOf(this.waits);
+		this.waits.clear();
+		for (ExclusiveJob job : jobs) {
+			if ((job.schedule() != null) ? job.isWaiting() : this.skippedCalls > 1) {
+				RunRecord last = job.history().last();
+				long sequence = (last != null) ? last.sequence() : 0;
+				Wait wait = earlier.get(job);
+				this.waits.put(job,
+						(wait != null && wait.sequence() == sequence) ? wait : new Wait(sequence, this.clock.millis()));
+			}
+		}
+	}
+
+	synchronized void reset() {
+		this.waits.clear();
+		this.skippedCalls = 0;
+	}
+
+	public synchronized boolean isClaiming() {
+		return this.waits.values().stream().anyMatch((wait) -> this.clock.millis() - wait.since() >= TIMEOUT_MILLIS);
+	}
+
+	/**
+	 * The wait of one job for its next run.
+	 *
+	 * @param sequence the sequence number of the job's latest run
+	 * @param since when the wait began
+	 */
+	private record Wait(long sequence, long since) {
+	}
+
+}

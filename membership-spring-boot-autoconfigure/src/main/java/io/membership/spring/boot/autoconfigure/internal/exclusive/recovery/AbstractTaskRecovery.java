@@ -1,0 +1,138 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.recovery;
+
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseCoordinator;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.util.Assert;
+
+/**
+ * Base class for recovering the Spring Batch or Spring Modulith tasks of a dead process.
+ * The repositories of those libraries do not record which process runs a task. This class
+ * therefore intercepts the repository calls, and records the process in the
+ * {@link TaskOwnershipTable} within the same transaction.
+ */
+public abstract class AbstractTaskRecovery implements BeanPostProcessor {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.RepositoryHeir");
+
+	final ListableBeanFactory beans;
+
+	private final String kind;
+
+	private final Class<?> repository;
+
+	private final AtomicBoolean warned = new AtomicBoolean();
+
+	private volatile @Nullable TaskOwnershipTable tasks;
+
+	AbstractTaskRecovery(String kind, Class<?> repository, ListableBeanFactory beans) {
+		this.kind = kind;
+		this.repository = repository;
+		this.beans = beans;
+	}
+
+	/**
+	 * Proceeds with an intercepted repository call, and records in the table when this
+	 * process begins or finishes a task.
+	 */
+	abstract @Nullable Object intercept(MethodInvocation call, TaskOwnershipTable table) throws Throwable;
+
+	/**
+	 * Restarts the tasks of dead processes. A task that is not removed from the table is
+	 * passed in again later.
+	 * @param orphans maps each task id to the session id of the dead process
+	 */
+	abstract void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table);
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (this.repository.isInstance(bean)) {
+			Assert.state(bean instanceof Advised, () -> "Tasks in the repository '" + beanName
+					+ "' cannot be recovered, because it is not transactional. Keep the repository in the same database as the locks.");
+			((Advised) bean).addAdvice((MethodInterceptor) this::invoke);
+		}
+		return bean;
+	}
+
+	private @Nullable Object invoke(MethodInvocation call) throws Throwable {
+		TaskOwnershipTable table = this.tasks;
+		if (table != null) {
+			return intercept(call, table);
+		}
+		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
+			logger.warn(
+					"A {} began during bean creation, so it will not be recovered if this process ends. Start it after the application has started.",
+					this.kind);
+		}
+		return call.proceed();
+	}
+
+	public boolean hasRepository() {
+		return this.beans.getBeanNamesForType(this.repository).length > 0;
+	}
+
+	/**
+	 * Starts recording which tasks this process runs. A task's row is removed when the
+	 * task finishes, even if this process has lost its lease by then.
+	 */
+	public void attach(LeaseCoordinator coordinator, String applicationName) {
+		this.tasks = new TaskOwnershipTable(this.kind + " of " + applicationName, coordinator);
+	}
+
+	void recoverAll() {
+		TaskOwnershipTable table = Objects.requireNonNull(this.tasks);
+		Map<String, Long> orphans = table.orphans();
+		if (!orphans.isEmpty()) {
+			recoverOrphans(orphans, table);
+		}
+	}
+
+	/**
+	 * Returns whether a task that an exclusive job has begun must be restarted under that
+	 * job's lock.
+	 */
+	boolean runsUnderLocks() {
+		return false;
+	}
+
+	/** Returns whether a task that began under a lock is still unfinished. */
+	boolean hasTaskUnder(String lockName) {
+		TaskOwnershipTable table = this.tasks;
+		try {
+			return table != null && runsUnderLocks() && table.under(lockName).hasTasks();
+		}
+		catch (SQLException ex) {
+			logger.debug("Could not read which tasks under an exclusive lock are unfinished: name={}", lockName, ex);
+			return false;
+		}
+	}
+
+	Set<String> locksWithOrphans() {
+		TaskOwnershipTable table = this.tasks;
+		return (table != null) ? table.locksWithOrphans() : Set.of();
+	}
+
+	/**
+	 * Recovers the tasks that were begun under a lock. The calling thread must be running
+	 * under that lock.
+	 */
+	void recoverAllUnder(String lockName) {
+		TaskOwnershipTable table = Objects.requireNonNull(this.tasks).under(lockName);
+		recoverOrphans(table.orphans(), table);
+	}
+
+}

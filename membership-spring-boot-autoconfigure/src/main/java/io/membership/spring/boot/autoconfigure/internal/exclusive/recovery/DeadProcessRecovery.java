@@ -1,0 +1,152 @@
+package io.membership.spring.boot.autoconfigure.internal.exclusive.recovery;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseCoordinator;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.TaskRecoveryHook;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.Heir;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the application's recovery callbacks ({@link Heir} beans) for each process that
+ * has died. A lock ensures that only one instance calls them. The dead process's session
+ * row is deleted only after all callbacks have returned, so an interrupted recovery is
+ * repeated.
+ */
+public final class DeadProcessRecovery implements TaskRecoveryHook {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Inheritance");
+
+	private final LocalLockState recoveryLock;
+
+	private final UnrecordedRunner runner;
+
+	private final List<Heir> heirs;
+
+	private final List<AbstractTaskRecovery> libraries;
+
+	private final List<LockScopedTaskRecovery> lockedTasks;
+
+	private final long retryIntervalMillis;
+
+	private final MonotonicClock clock;
+
+	private final Set<Long> recoveredSessions = ConcurrentHashMap.newKeySet();
+
+	private Set<Long> attemptedSessions = Set.of();
+
+	private long attemptedAt;
+
+	private @Nullable Thread thread;
+
+	/**
+	 * Creates an instance.
+	 * @param recoveryLock the lock whose holder performs the recovery
+	 * @param libraries the built-in recoveries for Spring Batch and Spring Modulith. They
+	 * scan for orphaned tasks periodically, because a process that was presumed dead may
+	 * resume and begin another task.
+	 * @param retryInterval the time between scans, and before a failed recovery is
+	 * retried
+	 */
+	public DeadProcessRecovery(LocalLockState recoveryLock, LockRegistry registry, ExclusiveWork exclusiveWork,
+			UnrecordedRunner runner, List<Heir> heirs, List<AbstractTaskRecovery> libraries, Duration retryInterval,
+			MonotonicClock clock) {
+		this.recoveryLock = recoveryLock;
+		this.runner = runner;
+		this.heirs = heirs;
+		this.libraries = libraries;
+		this.lockedTasks = libraries.stream()
+			.filter(AbstractTaskRecovery::runsUnderLocks)
+			.map((library) -> new LockScopedTaskRecovery(library, registry, exclusiveWork, retryInterval, clock))
+			.toList();
+		this.retryIntervalMillis = retryInterval.toMillis();
+		this.clock = clock;
+		this.attemptedAt = clock.millis() - this.retryIntervalMillis;
+		// Suppress the warning that the first run under a lock had no transaction. A
+		// recovery callback does not have to write anything.
+		recoveryLock.onRunReturned(true);
+	}
+
+	@Override
+	public String lockName() {
+		return this.recoveryLock.name();
+	}
+
+	@Override
+	public boolean hasRestartableTask(String lockName) {
+		return this.libraries.stream().anyMatch((library) -> library.hasTaskUnder(lockName));
+	}
+
+	@Override
+	public void onHeartbeat(LeaseCoordinator coordinator) throws SQLException {
+		this.lockedTasks.forEach((tasks) -> tasks.onHeartbeat(coordinator.session().snapshot()));
+		boolean isBusy = this.thread != null && this.thread.isAlive();
+		Map<Long, SessionRow> ended = new HashMap<>(coordinator.session().snapshot().sessions());
+		ended.values()
+			.removeIf((session) -> session.endReason() == null || !lockName().equals(session.profile().recoveryLock()));
+		for (Long session : List.copyOf(this.recoveredSessions)) {
+			coordinator.storage().deleteSession(session);
+			this.recoveredSessions.remove(session);
+			ended.remove(session);
+		}
+		boolean isDue = !this.attemptedSessions.containsAll(ended.keySet())
+				|| (this.clock.millis() - this.attemptedAt >= this.retryIntervalMillis
+						&& !(ended.isEmpty() && this.libraries.isEmpty()));
+		if (isDue && !isBusy && this.recoveryLock.isHeld()) {
+			this.attemptedSessions = ended.keySet();
+			this.attemptedAt = this.clock.millis();
+			this.thread = LeaseHeartbeat.newDaemonThread("membership-exclusive-heir", () -> {
+				this.libraries.forEach((library) -> runUnderLock((run) -> library.recoverAll()));
+				ended.values().forEach((session) -> runUnderLock((run) -> callHeirs(session, run, coordinator)));
+			});
+			this.thread.start();
+		}
+	}
+
+	private void callHeirs(SessionRow ended, ExclusiveRun run, LeaseCoordinator coordinator) {
+		logger.info("Calling the recovery callbacks for an ended process: uri={} reason={}", ended.uri(),
+				ended.endReason());
+		this.heirs.forEach((heir) -> heir.inherit(ended.id(), ended.uri()));
+		// Repeat the recovery if a callback was asked to stop, because it may have
+		// returned before its work was done
+		if (!run.wasAskedToStop()) {
+			this.recoveredSessions.add(ended.id());
+			coordinator.awaitHeartbeat();
+		}
+	}
+
+	private void runUnderLock(Consumer<ExclusiveRun> step) {
+		try {
+			this.runner.run(this.recoveryLock, step);
+		}
+		catch (Throwable ex) {
+			logger.error("A recovery callback failed. Retrying in {} ms.", this.retryIntervalMillis, ex);
+		}
+	}
+
+	/** Runs code under a lock without recording the run in the database. */
+	public interface UnrecordedRunner {
+
+		/** Runs the code if this instance holds the lock, and otherwise skips it. */
+		void run(LocalLockState lock, Consumer<ExclusiveRun> code);
+
+	}
+
+}

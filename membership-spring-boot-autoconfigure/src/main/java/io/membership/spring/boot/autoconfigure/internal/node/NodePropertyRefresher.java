@@ -1,0 +1,62 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
+
+import org.springframework.core.env.Environment;
+
+/**
+ * Applies changed properties to the running node. If any property is invalid, none is
+ * applied, because the options depend on each other.
+ * <p>
+ * All properties are read again. Spring Cloud's list of changed keys is incomplete: it
+ * omits a property whose placeholder refers to a changed property. Only values that
+ * differ from the previous read are applied. This preserves changes that application code
+ * or operators made at runtime.
+ * <p>
+ * Seed addresses are not refreshed, because a node that has joined learns about members
+ * through gossip. Settings that all members would have to change simultaneously are not
+ * refreshable either.
+ */
+public final class NodePropertyRefresher {
+
+	private final Membership membership;
+
+	private final Environment environment;
+
+	private final MembershipOptionsFactory optionsFactory;
+
+	private final NonRefreshablePropertyMonitor restartProperties;
+
+	private RefreshableSettings applied;
+
+	public NodePropertyRefresher(Membership membership, MembershipProperties properties, Environment environment,
+			MembershipOptionsFactory optionsFactory) {
+		this.membership = membership;
+		this.environment = environment;
+		this.optionsFactory = optionsFactory;
+		this.restartProperties = new NonRefreshablePropertyMonitor(environment);
+		this.applied = RefreshableSettings.of(properties, optionsFactory);
+	}
+
+	/**
+	 * Returns the callback through which {@link PropertyRefreshListener} triggers this
+	 * refresher.
+	 */
+	public PropertyRefreshListener.Participant participant() {
+		return new PropertyRefreshListener.Participant("The node",
+				"io.membership.spring.boot.autoconfigure.MembershipRefresher", 0, this::refresh);
+	}
+
+	private synchronized void refresh() {
+		MembershipProperties properties = MembershipPropertyBinder.rebind(this.environment, "membership",
+				MembershipProperties.class, MembershipProperties::getPayload, this.applied.payload());
+		RefreshableSettings updated = RefreshableSettings.of(properties, this.optionsFactory);
+		new NodeSettingsUpdate(this.membership, this.applied, updated).apply();
+		this.applied = updated;
+		this.restartProperties.warnIfChanged();
+	}
+
+}

@@ -1,0 +1,398 @@
+package io.membership.spring.boot.autoconfigure.internal.property;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.membership.MembershipCipher;
+import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
+import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConverterNotFoundException;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A {@link BindHandler} that normalizes and checks the values of this library's
+ * properties. It strips stray quotes and whitespace where they cannot be intended, and
+ * rejects unparsable values with a suggested fix. A value that is valid but probably a
+ * mistake causes only a warning, because a running cluster may depend on it.
+ */
+public final class PropertyValidatingBindHandler extends AbstractBindHandler {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.PropertySpellingHandler");
+
+	private static final String PACKAGE = ClassUtils.getPackageName(MembershipProperties.class);
+
+	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of(PropertyNameChecker.PREFIX);
+
+	private static final ConfigurationPropertyName ENCRYPTION = ROOT.append("encryption");
+
+	/**
+	 * The properties in which surrounding whitespace and quotes are never significant.
+	 * The code that uses these properties validates them.
+	 */
+	private static final List<ConfigurationPropertyName> STRIPPED_PROPERTIES = List.of(ROOT.append("address"),
+			ROOT.append("advertise"), ROOT.append("allowed-members"), ROOT.append("allowed-networks"),
+			ROOT.append("seeds"), ROOT.append("dashboard.path"), ROOT.append("discovery.host"),
+			ROOT.append("jdbc.data-source"));
+
+	/**
+	 * The list of accepted cluster names. Quotes and whitespace are not stripped from its
+	 * elements, because a running cluster may have such characters in its name by
+	 * mistake, and the list must still match that name.
+	 */
+	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
+
+	private static final Pattern SENSITIVE_NAME = Pattern
+		.compile("(?i).*(?:password|secret|token|credential|key)[^.]*");
+
+	private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+	/**
+	 * Matches the value of an environment variable that Kubernetes injects for a service.
+	 */
+	private static final Pattern KUBERNETES_SERVICE_URL = Pattern.compile("(?:tcp|udp|sctp)://.*");
+
+	private final Consumer<String> warnings;
+
+	/** The configured text of each duration property, by property name. */
+	private final Map<String, String> durations = new HashMap<>();
+
+	/**
+	 * Whether the bound class belongs to this library. An application may have its own
+	 * properties under the same prefix.
+	 */
+	private boolean isOwnedByLibrary;
+
+	public PropertyValidatingBindHandler(BindHandler parent) {
+		this(parent, logger::warn);
+	}
+
+	public PropertyValidatingBindHandler(BindHandler parent, Consumer<String> warnings) {
+		super(parent);
+		this.warnings = warnings;
+	}
+
+	/**
+	 * Returns a handler that logs no warnings. Use it to read properties that are also
+	 * bound to a properties bean. Binding the bean logs the warnings, and they should not
+	 * appear twice.
+	 */
+	public static PropertyValidatingBindHandler withoutWarnings(BindHandler parent) {
+		PropertyValidatingBindHandler handler = new PropertyValidatingBindHandler(parent, (warning) -> {
+		});
+		handler.isOwnedByLibrary = true;
+		return handler;
+	}
+
+	@Override
+	public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+		if (context.getDepth() == 0) {
+			this.isOwnedByLibrary |= ClassUtils.getPackageName(target.getType().toClass()).startsWith(PACKAGE);
+		}
+		return super.onStart(name, target, context);
+	}
+
+	private boolean isOwnedByLibrary(ConfigurationPropertyName name) {
+		return this.isOwnedByLibrary && (ROOT.equals(name) || ROOT.isAncestorOf(name));
+	}
+
+	@Override
+	public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Object result) {
+		return super.onSuccess(name, target, context,
+				isOwnedByLibrary(name) ? normalize(name, context, result) : result);
+	}
+
+	private Object normalize(ConfigurationPropertyName name, BindContext context, Object result) {
+		if (isIn(STRIPPED_PROPERTIES, name)) {
+			return strip(result);
+		}
+		if (result instanceof MembershipProperties properties) {
+			checkUnits(properties);
+		}
+		else if (result instanceof MembershipEncryptionProperties encryption) {
+			resolveKeyPrecedence(encryption, context);
+			checkKeys(encryption);
+		}
+		else if (result instanceof Duration) {
+			this.durations.put(name.toString(), text(name, context));
+		}
+		else if (ENCRYPTION.isAncestorOf(name) || name.isNumericIndex(name.getNumberOfElements() - 1)) {
+			// Encryption properties and list elements are checked with their enclosing
+			// group or list
+			return result;
+		}
+		else if (result instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
+			return normalizeNames(name, list, context);
+		}
+		else if (result instanceof String || result instanceof Path) {
+			String text = (result instanceof String string) ? string : text(name, context);
+			warn(name, text, PropertyValueInspector.findProblem(text));
+		}
+		return result;
+	}
+
+	/**
+	 * Normalizes a list of names, such as cache names, and checks it for syntax mistakes.
+	 * Only this method can detect such mistakes, because the code that uses the list
+	 * accepts any string as a name.
+	 */
+	private List<String> normalizeNames(ConfigurationPropertyName list, List<?> elements, BindContext context) {
+		boolean isCommaSeparated = sourceIndex(list, context) <= sourceIndex(list.append("[0]"), context);
+		List<String> names = new ArrayList<>();
+		for (Object element : elements) {
+			ConfigurationPropertyName property = list.append("[" + names.size() + "]");
+			String name = CLUSTER_NAMES.equals(list) ? element.toString()
+					: name(property, PropertyValueInspector.strip(element.toString()), isCommaSeparated);
+			warn(property, name, PropertyValueInspector.findNameProblem(name));
+			names.add(name);
+		}
+		while (!names.isEmpty() && names.get(names.size() - 1).isEmpty()) {
+			names.remove(names.size() - 1);
+		}
+		return names;
+	}
+
+	/**
+	 * Validates one name in a list. In a comma-separated list, a name with brackets or
+	 * separators is rejected as a probable mistake. In the indexed form ({@code
+	 * list[0]=...}) these characters are accepted, so that any name can still be
+	 * configured.
+	 */
+	private static String name(ConfigurationPropertyName property, String name, boolean isCommaSeparated) {
+		if (UnresolvedPlaceholderDetector.containsPlaceholder(name)) {
+			throw new InvalidMembershipPropertyException(property.toString(), name,
+					"The placeholder could not be resolved", UnresolvedPlaceholderDetector.REMEDY);
+		}
+		PropertyValueInspector.Problem problem = isCommaSeparated ? PropertyValueInspector.findListElementProblem(name)
+				: null;
+		if (problem != null) {
+			throw new InvalidMembershipPropertyException(property.toString(), name, problem.reason(),
+					problem.remedy() + " If the name is correct, use the indexed form '" + property + "'.");
+		}
+		return name;
+	}
+
+	/**
+	 * Returns the index of the first property source that defines a property. A lower
+	 * index has a higher precedence.
+	 */
+	private static int sourceIndex(ConfigurationPropertyName name, BindContext context) {
+		int index = 0;
+		for (ConfigurationPropertySource source : context.getSources()) {
+			if (source.getConfigurationProperty(name) != null) {
+				break;
+			}
+			index++;
+		}
+		return index;
+	}
+
+	/**
+	 * Treats {@code key} and {@code keys} as one setting: if both are set, the property
+	 * from the source with the higher precedence wins.
+	 */
+	private static void resolveKeyPrecedence(MembershipEncryptionProperties encryption, BindContext context) {
+		if (encryption.getKey() == null || encryption.getKeys().isEmpty()) {
+			return;
+		}
+		int key = sourceIndex(ENCRYPTION.append("key"), context);
+		int keyring = Math.min(sourceIndex(ENCRYPTION.append("keys"), context),
+				sourceIndex(ENCRYPTION.append("keys[0]"), context));
+		if (keyring < key || encryption.getKey().isBlank()) {
+			encryption.setKey(null);
+		}
+		else if (key < keyring) {
+			encryption.setKeys(new ArrayList<>());
+		}
+	}
+
+	private static boolean isIn(List<ConfigurationPropertyName> names, ConfigurationPropertyName name) {
+		return names.stream().anyMatch((ancestor) -> ancestor.equals(name) || ancestor.isAncestorOf(name));
+	}
+
+	private static Object strip(Object value) {
+		if (value instanceof Collection<?> values) {
+			return values.stream()
+				.map(PropertyValidatingBindHandler::strip)
+				.filter((element) -> !"".equals(element))
+				.toList();
+		}
+		return (value instanceof String text) ? PropertyValueInspector.strip(text) : value;
+	}
+
+	private void warn(ConfigurationPropertyName name, String text, PropertyValueInspector.@Nullable Problem problem) {
+		if (problem != null) {
+			String value = SENSITIVE_NAME.matcher(name.toString()).matches() ? ""
+					: " is '" + PropertyValueInspector.escapeInvisible(text) + "'";
+			warn(name, value + ". " + problem.reason() + ". " + problem.remedy());
+		}
+	}
+
+	private void checkKeys(MembershipEncryptionProperties encryption) {
+		if (encryption.getKey() != null) {
+			checkKey(ENCRYPTION.append("key"), encryption.getKey(), encryption.getCipher());
+		}
+		for (int i = 0; i < encryption.getKeys().size(); i++) {
+			checkKey(ENCRYPTION.append("keys[" + i + "]"), encryption.getKeys().get(i), encryption.getCipher());
+		}
+	}
+
+	private void checkKey(ConfigurationPropertyName name, String key, MembershipCipher cipher) {
+		String problem = PropertyValueInspector.findKeyProblem(key, cipher);
+		PropertyValueInspector.Problem listProblem = name.isLastElementIndexed()
+				? PropertyValueInspector.findListElementProblem(key.strip()) : null;
+		problem = (problem == null && listProblem != null) ? listProblem.reason() : problem;
+		if (problem != null) {
+			warn(name,
+					": " + problem
+							+ ". If all members have exactly this value, the cluster works, and you can rotate the"
+							+ " key as usual. Otherwise, the keys do not match: "
+							+ ((cipher == MembershipCipher.AES_256_CBC)
+									? "use the same 32 ASCII characters on all members, without quotes or whitespace."
+									: "write 'base64:' followed by the 32 bytes, or a passphrase,"
+											+ " without quotes or surrounding whitespace."));
+		}
+	}
+
+	private void checkUnits(MembershipProperties properties) {
+		for (String property : MembershipOptionsFactory.implausiblyShortDurations(properties)) {
+			String number = this.durations.getOrDefault(property, "");
+			if (NUMBER.matcher(number).matches()) {
+				warn(property, " is '" + number + "'. A number without a unit means milliseconds, which is"
+						+ " probably too short. Write '" + number + "s' for seconds, or '" + number + "ms'.");
+			}
+		}
+	}
+
+	private void warn(Object property, String message) {
+		this.warnings.accept("Property '" + property + "'" + message);
+	}
+
+	@Override
+	public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Exception error) throws Exception {
+		ConfigurationProperty property = context.getConfigurationProperty();
+		Class<?> type = target.getType().resolve();
+		if (isOwnedByLibrary(name) && error instanceof UnboundConfigurationPropertiesException unbound) {
+			throw unexpectedMapFailure(unbound.getUnboundProperties().iterator().next(), error);
+		}
+		if (error instanceof InvalidMembershipPropertyException) {
+			throw error;
+		}
+		if (isOwnedByLibrary(name) && error instanceof ConverterNotFoundException && type != null
+				&& type.getName().startsWith(PACKAGE)) {
+			if (context.getDepth() == 0) {
+				// The prefix "membership" itself has a value. Ignore the value, as Spring
+				// Boot does. The property name check has already logged a warning
+				return null;
+			}
+			throw new InvalidMembershipPropertyException(name.toString(), null, PropertyNameChecker.GROUP_REASON,
+					PropertyNameChecker.ofMetadata().remedyForGroup(name.toString()));
+		}
+		if (!isOwnedByLibrary(name) || error instanceof BindException || property == null || type == null
+				|| !property.getName().equals(name)) {
+			return super.onFailure(name, target, context, error);
+		}
+		String text = text(name, context);
+		if (ClassUtils.resolvePrimitiveIfNecessary(type) == Boolean.class
+				&& PropertyValueInspector.strip(text).isEmpty()) {
+			// Treat an empty value as not set, so that a placeholder can have an empty
+			// default
+			return null;
+		}
+		boolean isList = Collection.class.isAssignableFrom(type);
+		try {
+			Object stripped = strip(isList ? List.of(text.split(",", -1)) : text);
+			Object value = ApplicationConversionService.getSharedInstance()
+				.convert(stripped, new TypeDescriptor(target.getType(), null, target.getAnnotations()));
+			if (value != null) {
+				return value;
+			}
+		}
+		catch (ConversionException ex) {
+			// Stripping quotes and whitespace did not help, so the value is rejected
+			// below
+		}
+		throw conversionFailure(name.toString(), text, isList
+				? "a comma-separated list in which each element is " + expected(target.getType().getGeneric().toClass())
+				: expected(type), error);
+	}
+
+	/**
+	 * Reports a list element that YAML parsed as a map, as happens with "host: 3301"
+	 * instead of "host:3301".
+	 */
+	private static InvalidMembershipPropertyException unexpectedMapFailure(ConfigurationProperty property,
+			Exception error) {
+		boolean isSecret = isSecret(property.getName());
+		return new InvalidMembershipPropertyException(property.getName().toString(),
+				isSecret ? null : String.valueOf(property.getValue()),
+				"A key-value pair was found where a single value is expected",
+				"Remove the space after the colon, or put the value in quotes.", isSecret ? null : error);
+	}
+
+	private static boolean isSecret(ConfigurationPropertyName name) {
+		return ENCRYPTION.isAncestorOf(name)
+				&& name.getElement(2, ConfigurationPropertyName.Form.UNIFORM).startsWith("key");
+	}
+
+	private static InvalidMembershipPropertyException conversionFailure(String name, String text, String expected,
+			Exception error) {
+		if (KUBERNETES_SERVICE_URL.matcher(text).matches()) {
+			return new InvalidMembershipPropertyException(name, text,
+					"Kubernetes injected this value as an environment variable, because a service has a matching name",
+					"Set 'enableServiceLinks: false' in the pod spec, or rename the service.", error);
+		}
+		return new InvalidMembershipPropertyException(name, text, "It is not " + expected,
+				"Set '" + name + "' to " + expected + ", or remove it.", error);
+	}
+
+	private static String expected(Class<?> type) {
+		if (type.isEnum()) {
+			return Arrays.stream(type.getEnumConstants())
+				.map((constant) -> "'" + ((Enum<?>) constant).name().toLowerCase(Locale.ROOT).replace('_', '-') + "'")
+				.collect(Collectors.joining(", ", "one of ", ""));
+		}
+		return switch (type.getSimpleName()) {
+			case "Duration" -> "a duration, such as '500ms' or '3s'";
+			case "DataSize" -> "a data size, such as '1472B'";
+			case "Boolean", "boolean" -> "'true' or 'false'";
+			case "Integer", "int" -> "a whole number";
+			case "Map" -> "a map with entries such as 'zone: eu-1'";
+			default -> "a value of type " + type.getSimpleName();
+		};
+	}
+
+	/** Returns the configured text of a property, with placeholders resolved. */
+	private static String text(ConfigurationPropertyName name, BindContext context) {
+		return context.getBinder().bind(name, Bindable.of(String.class)).orElse("");
+	}
+
+}

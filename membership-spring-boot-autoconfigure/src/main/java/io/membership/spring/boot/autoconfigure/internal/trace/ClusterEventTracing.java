@@ -1,0 +1,238 @@
+package io.membership.spring.boot.autoconfigure.internal.trace;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.membership.InvalidPayloadException;
+import io.membership.Membership;
+import io.membership.PublishedEvent;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Role;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Publishes and receives cluster events with Micrometer observations, and propagates
+ * trace context between members. All events of the Spring integration pass through this
+ * class. The observations follow the conventions of Spring's JMS instrumentation.
+ * <p>
+ * If the trace context cannot be sent or parsed, the event is still delivered without it.
+ * Thread-safe.
+ */
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class ClusterEventTracing implements SmartInitializingSingleton {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing");
+
+	private static final boolean TRACER_PRESENT = ClassUtils.isPresent("io.micrometer.tracing.Tracer",
+			ClusterEventTracing.class.getClassLoader());
+
+	private final BeanFactory beans;
+
+	private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
+
+	private volatile Supplier<CapturedTraceContext> contextSupplier = () -> CapturedTraceContext.NONE;
+
+	public ClusterEventTracing(BeanFactory beans) {
+		this.beans = beans;
+	}
+
+	/**
+	 * Looks up the tracer and the observation registry. This must wait until all
+	 * singletons exist. A registry that is created while bean post-processors are still
+	 * being set up is not post-processed, and so never gets its handlers.
+	 */
+	@Override
+	public void afterSingletonsInstantiated() {
+		findTracer();
+	}
+
+	boolean findTracer() {
+		Supplier<CapturedTraceContext> supplier = TRACER_PRESENT
+				? CapturedSpan.createSupplier(this.beans, () -> this.registry) : null;
+		if (supplier != null) {
+			this.registry = this.beans.getBeanProvider(ObservationRegistry.class)
+				.getIfUnique(() -> ObservationRegistry.NOOP);
+			this.contextSupplier = supplier;
+		}
+		return isEnabled();
+	}
+
+	public boolean isEnabled() {
+		return !this.registry.isNoop();
+	}
+
+	/** Captures the trace context of the current thread. */
+	public CapturedTraceContext captureContext() {
+		return this.contextSupplier.get();
+	}
+
+	/**
+	 * Wraps a task so that it runs in the caller's current trace context, on any thread.
+	 */
+	public Runnable propagateContext(Runnable task) {
+		CapturedTraceContext captured = captureContext();
+		return () -> captured.execute(task);
+	}
+
+	/** Publishes an event in the caller's trace. */
+	public void publish(Membership node, String name, Object value) {
+		publish(node, name, value, List.of());
+	}
+
+	/**
+	 * Publishes an event as {@link Membership#publish} does, on behalf of several traces.
+	 * @param traceContexts the traces that caused the event. A span is created in each
+	 * trace. The contexts are attached to the event in order, as many as fit in the
+	 * packet.
+	 */
+	public void publish(Membership node, String name, Object value, List<CapturedTraceContext> traceContexts) {
+		if (!isEnabled()) {
+			node.publish(name, value);
+			return;
+		}
+		List<Observation> observations = new ArrayList<>();
+		List<Map<String, String>> traces = new ArrayList<>();
+		for (CapturedTraceContext traceContext : traceContexts.isEmpty() ? List.of(CapturedTraceContext.NONE)
+				: traceContexts) {
+			Map<String, String> headers = new TreeMap<>();
+			SenderContext<Map<String, String>> context = new SenderContext<>(
+					(carrier, key, text) -> headers.put(key, Objects.toString(text, "")));
+			context.setCarrier(headers);
+			traceContext.execute(() -> observations.add(start("membership.message.publish", name, context)));
+			traces.add(headers);
+		}
+		runObserved(observations, () -> node.publish(name, withTraces(node, name, value, traces)));
+	}
+
+	private static @Nullable Object withTraces(Membership node, String name, Object value,
+			List<Map<String, String>> traces) {
+		// Every release of this library tolerates trace headers in the library's own
+		// events. An application's event gets the headers only if all members have
+		// announced that they remove them on receipt
+		boolean canAttachTraces = name.startsWith("membership.")
+				|| (value instanceof Map && TraceSupportAnnouncer.isSupportedByAllMembers(node));
+		for (int count = canAttachTraces ? traces.size() : 0; count > 0; count--) {
+			Object traced = new TracedEventValue(value, traces.subList(0, count)).encode();
+			try {
+				node.checkPublishable(name, traced);
+				return traced;
+			}
+			catch (InvalidPayloadException ex) {
+				logger.debug("The trace context does not fit in the event: name={}", name);
+			}
+		}
+		return value;
+	}
+
+	/**
+	 * Removes the trace headers from a received event, and calls the receiver within the
+	 * publisher's trace.
+	 * @param event the event. Its name becomes a Micrometer tag, so the caller must pass
+	 * only events with known names, to limit the number of tag values.
+	 */
+	public void process(PublishedEvent event, Consumer<PublishedEvent> receiver) {
+		TracedEventValue received = TracedEventValue.decode(event.value());
+		PublishedEvent withoutTraces = new PublishedEvent(event.name(), received.value(), event.origin(), event.age());
+		if (!isEnabled()) {
+			receiver.accept(withoutTraces);
+			return;
+		}
+		List<Observation> observations = new ArrayList<>();
+		List<Map<String, String>> traces = received.traces().isEmpty() ? List.of(Map.of()) : received.traces();
+		for (Map<String, String> headers : traces) {
+			ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get);
+			context.setCarrier(headers);
+			context.put(PublishedEvent.class, withoutTraces);
+			observations.add(start("membership.message.process", event.name(), context)
+				.highCardinalityKeyValue("membership.origin", event.origin().toString()));
+		}
+		runObserved(observations, () -> receiver.accept(withoutTraces));
+	}
+
+	/**
+	 * Records a handled exception on the current observation, if the current thread is
+	 * processing a cluster event.
+	 */
+	public void recordError(Throwable failure) {
+		Observation current = this.registry.getCurrentObservation();
+		if (current != null && current.getContextView().containsKey(PublishedEvent.class)) {
+			current.error(failure);
+		}
+	}
+
+	/** Runs a job in its own span. */
+	public <X extends Throwable> void observeJob(String kind, String name, Observation.CheckedRunnable<X> body)
+			throws X {
+		if (isEnabled()) {
+			createJobObservation(kind, name).observeChecked(body);
+		}
+		else {
+			body.run();
+		}
+	}
+
+	/** Creates the observation for one run of a job, without starting it. */
+	public Observation createJobObservation(String kind, String name) {
+		return Observation.createNotStarted("membership.work", this.registry)
+			.contextualName("work " + name)
+			.lowCardinalityKeyValue("kind", kind)
+			.lowCardinalityKeyValue("work", name);
+	}
+
+	private Observation start(String observation, String name, Observation.Context context) {
+		String operation = StringUtils.unqualify(observation);
+		// An event name may start with a target service, as in "service/name". Omit the
+		// service from the tag: senders can spell it in many ways, and each spelling
+		// would be another tag value
+		String destination = name.substring(name.lastIndexOf('/') + 1);
+		try {
+			return Observation.createNotStarted(observation, () -> context, this.registry)
+				.contextualName(destination + " " + operation)
+				.lowCardinalityKeyValue("messaging.system", "membership")
+				.lowCardinalityKeyValue("messaging.operation", operation)
+				.lowCardinalityKeyValue("messaging.destination.name", destination)
+				.start();
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Failed to start an observation, so the event is handled without tracing."
+					+ " Check the tracing configuration: name={} cause={}", name, ex.toString());
+			return Observation.NOOP;
+		}
+	}
+
+	/**
+	 * Runs a task in the scope of the first observation, because a thread can be in only
+	 * one trace at a time. Then stops all observations, and records a failure on each.
+	 */
+	private static void runObserved(List<Observation> started, Runnable task) {
+		Observation first = started.get(0);
+		try {
+			first.scoped(task);
+		}
+		finally {
+			Throwable failure = first.getContextView().getError();
+			if (failure != null) {
+				started.stream().skip(1).forEach((other) -> other.error(failure));
+			}
+			started.forEach(Observation::stop);
+		}
+	}
+
+}

@@ -1,0 +1,180 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.membership.Membership;
+import io.membership.MembershipState;
+import io.membership.Ownership;
+import io.membership.net.Platform;
+import io.membership.node.events.CoalescingCallbackQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Delays {@code @OwnerOnly} calls that arrive at startup, before this instance knows
+ * which instance owns (runs) their job. A call waits until the owner is known or the
+ * startup timeout expires. If a call is skipped because the owner is still unknown, a
+ * warning is logged once per method. Thread-safe.
+ */
+final class OwnerOnlyStartupGate {
+
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.ownership.EarlyCalls");
+
+	private static final long POLL_MILLIS = 20;
+
+	private static final int MAX_POSTPONED_CALLS = 1000;
+
+	private final String name;
+
+	private final Duration timeout;
+
+	private final Platform platform;
+
+	private final CoalescingCallbackQueue executor;
+
+	private final Semaphore queuePermits = new Semaphore(MAX_POSTPONED_CALLS);
+
+	private final Set<Method> warnedMethods = ConcurrentHashMap.newKeySet();
+
+	private volatile @Nullable Membership node;
+
+	private volatile long startNanos;
+
+	private volatile boolean stopped;
+
+	private volatile boolean settled;
+
+	OwnerOnlyStartupGate(String name, Duration timeout, Platform platform) {
+		this.name = name;
+		this.timeout = timeout;
+		this.platform = platform;
+		this.executor = CoalescingCallbackQueue.start("membership-calls-" + name, platform::createEventThread);
+	}
+
+	/** Sets the node that participates in the job, and restarts the startup timeout. */
+	void watch(Membership participant) {
+		this.startNanos = this.platform.nanoTime();
+		this.node = participant;
+	}
+
+	void start() {
+		this.startNanos = this.platform.nanoTime();
+		this.settled = false;
+		this.stopped = false;
+	}
+
+	void stop() {
+		this.stopped = true;
+	}
+
+	void close() {
+		stop();
+		this.executor.close();
+	}
+
+	/**
+	 * Returns whether an owner is currently known. Once ownership has settled, later
+	 * calls are no longer delayed.
+	 */
+	boolean checkOwnerKnown() {
+		Ownership ownership = (this.node != null) ? this.node.ownership(this.name) : null;
+		if (ownership == null || ownership.owner(Ownership.WHOLE).isEmpty()) {
+			return false;
+		}
+		if (ownership.isSettled()) {
+			this.settled = true;
+		}
+		return true;
+	}
+
+	boolean isAwaitingOwner() {
+		return !this.settled && !checkOwnerKnown();
+	}
+
+	/**
+	 * Returns whether a call should wait for an owner. A call never waits for a node that
+	 * has not started, because the node's startup may depend on the calling thread.
+	 */
+	boolean shouldWait() {
+		return isAwaitingOwner() && !this.stopped && isNodeRunning() && !hasTimedOut();
+	}
+
+	private boolean isNodeRunning() {
+		MembershipState state = (this.node != null) ? this.node.state() : null;
+		return state != null && state.running();
+	}
+
+	private boolean hasTimedOut() {
+		return Duration.ofNanos(this.platform.nanoTime() - this.startNanos).compareTo(this.timeout) >= 0;
+	}
+
+	/**
+	 * Blocks until an owner is known, the startup timeout expires or the node stops.
+	 * Sleeps on a {@link Platform} future, so that the wait advances virtual time in
+	 * tests.
+	 */
+	void await() {
+		while (shouldWait()) {
+			try {
+				this.platform.createFuture().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+			}
+			catch (TimeoutException | ExecutionException ex) {
+				// The poll interval has elapsed; check again
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				return;
+			}
+		}
+	}
+
+	/**
+	 * Queues a call for a background thread, which runs it after waiting for an owner.
+	 * @return {@code false} if the call need not or cannot be delayed
+	 */
+	boolean postpone(Runnable call) {
+		if (!shouldWait() || !this.queuePermits.tryAcquire()) {
+			return false;
+		}
+		return this.executor.call(() -> {
+			await();
+			this.queuePermits.release();
+			call.run();
+		});
+	}
+
+	/**
+	 * Logs a warning the first time that a method is skipped because no owner is known.
+	 */
+	void warnSkipped(Method method) {
+		if (this.warnedMethods.add(method)) {
+			logger.warn("Skipped {}, because no owner of '{}' is known yet. {}",
+					ClassUtils.getQualifiedMethodName(method), this.name, skipAdvice());
+		}
+	}
+
+	private String skipAdvice() {
+		if (this.stopped) {
+			return "The application has stopped.";
+		}
+		if (!isNodeRunning()) {
+			return "The node starts after all beans are created. Call the method later, for example on ApplicationReadyEvent.";
+		}
+		if (hasTimedOut()) {
+			return "Check that 'membership.ownership.minimum-members' instances run, or raise 'membership.ownership.startup-timeout'.";
+		}
+		return "The calling thread must not block, or too many calls are waiting. Call the method from a scheduler or an ApplicationRunner.";
+	}
+
+}

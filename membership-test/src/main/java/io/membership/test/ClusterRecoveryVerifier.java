@@ -1,0 +1,225 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import io.membership.Membership;
+import io.membership.MembershipExtension;
+import io.membership.MembershipObserver;
+import io.membership.MembershipOptions;
+
+/**
+ * Verifies that a {@link FaultScenarioCluster} recovers after its faults have ended. All
+ * member lists must become correct in time and stay correct. The traffic must then drop
+ * to the level of an idle cluster, which sends only routine probes.
+ */
+final class ClusterRecoveryVerifier implements MembershipObserver {
+
+	private static final Duration TICK = Duration.ofMillis(100);
+
+	/**
+	 * How often the member lists are checked once they are correct. The interval is long,
+	 * because confirming that all lists are correct means reading every entry of every
+	 * list.
+	 */
+	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	/** The number of protocol periods for which the member lists must stay correct. */
+	private static final int STABLE_PERIODS = 30;
+
+	/**
+	 * The number of protocol periods over which the traffic of the recovered cluster is
+	 * measured.
+	 */
+	private static final int MEASURED_PERIODS = 10;
+
+	/**
+	 * The maximum average number of packets that a member of an idle cluster may send per
+	 * protocol period. It allows for a ping, an ack, and an occasional ping to a dead
+	 * member.
+	 */
+	private static final double MAX_IDLE_PACKETS = 3;
+
+	/**
+	 * The maximum average number of bytes that a member of an idle cluster may send per
+	 * protocol period. The check adds the size of one payload, because pings to dead
+	 * members carry a payload. The limit applies only if all members use anti-entropy.
+	 * Without anti-entropy, members fill every packet with gossip even when nothing
+	 * changes.
+	 */
+	private static final double MAX_IDLE_BYTES = 600;
+
+	private final FaultScenarioCluster cluster;
+
+	private long packets;
+
+	private long bytes;
+
+	ClusterRecoveryVerifier(FaultScenarioCluster cluster) {
+		this.cluster = cluster;
+	}
+
+	@Override
+	public void sent(MessageType type, int length) {
+		this.packets++;
+		this.bytes += length + Link.HEADERS;
+	}
+
+	/**
+	 * Waits until all member lists are correct, have stayed correct for a while, and the
+	 * traffic has dropped to the idle level.
+	 * @return the time until the member lists became correct
+	 */
+	Duration awaitRecovery() {
+		MembershipOptions slowest = this.cluster.slowestOptions();
+		Duration timeout = convergenceTimeout();
+		this.cluster.log("the network is healed; %d running members must converge within %s"
+			.formatted(this.cluster.running().size(), timeout));
+		Duration begin = this.cluster.now();
+		Agreement agreement = agreement();
+		Duration took = Duration.ZERO;
+		Duration stable = Duration.ZERO;
+		while (stable.compareTo(slowest.protocolPeriod().multipliedBy(STABLE_PERIODS)) < 0) {
+			if (!agreement.getAsBoolean()) {
+				awaitAgreement(agreement, begin.plus(timeout));
+				took = this.cluster.now().minus(begin);
+				stable = Duration.ZERO;
+			}
+			this.cluster.run(CHECK_INTERVAL);
+			stable = stable.plus(CHECK_INTERVAL);
+		}
+		this.cluster.log("converged after " + took);
+		Duration measurementTime = slowest.protocolPeriod().multipliedBy(MEASURED_PERIODS);
+		this.cluster.checkers().forEach(GuaranteeChecker::awaitIdle);
+		// Allow a second measurement, because the last updates may still be spreading
+		// during the first
+		if (IntStream.range(0, 2).noneMatch((time) -> isIdle(measurementTime))) {
+			throw this.cluster.failure("Traffic did not return to the idle level");
+		}
+		return took;
+	}
+
+	/**
+	 * Returns how much longer convergence may take if some members do not use
+	 * anti-entropy. Each kilobyte of payload adds one protocol period, because large
+	 * payloads then spread one packet at a time. Each known member adds another period,
+	 * because a node may have to probe every member itself to find out which members are
+	 * dead.
+	 */
+	private Duration extraTimeWithoutAntiEntropy(MembershipOptions slowest, int knownMembers) {
+		int kilobytes = payloadLengths().sum() / 1000;
+		return usesAntiEntropy() ? Duration.ZERO : slowest.protocolPeriod().multipliedBy(kilobytes + knownMembers);
+	}
+
+	/** Returns the payload length of each running member. */
+	private IntStream payloadLengths() {
+		return this.cluster.running()
+			.stream()
+			.mapToInt((node) -> String
+				.valueOf(node.membership().myself().payload().getOrDefault(FaultScenarioCluster.PAYLOAD, ""))
+				.length());
+	}
+
+	private int largestPayload() {
+		return payloadLengths().max().orElse(0);
+	}
+
+	private Duration convergenceTimeout() {
+		MembershipOptions slowest = this.cluster.slowestOptions();
+		int knownMembers = this.cluster.running()
+			.stream()
+			.mapToInt((node) -> node.membership().members().size())
+			.max()
+			.orElse(0);
+		return NodeFaultScenario.convergenceTimeout(slowest, knownMembers)
+			.plus(extraTimeWithoutAntiEntropy(slowest, knownMembers));
+	}
+
+	Agreement agreement() {
+		return new Agreement(this.cluster.running().stream().map(FaultScenarioNode::membership).toList(),
+				this.cluster::hasPartialList)
+			.allowStalePayloadsWithoutExtensions();
+	}
+
+	/**
+	 * Waits until all member lists are correct, without checking that they stay correct.
+	 */
+	void awaitAgreement() {
+		awaitAgreement(agreement(), this.cluster.now().plus(convergenceTimeout()));
+	}
+
+	/**
+	 * Waits until all member lists have been continuously correct for the given time.
+	 */
+	void awaitStable(Duration duration) {
+		Agreement agreement = agreement();
+		Duration end = this.cluster.now().plus(convergenceTimeout());
+		Duration since = this.cluster.now();
+		while (this.cluster.now().minus(since).compareTo(duration) < 0) {
+			if (!agreement.getAsBoolean()) {
+				awaitAgreement(agreement, end);
+				since = this.cluster.now();
+			}
+			this.cluster.run(TICK);
+		}
+	}
+
+	private void awaitAgreement(Agreement agreement, Duration end) {
+		String mismatch = "";
+		while (!agreement.getAsBoolean()) {
+			if (!mismatch.equals(agreement.toString())) {
+				mismatch = agreement.toString();
+				this.cluster.log(mismatch);
+			}
+			if (this.cluster.now().compareTo(end) > 0) {
+				throw this.cluster.failure("The cluster did not converge in time: " + mismatch);
+			}
+			this.cluster.run(TICK);
+		}
+	}
+
+	/**
+	 * Runs the cluster for the given time and returns whether its traffic stayed within
+	 * the limits for an idle cluster.
+	 */
+	private boolean isIdle(Duration measurementTime) {
+		this.packets = 0;
+		this.bytes = 0;
+		this.cluster.run(measurementTime);
+		double memberPeriods = this.cluster.running()
+			.stream()
+			.mapToDouble((node) -> (double) measurementTime.toNanos()
+					/ node.membership().options().protocolPeriod().toNanos())
+			.sum();
+		double packetsPerPeriod = this.packets / memberPeriods;
+		double bytesPerPeriod = this.bytes / memberPeriods;
+		this.cluster
+			.log("%.1f packets and %.0f bytes per member and period".formatted(packetsPerPeriod, bytesPerPeriod));
+		return !usesAntiEntropy()
+				|| (packetsPerPeriod <= MAX_IDLE_PACKETS && bytesPerPeriod <= MAX_IDLE_BYTES + largestPayload());
+	}
+
+	/**
+	 * Returns whether all members use anti-entropy, that is, compare hashes of their
+	 * member lists and repair differences. A cluster of one member does not count: that
+	 * member has no peer to compare with, and keeps sending packets to its seed nodes.
+	 */
+	private boolean usesAntiEntropy() {
+		return this.cluster.running().size() > 1 && this.cluster.running()
+			.stream()
+			.map(FaultScenarioNode::membership)
+			.allMatch((node) -> node.options().uses(MembershipExtension.VIEW_DIGEST)
+					&& !this.cluster.hasPartialList(node) && !isNearlyFull(node));
+	}
+
+	/**
+	 * Returns whether the cluster fills more than seven eighths of the node's maximum
+	 * member list size. Anti-entropy may then be off: a node pauses it when the list
+	 * overflows, and resumes it only when an eighth of the list is free again.
+	 */
+	private boolean isNearlyFull(Membership node) {
+		int max = node.options().maxMembers();
+		return this.cluster.running().size() > max - max / 8;
+	}
+
+}

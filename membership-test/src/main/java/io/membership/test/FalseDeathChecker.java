@@ -1,0 +1,133 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a simulated cluster has no false deaths. The guarantee applies to any two
+ * running members that use this library's extensions of SWIM. If they can reach each
+ * other, neither declares the other dead, whatever happens to other members.
+ * <p>
+ * Every {@code DEAD} event is checked. The observer is the member that reports the event,
+ * and the subject is the member that is declared dead. The event is a violation if the
+ * observer has seen the subject's current process alive, and the two were
+ * {@linkplain ReachabilityHistory connected in both directions} during the whole check
+ * window.
+ * <p>
+ * The check window ends with the {@code DEAD} event. It starts one protocol period before
+ * the {@code SUSPECT} event, or before the {@code DEAD} event if there was no suspicion.
+ * The extra period is needed because a probe that was sent just before the network
+ * recovered can still fail.
+ */
+final class FalseDeathChecker implements GuaranteeChecker {
+
+	private final FaultScenarioCluster cluster;
+
+	/**
+	 * For each member, the time since which it has had both its current URI and at least
+	 * one protocol extension.
+	 */
+	private final Map<FaultScenarioNode, Duration> coveredSince = new HashMap<>();
+
+	/**
+	 * The description of the first violation. It is stored and thrown later, because a
+	 * node catches exceptions from its listeners.
+	 */
+	private @Nullable String violation;
+
+	FalseDeathChecker(FaultScenarioCluster cluster) {
+		this.cluster = cluster;
+	}
+
+	@Override
+	public void attach(FaultScenarioNode node) {
+		Map<MemberUri, Observation> seen = new HashMap<>();
+		node.membership().subscribe((event) -> onEvent(node, seen, event));
+	}
+
+	@Override
+	public void onStarted(FaultScenarioNode node) {
+		this.coveredSince.put(node, this.cluster.now());
+	}
+
+	@Override
+	public void onExtensionsEnabled(FaultScenarioNode node) {
+		this.coveredSince.put(node, this.cluster.now());
+	}
+
+	private void onEvent(FaultScenarioNode observer, Map<MemberUri, Observation> seen, MembershipEvent event) {
+		MemberUri uri = event.member().uri();
+		MemberStatus status = event.member().status();
+		if (event instanceof MemberRemovedEvent) {
+			seen.remove(uri);
+		}
+		else if (status == MemberStatus.ALIVE) {
+			seen.put(uri, new Observation(event.member().bootId(), null));
+		}
+		else if (event instanceof MemberStatusChangedEvent change) {
+			Observation last = seen.remove(uri);
+			if (last != null && status == MemberStatus.SUSPECT) {
+				seen.put(uri, new Observation(last.bootId(), this.cluster.now()));
+			}
+			else if (last != null && status == MemberStatus.DEAD && this.violation == null) {
+				check(observer, last, change);
+			}
+		}
+	}
+
+	private void check(FaultScenarioNode observer, Observation last, MemberStatusChangedEvent death) {
+		List<FaultScenarioNode> subjects = this.cluster.running(death.member().uri());
+		// Skip the check if another process uses the observer's or the subject's URI,
+		// because packets may then reach the wrong process
+		if (subjects.size() != 1 || subjects.contains(observer)
+				|| !this.cluster.running(observer.uri()).equals(List.of(observer))) {
+			return;
+		}
+		FaultScenarioNode subject = subjects.get(0);
+		Duration accusedAt = (last.suspectedAt() != null) ? last.suspectedAt() : this.cluster.now();
+		Duration since = accusedAt.minus(observer.options().protocolPeriod());
+		if (isCovered(observer, since) && isCovered(subject, since) && last.mayBeOf(subject)
+				&& this.cluster.reachability().isMutual(observer, subject, since)) {
+			this.violation = "Accuracy: %s sees %s dead at %s, although they have reached each other since %s: %s"
+				.formatted(observer, subject, this.cluster.now(), since, death.evidence());
+		}
+	}
+
+	private boolean isCovered(FaultScenarioNode node, Duration since) {
+		Duration covered = this.coveredSince.get(node);
+		return covered != null && covered.compareTo(since) <= 0 && !node.options().extensions().isEmpty();
+	}
+
+	@Override
+	public void checkInvariants() {
+		if (this.violation != null) {
+			throw this.cluster.failure(this.violation);
+		}
+	}
+
+	/**
+	 * What an observer last knew about a member that it has seen alive.
+	 *
+	 * @param bootId the ID that distinguishes the member's process from its earlier and
+	 * later processes, or {@code null} if the member announces none
+	 * @param suspectedAt the start of the current suspicion, or {@code null} if the
+	 * member is not suspected
+	 */
+	private record Observation(@Nullable Long bootId, @Nullable Duration suspectedAt) {
+
+		boolean mayBeOf(FaultScenarioNode process) {
+			return this.bootId == null || this.bootId.equals(process.membership().myself().bootId());
+		}
+
+	}
+
+}

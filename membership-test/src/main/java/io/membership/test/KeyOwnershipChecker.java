@@ -1,0 +1,322 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.membership.Membership;
+import io.membership.Ownership;
+
+/**
+ * Checks the guarantees of key ownership, the feature that assigns each application key
+ * to one member (docs/ownership.md). In a converged cluster, each key has exactly one
+ * owner, all members agree on that owner, and listeners have been notified. When a member
+ * joins or leaves, only that member's keys move, and no key has two owners. If a minimum
+ * cluster size is set, the minority side of a partition gives up its keys. A stopped node
+ * reports no owners.
+ */
+final class KeyOwnershipChecker implements GuaranteeChecker {
+
+	/**
+	 * The name of the ownership group whose keys are assigned regardless of the cluster
+	 * size.
+	 */
+	private static final String WITHOUT_QUORUM = "any";
+
+	/**
+	 * The name of the ownership group whose keys are assigned only while a majority of
+	 * the members is reachable.
+	 */
+	private static final String WITH_QUORUM = "most";
+
+	private static final List<String> KEYS = IntStream.range(0, 8).mapToObj((key) -> "key-" + key).toList();
+
+	/**
+	 * The number of protocol periods within which an isolated member must give up its
+	 * keys.
+	 */
+	private static final int PERIODS_ALONE = 6;
+
+	/**
+	 * The number of protocol periods within which a minority of several members must give
+	 * up its keys. They need longer than a single member, because they may happen to
+	 * probe only each other for a while and so not notice the partition.
+	 */
+	private static final int PERIODS_IN_MINORITY = 20;
+
+	/**
+	 * The number of protocol periods that a member needs to recover from the worst
+	 * Lifeguard local health. Each successful probe lowers the period multiplier by one,
+	 * so this is 9 + 8 + ... + 1.
+	 */
+	private static final int PERIODS_TO_RECOVER_HEALTH = 45;
+
+	/**
+	 * The number of protocol periods until key owners are stable after a change. A node
+	 * needs one period to probe all members, and another to hand over the keys.
+	 */
+	private static final int PERIODS_TO_SETTLE = 2;
+
+	/** How long a node may search for other members after startup. */
+	private static final Duration JOIN_TIME = Duration.ofSeconds(10);
+
+	private static final Duration TICK = Duration.ofMillis(100);
+
+	private final FaultScenarioCluster cluster;
+
+	private final OutageInjector outages;
+
+	/** The keys that each node owned when its listener was last called. */
+	private final Map<FaultScenarioNode, List<String>> notifiedKeys = new HashMap<>();
+
+	/**
+	 * For each node in a minority partition, the time by which it must give up its keys.
+	 */
+	private final Map<FaultScenarioNode, Duration> deadlines = new HashMap<>();
+
+	private int minimum = 1;
+
+	/**
+	 * The longest protocol period that any member has used since the cluster last
+	 * converged. The current options are not enough, because a long period that has
+	 * already started still runs to its end.
+	 */
+	private Duration period = Duration.ZERO;
+
+	KeyOwnershipChecker(FaultScenarioCluster cluster) {
+		this.cluster = cluster;
+		this.outages = new OutageInjector(cluster);
+	}
+
+	@Override
+	public void attach(FaultScenarioNode node) {
+		Ownership withQuorum = node.membership().ownership(WITH_QUORUM);
+		withQuorum.setMinimumMembers(this.minimum);
+		withQuorum.takePart();
+		withQuorum.addListener((job) -> this.notifiedKeys.put(node, owned(node, WITH_QUORUM)));
+		node.membership().ownership(WITHOUT_QUORUM).takePart();
+	}
+
+	/**
+	 * Sets the minimum number of members for owning keys to a majority of the current
+	 * cluster, as an operator would.
+	 */
+	@Override
+	public void exercise(SplittableRandom random) {
+		int majority = this.cluster.running().size() / 2 + 1;
+		if (majority != this.minimum) {
+			this.minimum = majority;
+			this.deadlines.clear();
+			this.cluster.running()
+				.forEach((node) -> node.membership().ownership(WITH_QUORUM).setMinimumMembers(majority));
+		}
+	}
+
+	private static List<String> owned(FaultScenarioNode node, String job) {
+		return KEYS.stream().filter(node.membership().ownership(job)::isMine).toList();
+	}
+
+	@Override
+	public void checkInvariants() {
+		for (FaultScenarioNode node : this.cluster.stopped()) {
+			if (!node.membership().ownership(WITHOUT_QUORUM).owners(Ownership.WHOLE, 1).isEmpty()
+					|| !this.notifiedKeys.getOrDefault(node, List.of()).isEmpty()) {
+				throw this.cluster.failure("Owners: the stopped node " + node + " still reports owners");
+			}
+			this.deadlines.remove(node);
+		}
+		Set<FaultScenarioNode> seen = new HashSet<>();
+		for (FaultScenarioNode node : this.cluster.running()) {
+			if (node.options().protocolPeriod().compareTo(this.period) > 0) {
+				this.period = node.options().protocolPeriod();
+				this.deadlines.clear();
+			}
+			if (!seen.contains(node)) {
+				Set<FaultScenarioNode> partition = this.outages.partitionOf(node);
+				seen.addAll(partition);
+				this.cluster.running()
+					.stream()
+					.filter(partition::contains)
+					.forEach((member) -> checkPartition(member, partition.size()));
+			}
+		}
+	}
+
+	private void checkPartition(FaultScenarioNode node, int size) {
+		if (size >= this.minimum || node.host().isFrozen()) {
+			this.deadlines.remove(node);
+			return;
+		}
+		Duration timeout = this.period.multipliedBy((size == 1) ? PERIODS_ALONE : PERIODS_IN_MINORITY);
+		Duration deadline = this.deadlines.computeIfAbsent(node, (added) -> this.cluster.now().plus(timeout));
+		if (this.cluster.now().compareTo(deadline) > 0 && this.cluster.now().compareTo(node.started().plus(timeout)) > 0
+				&& !owned(node, WITH_QUORUM).isEmpty()) {
+			throw this.cluster
+				.failure("Owners: %s still owns keys in a partition of %d members, although the minimum is %d"
+					.formatted(node, size, this.minimum));
+		}
+	}
+
+	/**
+	 * Waits until the Lifeguard local health of all members has recovered. Until then, a
+	 * member sends additional probes, which would distort the measurement of idle
+	 * traffic.
+	 */
+	@Override
+	public void awaitIdle() {
+		for (int left = PERIODS_TO_RECOVER_HEALTH; left > 0
+				&& this.cluster.running().stream().anyMatch(KeyOwnershipChecker::hasDegradedHealth); left--) {
+			this.cluster.run(this.period);
+		}
+	}
+
+	private static boolean hasDegradedHealth(FaultScenarioNode node) {
+		return !node.options().protocolPeriod().equals(node.membership().state().period());
+	}
+
+	@Override
+	public void checkAfterRecovery(SplittableRandom random) {
+		if (this.cluster.running().stream().map(FaultScenarioNode::membership).anyMatch(this.cluster::hasPartialList)) {
+			return;
+		}
+		if (this.cluster.hasFault(InjectedFault.Kind.TWIN)) {
+			this.cluster.running()
+				.stream()
+				.filter((node) -> node.membership().state().duplicateUri())
+				.forEach(this::restartDuplicate);
+		}
+		exercise(random);
+		this.period = this.cluster.slowestOptions().protocolPeriod();
+		awaitOneOwnerEach();
+		if (this.cluster.running().size() > 1 && this.cluster.isStandardSetup()) {
+			stopAndRestart(owners(WITHOUT_QUORUM, KEYS.get(0)).get(0), random);
+		}
+		if (this.cluster.running().size() > 2 && random.nextBoolean()) {
+			isolateOwner(owners(WITH_QUORUM, KEYS.get(0)).stream().limit(1).toList(), random);
+		}
+	}
+
+	/**
+	 * Restarts a node that has detected another process with its URI. Without a restart,
+	 * the node would refuse to own keys for ten minutes.
+	 */
+	private void restartDuplicate(FaultScenarioNode node) {
+		if (!owned(node, WITHOUT_QUORUM).isEmpty()) {
+			throw this.cluster.failure("Owners: " + node + " owns keys although another process uses its URI");
+		}
+		this.cluster.leave(node);
+		this.cluster.startAgain(node, node.address());
+	}
+
+	private void stopAndRestart(FaultScenarioNode node, SplittableRandom random) {
+		Map<String, List<FaultScenarioNode>> unaffectedOwners = KEYS.stream()
+			.filter((key) -> !owners(WITHOUT_QUORUM, key).contains(node))
+			.collect(Collectors.toMap((key) -> key, (key) -> owners(WITHOUT_QUORUM, key)));
+		int stopKind = random.nextInt(3);
+		this.cluster.log("owners: " + node + " " + List.of("leaves", "is killed", "loses power").get(stopKind));
+		List.<Consumer<FaultScenarioNode>>of(this.cluster::leave, this.cluster::crash, this.cluster::powerOff)
+			.get(stopKind)
+			.accept(node);
+		this.cluster.run(TICK);
+		if (stopKind == 0) {
+			checkOneOwnerEach(WITHOUT_QUORUM);
+		}
+		checkHandover(unaffectedOwners);
+		awaitOneOwnerEach();
+		this.cluster.run(this.cluster.hasSeedOtherThan(node) ? Duration.ZERO
+				: FaultScenarioCluster.randomDuration(100_000, random));
+		this.cluster.log("owners: the node restarts");
+		this.cluster.startAgain(node, node.address());
+		checkHandover(unaffectedOwners);
+		awaitOneOwnerEach();
+	}
+
+	private void checkHandover(Map<String, List<FaultScenarioNode>> unaffectedOwners) {
+		for (long left = this.period.multipliedBy(PERIODS_ALONE).dividedBy(TICK); left > 0; left--) {
+			this.cluster.run(TICK);
+			for (String key : KEYS) {
+				List<FaultScenarioNode> owners = owners(WITHOUT_QUORUM, key);
+				if (owners.size() > 1 || !owners.equals(unaffectedOwners.getOrDefault(key, owners))) {
+					throw this.cluster.failure("Owners: during a handover, " + key + " is owned by " + owners);
+				}
+			}
+		}
+	}
+
+	/**
+	 * Isolates a member that owns a key, and then heals the network. Meanwhile,
+	 * {@link #checkInvariants} checks that the member gives up its keys in time.
+	 */
+	private void isolateOwner(List<FaultScenarioNode> owner, SplittableRandom random) {
+		if (random.nextBoolean()) {
+			this.outages.pauseRepeatedly(owner, random);
+		}
+		this.cluster.log("owners: " + owner + " is isolated");
+		switch (random.nextInt(3)) {
+			case 0 -> this.outages.isolate(owner);
+			case 1 -> this.outages.dropInbound(owner);
+			default -> this.outages.cut(owner, this.cluster.running());
+		}
+		this.cluster.run(this.period.multipliedBy(2L * PERIODS_ALONE));
+		this.outages.heal();
+		this.cluster.recovery().awaitRecovery();
+		awaitOneOwnerEach();
+	}
+
+	private void awaitOneOwnerEach() {
+		this.cluster.run((this.cluster.running().size() == 1) ? JOIN_TIME : Duration.ZERO);
+		this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
+		// A member without protocol extensions may have a stale payload. The update can
+		// arrive at any time and change the key owners, so check the owners only once all
+		// payloads are current.
+		if (!this.cluster.isStandardSetup()) {
+			if (!Agreement
+				.of(this.cluster.running().stream().map(FaultScenarioNode::membership).toArray(Membership[]::new))
+				.getAsBoolean()) {
+				return;
+			}
+			this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
+		}
+		checkOneOwnerEach(WITHOUT_QUORUM);
+		if (this.cluster.running().size() >= this.minimum) {
+			checkOneOwnerEach(WITH_QUORUM);
+		}
+		for (FaultScenarioNode node : this.cluster.running()) {
+			if (!owned(node, WITH_QUORUM).equals(this.notifiedKeys.get(node))
+					|| !node.membership().ownership(WITH_QUORUM).isSettled()) {
+				throw this.cluster.failure("Owners: the listener was not notified of the current keys of " + node);
+			}
+		}
+	}
+
+	private void checkOneOwnerEach(String job) {
+		for (String key : KEYS) {
+			List<FaultScenarioNode> owners = owners(job, key);
+			if (owners.size() != 1) {
+				throw this.cluster.failure(
+						"Owners: key %s of job %s must have exactly one owner, but has %s".formatted(key, job, owners));
+			}
+			for (FaultScenarioNode node : this.cluster.running()) {
+				if (!node.membership().owner(job, key).equals(Optional.of(owners.get(0).uri()))) {
+					throw this.cluster
+						.failure("Owners: %s owns key %s of job %s, but %s reports the owner %s (candidates: %s)"
+							.formatted(owners, key, job, node, node.membership().owner(job, key),
+									node.membership().ownership(job).owners(key, 3)));
+				}
+			}
+		}
+	}
+
+	private List<FaultScenarioNode> owners(String job, String key) {
+		return this.cluster.running().stream().filter((node) -> node.membership().ownership(job).isMine(key)).toList();
+	}
+
+}

@@ -1,0 +1,107 @@
+package io.membership.test;
+
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+import io.membership.test.Traffic.Fate;
+
+/**
+ * Delivers packets over a simulated {@link Network} and applies its faults: latency,
+ * loss, duplication, reordering, corruption, the MTU and partitions. {@code
+ * SimulatedMesh}, {@code VirtualNetwork} and the tests of membership-core all use this
+ * class. To share it, the test build of membership-core compiles this source file and its
+ * dependencies directly.
+ */
+final class SimulatedPacketDelivery {
+
+	private static final int MAX_FLIPPED_BITS = 3;
+
+	private final VirtualTime time;
+
+	private final Network network;
+
+	private final SplittableRandom random;
+
+	private final Consumer<Fate> faultListener;
+
+	SimulatedPacketDelivery(VirtualTime time, Network network, SplittableRandom random) {
+		this(time, network, random, (fate) -> {
+		});
+	}
+
+	SimulatedPacketDelivery(VirtualTime time, Network network, SplittableRandom random, Consumer<Fate> faultListener) {
+		this.time = time;
+		this.network = network;
+		this.random = random;
+		this.faultListener = faultListener;
+	}
+
+	/**
+	 * Sends a packet. Depending on the link, it arrives never, once or twice, and may be
+	 * corrupted.
+	 */
+	void send(int from, int to, byte[] packet, Consumer<byte[]> onArrival) {
+		Link link = this.network.link(from, to);
+		if (this.network.isCut(from, to)) {
+			this.faultListener.accept(Fate.CUT);
+		}
+		else if (packet.length + Link.HEADERS > link.mtu()) {
+			this.faultListener.accept(Fate.TOO_LARGE);
+		}
+		else if (!injects(link.loss(), Fate.LOST)) {
+			deliver(link, packet, onArrival);
+			if (injects(link.duplication(), Fate.DUPLICATED)) {
+				deliver(link, packet, onArrival);
+			}
+		}
+	}
+
+	/**
+	 * Sends an ICMP "port unreachable" message, which can be lost like any other packet.
+	 */
+	void sendRefusal(int from, int to, Runnable onArrival) {
+		if (!this.network.isCut(from, to) && !Link.occurs(this.network.link(from, to).loss(), this.random)) {
+			sendReliably(from, to, onArrival);
+		}
+	}
+
+	/**
+	 * Sends a message that is retransmitted until it arrives, as with TCP.
+	 * @return {@code false} if the path is cut
+	 */
+	boolean sendReliably(int from, int to, Runnable onArrival) {
+		if (this.network.isCut(from, to)) {
+			return false;
+		}
+		scheduleArrival(this.network.link(from, to), onArrival);
+		return true;
+	}
+
+	private void deliver(Link link, byte[] packet, Consumer<byte[]> onArrival) {
+		byte[] arriving = injects(link.corruption(), Fate.CORRUPTED) ? corrupt(packet) : packet;
+		scheduleArrival(link, () -> onArrival.accept(arriving));
+	}
+
+	private void scheduleArrival(Link link, Runnable onArrival) {
+		this.time.at(this.time.nanos() + link.sampleDelay(this.random), onArrival);
+	}
+
+	private boolean injects(double probability, Fate fate) {
+		boolean occurs = Link.occurs(probability, this.random);
+		if (occurs) {
+			this.faultListener.accept(fate);
+		}
+		return occurs;
+	}
+
+	private byte[] corrupt(byte[] packet) {
+		byte[] copy = packet.clone();
+		int bits = this.random.nextInt(1, MAX_FLIPPED_BITS + 1);
+		for (int i = 0; i < bits; i++) {
+			int bit = this.random.nextInt(packet.length * Byte.SIZE);
+			copy[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+		}
+		return copy;
+	}
+
+}
