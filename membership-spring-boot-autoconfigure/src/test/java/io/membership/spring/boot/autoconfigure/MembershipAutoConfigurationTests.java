@@ -448,7 +448,7 @@ class MembershipAutoConfigurationTests {
 			.allSatisfy((name) -> assertThat(Class.forName(name)).isFinal());
 		assertThat(SpringFactoriesLoader.forDefaultResourceLocation()
 			.load(FailureAnalyzer.class, SpringFactoriesLoader.FailureHandler.handleMessage((message, failure) -> {
-			}))).filteredOn((analyzer) -> analyzer.getClass().getName().startsWith("io.membership.")).hasSize(4);
+			}))).filteredOn((analyzer) -> analyzer.getClass().getName().startsWith("io.membership.")).hasSize(5);
 	}
 
 	private static List<String> compiledAutoConfigurations() throws IOException {

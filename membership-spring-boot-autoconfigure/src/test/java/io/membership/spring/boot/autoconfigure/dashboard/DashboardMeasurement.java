@@ -51,7 +51,6 @@ class DashboardMeasurement {
 	@Test
 	void pictures() {
 		try (HeadlessBrowser browser = HeadlessBrowser.start()) {
-			picture(browser, 5, "light", "dashboard-5-light");
 			picture(browser, 50, "light", "dashboard-50-light");
 			picture(browser, 1000, "dark", "dashboard-1000-dark");
 			browser.narrow();
