@@ -7,13 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node announces about itself in a PING or an ACK: the optional protocol features
- * that it supports (its capabilities), a hash of its member list, and a hash of its
- * cluster name. These values are stored under extra keys of the probe data, which
- * Tarantool nodes echo and forward unchanged.
+ * The information that a node announces about itself in a PING or an ACK. It consists of
+ * the node's capabilities (the optional protocol features that it supports), a hash of
+ * its member list, and a hash of its cluster name. The announcement is stored under an
+ * extra key of the probe data, which Tarantool nodes echo and forward unchanged.
  * <p>
- * The announcement in a PING describes the probing node, and the announcement in an ACK
- * describes the probed node. In an indirect probe, that node is not the packet's sender.
+ * The probing node is called the source, and adds its announcement to the PING. The
+ * probed node is called the target, and adds its announcement to the ACK. An indirect
+ * prober only forwards announcements, so an announcement does not always describe the
+ * packet's sender.
  *
  * @param capabilities the node's capability bits
  * @param digest the hash of the node's member list, or {@code null} if it sends none

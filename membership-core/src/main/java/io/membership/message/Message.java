@@ -47,11 +47,11 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Returns whether this message is a probe or a reply to a probe. Other messages may
-	 * be held back until the recipient has proven that its address is not forged, but
-	 * these must be sent at once.
-	 * @return {@code true} if the message is sent immediately, with fewer rumors if
-	 * necessary
+	 * Returns whether this message must be sent without delay, which applies to probes
+	 * and their replies. The node may delay any other message until the recipient has
+	 * proven that its address is not forged. An urgent message to such a recipient is
+	 * sent at once, with fewer rumors if necessary.
+	 * @return {@code true} for a probe or a reply to a probe
 	 */
 	default boolean isUrgent() {
 		return false;
@@ -82,8 +82,8 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A probe of {@code data.target}. If the recipient is not the target, it acts as an
-	 * indirect prober and forwards the ping.
+	 * A ping that probes the member {@code data.target}. If the recipient is a different
+	 * member, it acts as an indirect prober and forwards the ping to the target.
 	 *
 	 * @param sender the sender
 	 * @param data the probe data, which the target echoes
@@ -109,8 +109,9 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The reply to a probe by {@code data.source}. If the recipient is not the source, it
-	 * acts as an indirect prober and forwards the ack.
+	 * The reply to a ping, addressed to the probing member {@code data.source}. If the
+	 * recipient is a different member, it acts as an indirect prober and forwards the ack
+	 * to the probing member.
 	 *
 	 * @param sender the sender
 	 * @param data the echoed probe data
@@ -397,12 +398,12 @@ public sealed interface Message {
 	}
 
 	/**
-	 * An offer of the published events that the sender still stores, so that the
-	 * recipient can request any that it missed.
+	 * A list of the published events that the sender still stores. The recipient uses the
+	 * list to find and request the events that it missed.
 	 *
 	 * @param sender the sender
-	 * @param recent alternating {@linkplain Publication#id() event ids} and ages in
-	 * milliseconds
+	 * @param recent two numbers per event: its {@linkplain Publication#id() id}, then its
+	 * age in milliseconds
 	 * @param rumors the piggybacked rumors
 	 */
 	record EventOffer(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
@@ -556,8 +557,9 @@ public sealed interface Message {
 		}
 
 		/**
-		 * Returns whether the options enable the extension that this capability requires,
-		 * if any.
+		 * Returns whether the options allow this capability. A capability that belongs to
+		 * a protocol extension is allowed only if that extension is enabled. Other
+		 * capabilities are always allowed.
 		 */
 		public boolean isAllowedBy(MembershipOptions options) {
 			return this.extension == null || options.uses(this.extension);

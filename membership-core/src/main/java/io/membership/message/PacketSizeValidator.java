@@ -12,10 +12,10 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 
 /**
- * Checks that a payload or a published event fits in one packet, regardless of which
- * member forwards it. Oversized content is rejected with an
- * {@link InvalidPayloadException} when the application submits it, so it is never lost
- * silently later.
+ * Checks that a member's metadata (its payload) or a published event fits in one packet,
+ * regardless of which member forwards it. Content that is too large is rejected with an
+ * {@link InvalidPayloadException} when the application submits it. It would otherwise be
+ * lost silently later.
  */
 public final class PacketSizeValidator {
 
@@ -29,13 +29,13 @@ public final class PacketSizeValidator {
 
 	/**
 	 * Checks that a payload fits in the largest message that must carry it. That message
-	 * is an ACK to a member with a long URI, in which every number has its longest
-	 * encoding.
+	 * is an ACK with one rumor about this node and one about the recipient. Every number
+	 * in it has its longest encoding.
 	 * <p>
-	 * The check assumes a fixed URI length, because the URIs that other nodes choose must
-	 * not limit this node's payload. If a recipient's URI is longer than assumed, the
-	 * sender first omits the rumor about the recipient from the ACK, and then the payload
-	 * if necessary.
+	 * The check assumes a fixed, long URI for the recipient, so that the result does not
+	 * depend on which members exist. A real recipient may have an even longer URI. To
+	 * make the ACK fit, this node then omits the rumor about the recipient. If that is
+	 * not enough, it also omits the payload.
 	 */
 	public static void checkPayload(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
 		MemberUri uri = (self.port() != 0) ? self : MemberUri.of(self.host(), MemberUri.MAX_PORT);
@@ -54,8 +54,9 @@ public final class PacketSizeValidator {
 	}
 
 	/**
-	 * Returns the largest extra entries that the probing and the probed node can add to a
-	 * probe to announce their capabilities.
+	 * Returns the largest possible capability announcements of a probe, one for the
+	 * probing node and one for the probed node. They take space in the same packet as the
+	 * payload.
 	 */
 	private static Map<?, ?> largestAnnouncements(MembershipOptions options) {
 		if (TarantoolMode.isEnabled(options)) {

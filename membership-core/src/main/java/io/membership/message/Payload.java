@@ -7,14 +7,15 @@ import io.membership.InvalidPayloadException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's metadata in encoded form. The protocol forwards a payload unchanged and
- * never interprets its content. Immutable.
+ * An encoded map of application data. It holds either a member's metadata, or the name
+ * and value of a published event. The protocol forwards a payload unchanged and never
+ * interprets its content. Immutable.
  */
 public interface Payload {
 
 	/**
-	 * The constant that marks a map in {@link #canonicalHash()}, so that maps hash
-	 * differently from other types.
+	 * The type tag of maps. {@link #canonicalHash()} mixes it into the hash of every map,
+	 * so that a map and a value of another type get different hashes.
 	 */
 	long MAP_TAG = 9;
 
@@ -36,9 +37,10 @@ public interface Payload {
 	long canonicalHash();
 
 	/**
-	 * Returns the encoded size of the payload that a map was decoded from.
-	 * @param content a map that {@link #toMap()} returned
-	 * @return the size in bytes, or 0 for any other map
+	 * Returns the encoded size of a payload, given the map that its {@link #toMap()}
+	 * method returned.
+	 * @param content the map
+	 * @return the size in bytes, or 0 if the map did not come from a payload
 	 */
 	static int bytesOf(Map<String, ?> content) {
 		return (content instanceof EncodedMap encoded) ? encoded.bytes() : 0;
@@ -79,7 +81,10 @@ public interface Payload {
 		return with(Collections.singletonMap(key, value));
 	}
 
-	/** A map view that retains only the encoded bytes of a payload. */
+	/**
+	 * The type of map that {@link Payload#toMap()} returns. To save memory, it stores the
+	 * encoded bytes and decodes the entries on demand.
+	 */
 	interface EncodedMap extends Map<String, @Nullable Object> {
 
 		/**

@@ -48,9 +48,11 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 
 	/**
 	 * Estimates how far the target's clock is ahead of the source's clock, assuming equal
-	 * latency in both directions. The estimate does not use {@link #sentAt}, which can be
-	 * wrong: the source never lets that timestamp decrease, even if its clock is set
-	 * back.
+	 * latency in both directions. Returns {@code null} if the ack has no timestamp.
+	 * <p>
+	 * The send time is derived from the two arguments, because {@link #sentAt} can be
+	 * wrong. The source never decreases {@code sentAt}, so the value is too high after
+	 * the source's clock was set back.
 	 * @param receivedAt the source's wall-clock time when the ack arrived, in
 	 * microseconds
 	 * @param elapsed the round-trip time, measured with the monotonic clock

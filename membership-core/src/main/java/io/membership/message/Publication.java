@@ -4,12 +4,13 @@ import io.membership.MemberUri;
 
 /**
  * A published application event, as it is sent between members. A publisher numbers its
- * events consecutively, and one such run of numbers is called a series. The event carries
- * an age instead of a timestamp, because the clocks of members are not synchronized.
+ * events 1, 2, 3 and so on. The events that share one such numbering form a
+ * <em>series</em>, and a restarted publisher begins a new series. The event carries an
+ * age instead of a timestamp, because the clocks of members are not synchronized.
  *
  * @param origin the member that published the event
- * @param bootId the id of the series, 1 to 2<sup>32</sup>−1. The first series uses the
- * random id that the publishing process chose at startup.
+ * @param bootId the id of the series, 1 to 2<sup>32</sup>−1. A process chooses a random
+ * boot id at startup, and uses it as the id of its first series.
  * @param number the sequence number within the series, starting at 1
  * @param ageMillis the time from publication until this message was sent, rounded up
  * @param content a single entry that maps the event's name to its value

@@ -40,13 +40,14 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	private static final int URI_OVERHEAD_BYTES = 64;
 
 	/**
-	 * Creates a rumor with extension fields.
+	 * Creates a rumor with a supplement (the fields that this library adds to Tarantool's
+	 * format).
 	 * @param uri the member
 	 * @param status the member's status
 	 * @param incarnation the member's incarnation
 	 * @param payload the member's payload, or {@code null}
 	 * @param timeToLive the number of remaining retransmissions
-	 * @param supplement the extension fields, including the boot id
+	 * @param supplement the additional fields, including the boot id
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
 			RumorSupplement supplement) {
@@ -54,7 +55,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Creates a rumor without extension fields.
+	 * Creates a rumor with only the fields of Tarantool's format.
 	 * @param uri the member
 	 * @param status the member's status
 	 * @param incarnation the member's incarnation
@@ -94,15 +95,16 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/**
 	 * Returns whether the member is neither alive nor suspect.
-	 * @return {@code true} if it is dead, non-decryptable or left
+	 * @return {@code true} if the member is dead, has left, or sends packets that cannot
+	 * be decrypted
 	 */
 	public boolean isGone() {
 		return this.status.compareTo(MemberStatus.DEAD) >= 0;
 	}
 
 	/**
-	 * Creates a rumor with the same incarnation and a different status, without payload
-	 * or extension fields.
+	 * Creates a rumor about the same member and incarnation, with a different status. The
+	 * new rumor has no payload and no supplement.
 	 * @param newStatus the status
 	 * @return the new rumor
 	 */
@@ -127,10 +129,11 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns whether this rumor has the given extension fields. The boot id is compared,
-	 * but the IP address is not.
-	 * @param other the fields to compare
-	 * @return {@code true} if the fields are equal
+	 * Returns whether this rumor's supplement equals the given one, ignoring the IP
+	 * address. This rumor's boot id is taken from {@link #bootId()}, because it may be
+	 * stored outside the supplement.
+	 * @param other the supplement to compare
+	 * @return {@code true} if the supplements match
 	 */
 	public boolean hasSupplement(RumorSupplement other) {
 		return this.supplement.equalsIgnoringProcess(other) && bootId() == other.bootId();
@@ -140,7 +143,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * Merges this rumor into the member's previous table entry and returns the new entry.
 	 * Fields that this rumor omits keep their previous values.
 	 * @param previous the previous entry, or {@code null}
-	 * @param interner the interner that deduplicates the extension fields
+	 * @param interner lets entries with equal supplements share one instance
 	 */
 	@SuppressWarnings("ReferenceEquality") // The identity check tells whether this rumor
 											// already holds the shared instance

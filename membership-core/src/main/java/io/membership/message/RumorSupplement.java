@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields that this library adds to Tarantool's format of a {@link Rumor}. They are
  * encoded as the sixth element of a rumor, which Tarantool ignores and does not forward.
- * All fields describe the rumor's subject, which is the member that the rumor is about.
- * For example, the boot id is a random number that changes whenever the subject restarts.
+ * All fields describe the rumor's <em>subject</em>, which is the member that the rumor is
+ * about. One of the fields is the <em>boot id</em>, a random number that changes whenever
+ * the subject restarts.
  * <p>
- * Immutable and thread-safe. This class is not a record, so that it can accept the boot
- * id as a {@code long} but store it as an {@code int}. That saves 8 of 48 bytes in an
- * object that is allocated for every packet.
+ * Immutable and thread-safe. The boot id is passed as a {@code long} but stored as an
+ * {@code int}, which a record could not do. This reduces the object from 48 to 40 bytes,
+ * which matters because one is allocated for every packet.
  */
 public final class RumorSupplement {
 
@@ -116,8 +117,9 @@ public final class RumorSupplement {
 	}
 
 	/**
-	 * Returns the subject's boot id, or {@link #UNKNOWN}. Prefer {@link Rumor#bootId()},
-	 * because table entries store the boot id separately.
+	 * Returns the subject's boot id, or {@link #UNKNOWN}. Prefer {@link Rumor#bootId()}:
+	 * a rumor in the member table stores its boot id outside the supplement, where this
+	 * method cannot see it.
 	 */
 	long bootId() {
 		return (this.bootId != 0) ? Integer.toUnsignedLong(this.bootId) : UNKNOWN;
@@ -156,10 +158,11 @@ public final class RumorSupplement {
 	}
 
 	/**
-	 * Returns the fields to store in the member table, which are the capabilities and the
-	 * encryption key fingerprints. A field that this instance omits keeps its previous
-	 * value. The table stores the boot id elsewhere, in {@link Rumor#bootId()}.
-	 * @param previous the fields of the previous table entry
+	 * Returns the fields that the member table keeps: the capabilities and the encryption
+	 * key fingerprints. If this instance omits one of them, the value from {@code
+	 * previous} is used. The table entry keeps the boot id in a separate field, see
+	 * {@link Rumor#bootId()}.
+	 * @param previous the supplement of the member's previous table entry
 	 */
 	RumorSupplement retainedFields(RumorSupplement previous) {
 		boolean complete = previous.equals(NONE) || (this.capabilities != UNKNOWN && this.bootId != 0);

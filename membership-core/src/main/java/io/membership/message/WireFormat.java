@@ -42,17 +42,18 @@ public interface WireFormat {
 	int capacity(int maxPacketSize);
 
 	/**
-	 * Returns whether this node accepts only authenticated packets. In that case, an
-	 * undecryptable packet is not evidence about any member, because its source address
-	 * may be forged.
+	 * Returns whether this node accepts only authenticated packets. Such a node does not
+	 * change a member's status because of a packet that it cannot decrypt, because the
+	 * packet's source address may be forged.
 	 * @return {@code true} if every accepted packet is authenticated
 	 */
 	boolean isAuthenticated();
 
 	/**
-	 * Records that the last decoded packet is a response to a request from this process.
-	 * The response cannot be older than the request. The sender's later packets therefore
-	 * cannot be replays from before the request either.
+	 * Records that the last decoded packet is the response to a request from this
+	 * process. This proves that the sender created the packet after the request, and the
+	 * same holds for all its later packets. {@link #wasSentSince} uses this proof to rule
+	 * out replays.
 	 * @param requestNanos the time at which the request was sent
 	 */
 	default void markSenderFresh(long requestNanos) {
@@ -70,8 +71,10 @@ public interface WireFormat {
 	}
 
 	/**
-	 * Switches to a new session key for outgoing packets. If this process was restored
-	 * from a memory snapshot, peers would otherwise drop its packets as replays.
+	 * Switches to a new session key for outgoing packets. This is needed after the
+	 * process is restored from a memory snapshot. The restored process would otherwise
+	 * repeat sequence numbers under the old key, and peers would drop its packets as
+	 * replays.
 	 */
 	default void renewSessionKey() {
 	}

@@ -29,17 +29,18 @@ import org.slf4j.event.Level;
 
 /**
  * Resolves member URIs to socket addresses and caches the results. DNS lookups block, so
- * they run on separate threads. Everything else runs on the node's protocol thread. A
- * cached address stays in use while DNS fails. A URI with an IPv4 literal needs no cache
- * entry.
+ * they run on separate threads. Everything else runs on the node's protocol thread. If a
+ * lookup fails, the cached address stays in use. A URI with an IPv4 literal needs no
+ * cache entry.
  * <p>
- * A member's address becomes uncertain when the member stops responding or appears at
- * another address (see {@link PeerAddresses}). DNS does not report changes, so each
- * message to such a member triggers a new lookup. The message is sent to several possible
- * addresses.
+ * A cached address is called <em>uncertain</em> if the member has stopped responding or
+ * has appeared at another address. The member may have moved, and DNS sends no
+ * notification of that. Each message to such a member therefore triggers a new lookup,
+ * and goes to both the cached address and the possible new addresses (see
+ * {@link PeerAddresses}).
  * <p>
- * This differs from Tarantool, which resolves names in its receive loop, so that a slow
- * DNS server delays the packets of all members.
+ * Tarantool instead resolves names in its receive loop, where a slow DNS server delays
+ * the packets of all members.
  */
 public final class AddressBook implements AutoCloseable {
 
@@ -61,8 +62,8 @@ public final class AddressBook implements AutoCloseable {
 	private static final int THREADS = 3;
 
 	/**
-	 * The memory limit of the cache, enough for about 40,000 typical names. It stops
-	 * unknown senders from filling the heap with names.
+	 * The memory limit of the cache, enough for about 40,000 typical host names. Without
+	 * a limit, an attacker could fill the heap by sending packets with made-up names.
 	 */
 	private static final int MAX_BYTES = 12 << 20;
 
@@ -70,14 +71,15 @@ public final class AddressBook implements AutoCloseable {
 	private static final int ENTRY_OVERHEAD_BYTES = 256;
 
 	/**
-	 * The maximum number of outgoing messages that wait for one lookup. The limit is high
-	 * because a new peer may send many requests at once, and every reply must wait until
-	 * the peer's name is resolved.
+	 * The maximum number of outgoing messages that may wait for the DNS lookup of one
+	 * URI. The limit is high because a new peer may send many requests at once. All
+	 * replies to that peer must wait until its name is resolved.
 	 */
 	private static final int MAX_WAITING = 256;
 
 	/**
-	 * The maximum number of messages that wait for all lookups, a few megabytes in total.
+	 * The maximum total number of outgoing messages that may wait for DNS lookups. That
+	 * many messages take a few megabytes.
 	 */
 	private static final int MAX_WAITING_TOTAL = 8192;
 
@@ -102,8 +104,8 @@ public final class AddressBook implements AutoCloseable {
 	private int changeCount;
 
 	/**
-	 * The most recently parsed URI, cached because each packet needs its address several
-	 * times.
+	 * The URI that was most recently converted to an IPv4 address. The conversion is
+	 * cached, because sending one packet needs it several times.
 	 */
 	private @Nullable MemberUri lastUri;
 
@@ -126,14 +128,15 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Finds the addresses of a URI, in order to send one message. Cached addresses are
-	 * passed to {@code route} immediately. If the address is unknown or uncertain, more
-	 * addresses may follow after a DNS lookup.
+	 * Finds the recipient's addresses for one outgoing message, and passes each address
+	 * to {@code route}. Cached addresses are passed immediately. If the cached address is
+	 * missing or uncertain, this method also starts a DNS lookup, and passes any new
+	 * addresses later.
 	 * @param uri the recipient's URI
-	 * @param uncertain whether to treat the cached address as uncertain, see
-	 * {@link #markUncertain}
-	 * @param route sends the message to each address. It receives no address if the name
-	 * does not resolve or too many messages are waiting.
+	 * @param uncertain whether to {@linkplain #markUncertain mark the cached address as
+	 * uncertain} first
+	 * @param route sends the message to each address. If no address is cached, the
+	 * message is dropped when the lookup fails or too many messages are already waiting.
 	 */
 	public void find(MemberUri uri, boolean uncertain, Route route) {
 		InetSocketAddress ipv4 = ipv4(uri);
@@ -183,10 +186,10 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Records the source address of a packet that names a member as its sender. The
-	 * sender field may be forged, so the address does not replace the cached one.
-	 * Messages are only sent to it in addition.
-	 * @param uri the sender that the packet names
+	 * Records the source address of a packet whose sender field names a member. The
+	 * sender field may be forged, so the source address does not replace the cached
+	 * address. Instead, messages to the member go to both addresses.
+	 * @param uri the URI in the packet's sender field
 	 * @param from the source address
 	 */
 	public void onPacket(MemberUri uri, InetSocketAddress from) {
@@ -197,9 +200,10 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Records the address that a rumor gives for a member. This helps if the member is
-	 * new or has moved, and DNS is not up to date yet. The rumor may be forged, so the
-	 * address does not replace the cached one. Messages are only sent to it in addition.
+	 * Records the IP address that a rumor reports for a member. This lets the node reach
+	 * a new or moved member before DNS is updated. The rumor may be forged, so the
+	 * reported address does not replace the cached address. Instead, messages to the
+	 * member go to both addresses.
 	 * @param uri the member's URI
 	 * @param ipv4 an IPv4 address as an unsigned number
 	 */
@@ -314,8 +318,8 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Logs with a rate limit, because one failing DNS server may affect the names of all
-	 * members.
+	 * Logs a failed lookup. The warnings are rate-limited, because one broken DNS server
+	 * can make the lookups of all members fail.
 	 */
 	private void logFailure(MemberUri uri, Exception ex) {
 		int number = this.failureLogLimiter.next(System.nanoTime());
@@ -404,8 +408,8 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the cached URIs that resolved to an address, plus the URI that consists of
-	 * the IP address and port themselves.
+	 * Returns all URIs that refer to an address. These are the cached URIs that resolved
+	 * to the address, and the literal URI {@code ip:port}.
 	 * @param address the address
 	 * @return the URIs, usually one or two
 	 */
@@ -518,10 +522,10 @@ public final class AddressBook implements AutoCloseable {
 		}
 
 		/**
-		 * Returns whether the message is a probe that the sender repeats if no ACK
-		 * arrives. Such a message may be sent to just one of several possible addresses,
-		 * to test whether that address works.
-		 * @return whether losing the message is harmless
+		 * Returns whether the message is a probe that this node repeats if no ACK
+		 * arrives. Losing such a message is harmless. The address book may therefore send
+		 * it to a single address, to test whether that address works.
+		 * @return {@code true} if the message is repeated when it is lost
 		 */
 		default boolean isRetriedIfLost() {
 			return false;
@@ -560,8 +564,9 @@ public final class AddressBook implements AutoCloseable {
 		private boolean isLookupRunning;
 
 		/**
-		 * Whether the current lookup failure has been logged. The lookup thread writes
-		 * this field, and only one lookup per entry runs at a time.
+		 * Whether a failed lookup has been logged since the last successful lookup.
+		 * Lookup threads write this field without a lock, because only one lookup per
+		 * entry runs at a time.
 		 */
 		private volatile boolean failureLogged;
 

@@ -46,12 +46,13 @@ public final class AdvertisedHostSelector {
 	}
 
 	/**
-	 * Narrows this selector to replacements for a lost address. A replacement must have
-	 * the same interface and IP version, because other members may be unable to reach any
-	 * other address.
-	 * @param name the name of the interface
+	 * Returns a selector that finds a replacement for an address that this host has lost.
+	 * The replacement must match this selector, and must have the same interface and IP
+	 * version as the lost address. Other members may be unable to reach an address of
+	 * another interface or IP version.
+	 * @param name the name of the lost address's interface
 	 * @param host the lost address
-	 * @return the narrowed selector
+	 * @return the more restrictive selector
 	 */
 	AdvertisedHostSelector replacementFor(String name, String host) {
 		boolean isIpv4 = IpLiterals.parse(host) instanceof Inet4Address;

@@ -48,11 +48,11 @@ public final class AdvertisedHostValidator {
 	}
 
 	/**
-	 * Checks that the seed nodes could reach this node. The check fails if the advertised
-	 * host is unroutable, such as a loopback address, and a seed node is on another
-	 * machine. Host names other than {@code localhost} always pass, because they may
-	 * resolve differently on other machines. Seed nodes whose names do not resolve within
-	 * two seconds are ignored.
+	 * Checks that the seed nodes could reach this node at its advertised host. The check
+	 * fails if that host is unroutable (for example, a loopback address) while a seed
+	 * node runs on another machine. An advertised host name other than {@code localhost}
+	 * always passes, because other machines may resolve it differently. A seed node is
+	 * ignored if its name does not resolve within two seconds.
 	 * @param self the URI that the node would advertise
 	 * @param seeds the seed nodes that the node will contact
 	 * @throws UnroutableAddressException if members on other hosts could not reach the

@@ -42,7 +42,8 @@ final class CloseOnExec {
 	}
 
 	/**
-	 * Marks this process's UDP and TCP sockets on a port, if that is needed and possible.
+	 * Sets close-on-exec on this process's UDP and TCP sockets with the given port. Does
+	 * nothing before Java 22, or if the JVM has no error command.
 	 */
 	static void mark(int port) {
 		if (IS_NEEDED) {
@@ -51,9 +52,10 @@ final class CloseOnExec {
 	}
 
 	/**
-	 * Marks the sockets on a port from a background thread. Finding a socket's file
-	 * descriptor is slow, because it requires reading the list of all sockets from {@code
-	 * /proc/net}. Several ports are therefore handled in one batch.
+	 * Sets close-on-exec on the sockets of a port, using a background thread. Finding a
+	 * socket's file descriptor is slow, because it requires reading the list of all
+	 * sockets from {@code /proc/net}. The thread therefore handles all waiting ports in
+	 * one batch.
 	 */
 	static void markAsync(int port) {
 		try {

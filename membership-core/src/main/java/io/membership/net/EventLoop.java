@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class EventLoop implements AutoCloseable {
 
 	/**
-	 * How many times the sockets may be read in a row while timers are due. This is
-	 * enough to empty a full receive buffer, so only a packet flood reaches the limit.
+	 * The maximum number of times that the loop reads the sockets before it runs the due
+	 * timers. That many passes can empty a full receive buffer, so only a packet flood
+	 * reaches the limit.
 	 */
 	private static final int MAX_READ_PASSES = 16;
 
@@ -68,7 +69,7 @@ final class EventLoop implements AutoCloseable {
 	EventLoop(String threadName) {
 		this.thread = new Thread(this::run, threadName);
 		this.thread.setDaemon(true);
-		// Opened last, so that no later failure can leak the selector
+		// Open the selector last, so that an exception in this constructor cannot leak it
 		try {
 			this.selector = Selector.open();
 		}
@@ -233,9 +234,10 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/**
-	 * Reads ready channels, then runs due timers. The channels are read again after the
-	 * current time is taken. So even if this thread is paused at any point, a timeout
-	 * never fires while an ACK that arrived in time is still unread.
+	 * Reads ready channels, then runs due timers. A timeout must not fire while an ACK
+	 * that arrived in time is still unread, even if this thread is paused. The method
+	 * therefore reads the clock first, then reads the channels again, and finally runs
+	 * the timers that were due at that clock reading.
 	 */
 	private void iterate() throws IOException {
 		long wait = this.tasks.isEmpty() ? this.timers.millisToNext(System.nanoTime()) : -1;

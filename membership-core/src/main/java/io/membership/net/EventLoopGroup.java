@@ -51,7 +51,8 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * The result runs on one of this group's threads, which keeps its own name.
+	 * This implementation starts no new thread. The node runs on one of this group's
+	 * threads, so {@code name} is ignored.
 	 * @throws MembershipException if the group is closed
 	 */
 	@Override

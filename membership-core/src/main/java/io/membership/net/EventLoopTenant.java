@@ -255,8 +255,8 @@ final class EventLoopTenant implements ProtocolThread {
 	}
 
 	/**
-	 * Marks this tenant as active in the current iteration and links it to the previously
-	 * active tenant.
+	 * Marks this tenant as having run a task in the current iteration. The loop keeps
+	 * such tenants in a linked list, in which {@code next} follows this tenant.
 	 */
 	void markActive(@Nullable EventLoopTenant next) {
 		this.nextActive = next;

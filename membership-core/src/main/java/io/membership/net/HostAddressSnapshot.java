@@ -13,13 +13,15 @@ import java.util.stream.Collectors;
 import io.membership.MemberUri;
 
 /**
- * A snapshot of this host's network addresses. Listing thousands of addresses can take
- * most of a second, so the protocol thread only reads snapshots. Internal API.
+ * A snapshot of this host's network addresses. On a host with thousands of addresses,
+ * listing them can take almost a second. That would block the protocol thread for too
+ * long, so another thread takes the snapshots. Internal API.
  *
- * @param addresses all addresses, in the platform's order
- * @param ipAddresses the same addresses without their interfaces
- * @param broadcasts the broadcast destinations
- * @param resolvedAddresses the addresses that the advertised host resolved to
+ * @param addresses the local addresses with their network interfaces, in the platform's
+ * order
+ * @param ipAddresses the IP addresses from {@code addresses}, as a set
+ * @param broadcasts the broadcast addresses of the attached networks
+ * @param resolvedAddresses the DNS result for the host that this node advertises
  */
 public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress> ipAddresses,
 		List<InetAddress> broadcasts, List<InetAddress> resolvedAddresses) {
@@ -36,7 +38,10 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		return NONE.refreshed(platform, host);
 	}
 
-	/** Takes a new snapshot. DNS is queried only if the local addresses have changed. */
+	/**
+	 * Returns this snapshot if the local addresses are unchanged. Otherwise takes a new
+	 * snapshot, which includes a new DNS lookup of the advertised host.
+	 */
 	private HostAddressSnapshot refreshed(Platform platform, String host) {
 		List<LocalAddress> all = List.copyOf(platform.ownAddresses());
 		if (all.equals(this.addresses)) {
@@ -55,13 +60,15 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 		/**
-		 * The interval between refreshes, as a multiple of the time that the last refresh
-		 * took. The resulting interval is limited to between 1 and 10 seconds.
+		 * The ratio of the refresh interval to the duration of the last refresh. For
+		 * example, if a refresh takes 0.3 seconds, the next refresh is due 3 seconds
+		 * after it started. The interval is at least 1 second and at most 10 seconds.
 		 */
 		private static final int INTERVAL_FACTOR = 10;
 
 		/**
-		 * One thread for all nodes in the process. It ends as soon as it is idle.
+		 * Runs the refreshes of all nodes in this process on a single thread. The thread
+		 * ends as soon as it is idle.
 		 */
 		private static final Executor EXECUTOR = new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(), (task) -> {
@@ -90,7 +97,7 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		}
 
 		/**
-		 * Starts a refresh, unless one is running or the next is not due yet.
+		 * Starts a refresh if one is due and none is running.
 		 * @param last the current snapshot
 		 * @param self the URI of this node
 		 * @param onChange called later on the protocol thread with the new snapshot, if
@@ -117,8 +124,9 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 				executor.execute(task);
 			}
 			catch (OutOfMemoryError ex) {
-				// No thread could be started. Do not fail the caller, which is sending a
-				// probe. A later call tries again
+				// The JVM could not start the background thread. Rethrowing would abort
+				// the probe that the caller is sending, so skip this refresh. A later
+				// call tries again
 				this.isRunning = false;
 			}
 		}

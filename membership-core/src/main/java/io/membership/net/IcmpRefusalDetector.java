@@ -123,9 +123,9 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 		}
 
 		/**
-		 * Ends the probe when an ICMP error or a reply arrives. A reply on this temporary
-		 * socket can only come from another program, because members reply to the node's
-		 * main socket. Such a reply shows that the port is open, so it is not a refusal.
+		 * Ends the probe when an ICMP error or a reply arrives. A reply shows that the
+		 * port is open, so it is not a refusal. Members reply to this node's main socket,
+		 * so a reply on this temporary socket comes from an unrelated program.
 		 */
 		private void read() {
 			boolean refused = false;
@@ -142,8 +142,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 			}
 			end();
 			if (refused) {
-				// Run the callback later, so that any packets that the process sent
-				// before it exited are handled first
+				// The process may have sent packets just before it exited. Defer the
+				// callback, so that the event loop handles those packets first
 				IcmpRefusalDetector.this.loop.schedule(Duration.ZERO, this.onRefused);
 			}
 		}

@@ -28,8 +28,9 @@ public final class IpLiterals {
 	/**
 	 * Parses an IP literal.
 	 * @param host the host of a URI
-	 * @return the address, or {@code null} if the host is a name or its scope is an
-	 * interface that does not exist on this machine
+	 * @return the address, or {@code null} if the host is a name. The result is also
+	 * {@code null} if an IPv6 scope, such as {@code %eth0}, names an interface that this
+	 * machine lacks.
 	 */
 	public static @Nullable InetAddress parse(String host) {
 		if (!isLiteral(host)) {

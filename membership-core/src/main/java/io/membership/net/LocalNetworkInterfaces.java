@@ -170,8 +170,9 @@ public final class LocalNetworkInterfaces {
 	}
 
 	/**
-	 * Returns whether an interface is up. A container's interface may have been removed
-	 * since it was listed.
+	 * Returns whether an interface is up. Returns {@code false} if the interface no
+	 * longer exists, which happens when a container stops after the interfaces were
+	 * listed.
 	 */
 	static boolean isUp(NetworkInterface listed) {
 		try {

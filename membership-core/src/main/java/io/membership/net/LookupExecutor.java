@@ -81,9 +81,9 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Wraps a query in a task that always delivers a result, even after an error. Callers
-	 * do not repeat a query while they wait for its result, so a lost result would stop
-	 * their lookups permanently.
+	 * Wraps a query in a task that always calls the callback, even after an error. A
+	 * caller starts no new query while it waits for a result. If the callback were
+	 * skipped, the caller would therefore never query again.
 	 * @param <T> the type of the result
 	 * @param query the query, which may block
 	 * @param fallback the result to deliver if the query throws

@@ -57,7 +57,8 @@ public final class NodeAddressManager {
 	private @Nullable InetAddress boundAddress;
 
 	/**
-	 * The IPv4 address behind the advertised host name, see {@link #ipv4BehindHostName}.
+	 * The local IPv4 address that the advertised host name stands for, or 0 if it is
+	 * unknown. See {@link #ipv4BehindHostName}.
 	 */
 	private int ipv4;
 
@@ -195,9 +196,9 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Tests whether an address can be bound on any port. This tells an unusable address
-	 * from a port that is in use. The exception message cannot be used for that, because
-	 * the operating system localizes it.
+	 * Tests whether an address can be bound with an ephemeral port. After a failed bind,
+	 * this test shows whether the address or the port was the problem. The exception
+	 * message is not a reliable indicator, because the operating system localizes it.
 	 */
 	private boolean canBindTo(@Nullable InetAddress local) {
 		try {
@@ -299,11 +300,12 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Returns the URI to advertise after this host's addresses have changed. The URI
-	 * changes only if its address was detected automatically, that address is gone, and
-	 * the same network interface has a new address. The node never switches to another
-	 * interface: the old address may return, and other interfaces may be reachable only
-	 * from local containers.
+	 * Returns the URI to advertise after this host's addresses have changed. A configured
+	 * host never changes. An automatically detected address is replaced if it has
+	 * disappeared and its network interface has a new address.
+	 * <p>
+	 * The node never switches to another interface, for two reasons. The old address may
+	 * come back, and another interface may be reachable only from local containers.
 	 * @param advertised the URI advertised so far
 	 * @param snapshot the current addresses of this host
 	 * @return the URI to advertise from now on
@@ -329,12 +331,15 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Returns the IPv4 address behind this node's advertised host name, so that members
-	 * can reach the node before DNS is updated. This is the local address that the name
-	 * resolves to, or else the only usable local address.
+	 * Returns the IPv4 address that this node's advertised host name stands for. The node
+	 * gossips this address, so that members can reach it before DNS is updated.
+	 * <p>
+	 * If the name resolves to a local address, the result is that address. Otherwise, if
+	 * this host has exactly one usable address, the result is that address.
 	 * @param advertised the URI at which other members reach this node
-	 * @return the address as an unsigned number; 0 if the host is an IP literal, the port
-	 * is mapped, or the address is ambiguous
+	 * @return the address as an unsigned number. It is 0 if the advertised host is an IP
+	 * literal, if the advertised port differs from the bound port, or if no single
+	 * address can be chosen.
 	 */
 	public int ipv4BehindHostName(MemberUri advertised) {
 		// "localhost" means loopback on every host (RFC 6761 §6.3), so do not announce an
@@ -345,8 +350,8 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Returns whether the advertised host resolved to this node's socket in the latest
-	 * snapshot.
+	 * Returns whether the advertised host resolves to an address on which this node
+	 * listens. Uses the DNS result in the latest snapshot.
 	 * @return {@code true} if the node listens on one of the resolved addresses
 	 */
 	public boolean resolvesToSelf() {
@@ -389,12 +394,12 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Changes the advertised host and the port, binding a new socket if necessary.
-	 * @param uri the new host and port. The socket is kept if the port is 0 or is already
-	 * the advertised port. Behind a port mapping, the advertised port differs from the
-	 * bound port.
+	 * Changes the advertised host and port. A new port requires a new socket, which this
+	 * method binds.
+	 * @param uri the new host and port. The current socket is kept if the port is 0, the
+	 * bound port or the advertised port. (The last two differ behind a port mapping.)
 	 * @param bound the current socket, or {@code null} if there is none
-	 * @return the socket to use from now on, which is new if the port changed
+	 * @return the socket to use from now on
 	 * @throws SocketBindException if the port is in use; nothing changes in that case
 	 */
 	public @Nullable DatagramPort moveTo(MemberUri uri, @Nullable DatagramPort bound) {

@@ -101,8 +101,8 @@ public final class PacketSourceFilter {
 	}
 
 	/**
-	 * Records that this node sent a packet, so that replies from the destination get
-	 * their own rate limit.
+	 * Records that this node sent a packet. The destination becomes a known source with
+	 * its own rate limit, so that a flood from unknown sources cannot block its replies.
 	 * @param to the destination
 	 */
 	public void onPacketSent(InetSocketAddress to) {

@@ -65,8 +65,9 @@ final class PacketSourceRateLimiter {
 	}
 
 	/**
-	 * Returns whether a packet from a source is within the limit. A packet from a known
-	 * source is also counted.
+	 * Returns whether a packet from a source is within the limit. If the source is known,
+	 * this method also counts the packet. Packets from unknown sources are counted by
+	 * {@link #onInvalidPacket} instead.
 	 */
 	boolean admits(InetSocketAddress from, long nowNanos) {
 		int slot = this.sources.find(from);
@@ -94,7 +95,11 @@ final class PacketSourceRateLimiter {
 		}
 	}
 
-	/** Counts an invalid packet toward the limits of unknown sources. */
+	/**
+	 * Counts an invalid packet from an unknown source toward the limit of its IP address
+	 * and toward the shared limit. Does nothing for a known source, whose packet was
+	 * already counted.
+	 */
 	void onInvalidPacket(InetSocketAddress from, long nowNanos) {
 		if (this.sources.find(from) != SourceTimestampTable.ABSENT) {
 			return;

@@ -12,20 +12,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the IP addresses of one member whose URI contains a host name. Not thread-safe.
  * <p>
- * Messages normally go to one primary address. That is the first DNS result at first, and
- * later the address from which the member's ACKs come. The primary address becomes
- * uncertain when the member stops responding, or when a packet or rumor suggests another
- * address (a candidate). Until an ACK arrives, messages then also go to the candidate and
- * to the latest DNS results.
+ * Messages normally go to one address, the <em>primary</em> address. Initially, this is
+ * the first address that DNS returns. A packet or a rumor may suggest another address,
+ * which is called a <em>candidate</em>. If there is a candidate, or if the member stops
+ * responding, the primary address is <em>uncertain</em>. Messages then go to the primary
+ * address, the candidate and the latest DNS results, until an ACK arrives.
  * <p>
  * An attacker can forge a packet or rumor to suggest a candidate. A new address therefore
  * replaces the primary address only if an ACK comes from it and DNS confirms it. At
  * worst, the attacker receives copies of the messages until the real member responds.
  * <p>
- * A member with several working addresses would keep receiving every message twice. Two
- * rules prevent that. If the primary address responds while a candidate is being tried,
- * the candidate is ignored until the member stops responding. If an ACK does not show
- * which address worked, a later probe tests the primary address alone.
+ * A member with several working addresses could keep receiving every message twice. Two
+ * rules prevent that. First, an ACK from the primary address rules out the candidate,
+ * which is then ignored until the member stops responding. Second, an ACK may come from
+ * an address that was not tried, and thus not show which address worked. A later probe
+ * then goes only to the primary address, to test it.
  */
 final class PeerAddresses {
 
@@ -97,8 +98,9 @@ final class PeerAddresses {
 	}
 
 	/**
-	 * Returns the primary address if the next probe should test it alone, otherwise
-	 * {@code null}.
+	 * Returns the primary address if the next probe should go only to that address, to
+	 * test whether it works. The test then counts as started. Returns {@code null} if no
+	 * test is due.
 	 */
 	@Nullable InetSocketAddress primaryIfTestDue() {
 		if (!this.isPrimaryTestDue || this.primary == null) {
@@ -171,9 +173,9 @@ final class PeerAddresses {
 	}
 
 	/**
-	 * Records the address that a rumor gives for the member. The rumor may be forged.
-	 * Many rumors repeat the same address, so that address becomes a candidate only the
-	 * first time, or when the member stops responding.
+	 * Records the address that a rumor reports for the member. The rumor may be forged.
+	 * Many rumors repeat the same address, so a repeated address is ignored while the
+	 * member responds. Otherwise the address becomes a candidate.
 	 */
 	void onGossipedAddress(InetSocketAddress address) {
 		if (this.isUnresponsive || !address.equals(this.gossipedAddress)) {
@@ -199,9 +201,10 @@ final class PeerAddresses {
 			confirm((this.primary != null) ? this.primary : from, from);
 		}
 		else {
-			// The ACK does not show which address worked, so test the primary address
-			// alone. That probe is lost if the member has moved, so test only after the
-			// 1st, 4th, 16th ... such ACK
+			// The message went to several addresses, and the ACK does not show which one
+			// worked. To find out, send a later probe only to the primary address. If the
+			// member has moved, that probe is lost. Tests therefore become rarer: they
+			// follow the 1st, 4th, 16th ... ambiguous ACK
 			this.ambiguousAcks++;
 			this.isPrimaryTestDue |= Integer.bitCount(this.ambiguousAcks) == 1
 					&& Integer.numberOfTrailingZeros(this.ambiguousAcks) % 2 == 0;

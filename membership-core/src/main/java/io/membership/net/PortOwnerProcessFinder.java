@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /**
  * Finds the processes and file descriptors that use a port, by reading {@code /proc} on
- * Linux. This explains a bind failure whose cause is hard to see: a command that a JVM
- * started after an error can inherit the socket, and keep the port in use after that JVM
- * has exited (see {@link CloseOnExec}).
+ * Linux. This helps to diagnose one obscure bind failure. A JVM can run a command after a
+ * fatal error ({@code -XX:OnError}), and that command inherits the JVM's sockets. The
+ * port then stays in use after the JVM has exited (see {@link CloseOnExec}).
  */
 final class PortOwnerProcessFinder {
 
@@ -31,9 +31,9 @@ final class PortOwnerProcessFinder {
 	}
 
 	/**
-	 * Returns a copy of a bind exception whose message names the processes that use the
-	 * UDP port. Returns the original exception if no such process is found, or if one of
-	 * them is a JVM.
+	 * Adds the processes that use a UDP port to the message of a bind exception, and
+	 * returns the new exception. Returns the original exception if no process is found.
+	 * It also does so if a JVM uses the port, which is an ordinary port conflict.
 	 */
 	static BindException describeHolders(BindException failure, int port) {
 		try {
@@ -57,9 +57,9 @@ final class PortOwnerProcessFinder {
 	}
 
 	/**
-	 * Returns whether a process that is not a JVM inherited the descriptors of a JVM. The
-	 * JVM keeps its runtime image {@code lib/modules} open, and its error commands
-	 * inherit that descriptor along with the sockets.
+	 * Returns whether a process inherited the file descriptors of a JVM. The process
+	 * itself must not be a JVM. Every JVM keeps the file {@code lib/modules} open, so a
+	 * process that inherited a JVM's sockets has that file open too.
 	 */
 	private static boolean hasJvmDescriptors(Path process) {
 		return numericEntries(process.resolve("fd")).stream()
@@ -87,8 +87,9 @@ final class PortOwnerProcessFinder {
 	}
 
 	/**
-	 * Returns the link targets of the sockets on the given ports. In the tables of {@code
-	 * /proc/net}, the second field is the local address and the tenth is the inode.
+	 * Returns the sockets on the given ports as {@code socket:[inode]}, the form in which
+	 * {@code /proc/PID/fd} shows them. In the tables of {@code /proc/net}, the second
+	 * field is the local address and the tenth is the inode.
 	 */
 	private static Set<String> sockets(Set<Integer> ports, String... protocols) throws IOException {
 		List<String> suffixes = ports.stream().map(":%04X"::formatted).toList();

@@ -148,8 +148,9 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	}
 
 	/**
-	 * Logs a failure, unless the source's previous query failed with the same exception
-	 * type. An interruption by {@link #close()} does not count as a failure.
+	 * Reports a failed query to {@code onFailure} and logs a warning. The warning is
+	 * omitted if the source's previous query threw the same exception type. A query that
+	 * {@link #close()} interrupted is not reported.
 	 */
 	private void reportFailure(Source source, Exception failure) {
 		if (this.threads.isClosed()) {
@@ -207,9 +208,9 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether seed nodes may still be undiscovered. That is the case if a source
-	 * has returned no seed nodes so far, and its query is either still running or has
-	 * failed. Must be called on the protocol thread.
+	 * Returns whether some seed nodes may be missing because a source is slow or broken.
+	 * A source counts if it has no seed nodes so far and its query is still running or
+	 * has failed. Must be called on the protocol thread.
 	 * @return {@code true} if there is such a source
 	 */
 	public boolean isFailing() {

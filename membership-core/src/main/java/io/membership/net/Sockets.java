@@ -73,8 +73,8 @@ final class Sockets {
 			logger.debug("Failed to accept an incoming TCP connection", ex);
 			close(next);
 			if (next == null && server.isOpen()) {
-				// The socket stays ready after a failed accept, so back off to avoid a
-				// busy loop
+				// After a failed accept, the selector reports the socket as ready again
+				// at once. Stop accepting for a while to avoid a busy loop
 				loop.register(server, 0, () -> {
 				});
 				loop.schedule(ACCEPT_BACKOFF, () -> registerAccept(loop, server, handler));
@@ -96,8 +96,8 @@ final class Sockets {
 		SocketChannel channel = SocketChannel.open();
 		try {
 			channel.configureBlocking(false);
-			// SO_REUSEADDR lets a server bind the port that the kernel happens to pick
-			// for this outgoing connection
+			// The kernel picks a random local port for this connection, and a server may
+			// need that port later. SO_REUSEADDR lets the server bind it anyway
 			channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
 			bindToNodeAddress(channel, from);
 			loop.register(channel, channel.connect(to) ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT,
@@ -131,8 +131,9 @@ final class Sockets {
 	}
 
 	/**
-	 * Binds a socket to the node's address and an ephemeral port, unless the address is
-	 * the wildcard.
+	 * Binds an outgoing socket to the node's IP address and an ephemeral port. If the
+	 * node listens on the wildcard address, the socket stays unbound and the kernel
+	 * chooses the address.
 	 */
 	static void bindToNodeAddress(NetworkChannel channel, InetSocketAddress nodeAddress) throws IOException {
 		if (!nodeAddress.getAddress().isAnyLocalAddress()) {

@@ -71,8 +71,9 @@ public interface StreamPort extends AutoCloseable {
 		/**
 		 * Called for each packet.
 		 * @param datagram the packet
-		 * @param from the remote IP address, which may be a proxy's, with the port of
-		 * {@code origin}
+		 * @param from the packet's source. Its IP address is the remote address of the
+		 * connection, which may belong to a proxy. Its port is copied from {@code
+		 * origin}.
 		 * @param origin the address on which the sender claims to listen
 		 * @return whether the packet was a valid message
 		 */

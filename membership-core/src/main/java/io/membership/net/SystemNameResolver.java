@@ -30,8 +30,9 @@ final class SystemNameResolver implements AddressBook.Lookup {
 	private static final long NANOS_PER_CASE_VARIANT = TimeUnit.MILLISECONDS.toNanos(500);
 
 	/**
-	 * The number of different capitalizations to use. There are enough that the JVM has
-	 * forgotten the failure of a capitalization before it is used again.
+	 * The number of different capitalizations. Each is used for half a second, so one
+	 * comes up again after 16 seconds. By then, the JVM's ten-second cache entry for its
+	 * failed lookup has expired.
 	 */
 	private static final int CASE_VARIANTS = 32;
 
@@ -45,8 +46,9 @@ final class SystemNameResolver implements AddressBook.Lookup {
 	private final String servers;
 
 	/**
-	 * The time until which failed names are not retried with another capitalization. It
-	 * is set after a lookup fails slowly, because the DNS server may be overloaded.
+	 * The time until which a failed name is not retried with another capitalization.
+	 * Retries pause after a lookup that took more than a second to fail, because the DNS
+	 * server may be overloaded.
 	 */
 	private volatile long backoffUntilNanos = System.nanoTime();
 
@@ -102,8 +104,8 @@ final class SystemNameResolver implements AddressBook.Lookup {
 	}
 
 	/**
-	 * Returns a name with the case of its n-th letter flipped if the n-th bit of a number
-	 * is set.
+	 * Returns one capitalization of a host name. Bit n of {@code number} decides whether
+	 * the case of the n-th letter is flipped.
 	 */
 	static String caseVariant(String host, int number) {
 		char[] name = host.toCharArray();

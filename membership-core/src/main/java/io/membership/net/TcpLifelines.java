@@ -129,8 +129,9 @@ final class TcpLifelines implements LifelinePort {
 	}
 
 	/**
-	 * Sets an option that was found by name, because its constant is in the optional
-	 * module {@code jdk.net}.
+	 * Sets an integer socket option. The caller looks the option up by name, because the
+	 * constants for keepalive options are in the module {@code jdk.net}, which may be
+	 * missing.
 	 */
 	@SuppressWarnings("unchecked")
 	private static void set(SocketChannel channel, SocketOption<?> option, int value) throws IOException {
@@ -253,9 +254,10 @@ final class TcpLifelines implements LifelinePort {
 		}
 
 		/**
-		 * Checks that the peer is still connected, by making the kernel send keepalive
-		 * probes soon. The normal idle time is restored once the probes have had time to
-		 * fail.
+		 * Checks that the peer is still connected. The method shortens the keepalive idle
+		 * time, so that the kernel soon sends keepalive probes. If the peer is gone, the
+		 * probes fail and end the connection. Otherwise a timer restores the normal idle
+		 * time.
 		 */
 		void check() throws IOException {
 			SocketChannel channel = this.connection;
@@ -280,9 +282,9 @@ final class TcpLifelines implements LifelinePort {
 		}
 
 		/**
-		 * Closes the lifeline after an error. The listener is notified from a later task,
-		 * because this method can run before {@code invite} or {@code connect} has
-		 * returned to its caller.
+		 * Closes the lifeline after an error, and notifies the listener in a later task.
+		 * The error can occur inside {@code invite} or {@code connect}, and the listener
+		 * must not be called before those methods return.
 		 */
 		private void fail(Exception cause) {
 			logger.debug("Failed to set up a TCP connection for crash detection", cause);

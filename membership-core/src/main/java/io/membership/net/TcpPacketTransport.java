@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
 final class TcpPacketTransport implements StreamPort {
 
 	/**
-	 * The magic number of the handshake, whose last byte is the version. A Tarantool
-	 * member often uses the same TCP port number for its database protocol. The value is
-	 * chosen so that Tarantool reads it as the start of a length prefix and logs no
-	 * error.
+	 * The magic number of the handshake, whose last byte is the protocol version. This
+	 * node may send it to a Tarantool member, whose database often listens on the same
+	 * TCP port number. Tarantool reads these bytes as an incomplete length prefix and
+	 * waits for more, so it logs no error.
 	 */
 	private static final int MAGIC = 0xCE4D4201;
 
@@ -107,8 +107,9 @@ final class TcpPacketTransport implements StreamPort {
 	/**
 	 * Closes incoming connections until the memory limit and the connection limit are
 	 * met. A connection is <em>unverified</em> until it has delivered a valid message.
-	 * Unverified connections are normally closed first. However, a quarter of the
-	 * connection limit is reserved for them, so that new members can still connect.
+	 * Unverified connections are normally closed first. The exception is when they hold
+	 * less than a quarter of the connection limit: a verified connection is then closed
+	 * instead, so that new members can still connect.
 	 */
 	private void enforceLimits(int maxConnections) {
 		while (this.bufferedBytes > MAX_BUFFERED_BYTES) {
@@ -121,9 +122,9 @@ final class TcpPacketTransport implements StreamPort {
 	}
 
 	/**
-	 * Closes one of the connections that match a filter. Unverified connections (without
-	 * a valid message so far) are chosen first, and among equals the one that has been
-	 * idle the longest.
+	 * Closes one of the connections that match a filter. Connections that have never
+	 * delivered a valid message are closed first. Within each group, the connection with
+	 * the longest idle time is closed first.
 	 */
 	private void closeOneOf(Predicate<Incoming> candidates) {
 		this.incoming.stream()
@@ -240,9 +241,9 @@ final class TcpPacketTransport implements StreamPort {
 		}
 
 		/**
-		 * Closes the connection and runs {@code onClosed}. That callback means that the
-		 * peer refused or closed the connection, so it does not run if there is no route
-		 * to the host.
+		 * Closes the connection and runs {@code onClosed}, which tells the caller that
+		 * the peer refused or closed the connection. A "no route to host" error does not
+		 * come from the peer, so the callback is skipped in that case.
 		 */
 		private void end(Exception cause) {
 			logger.debug("An outgoing TCP connection to a member ended: {}", cause.toString());

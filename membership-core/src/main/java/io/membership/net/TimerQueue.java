@@ -34,8 +34,9 @@ final class TimerQueue {
 	}
 
 	/**
-	 * Returns the milliseconds until the next task is due: 0 if the queue is empty, and a
-	 * negative number if a task is due now.
+	 * Returns the number of milliseconds until the next task is due, for use as a
+	 * selector timeout. Returns 0 (no timeout) if the queue is empty, and a negative
+	 * number if a task is already due.
 	 */
 	long millisToNext(long nowNanos) {
 		Timer first = first();

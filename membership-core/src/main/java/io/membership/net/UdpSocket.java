@@ -97,9 +97,9 @@ public final class UdpSocket implements DatagramPort {
 	}
 
 	/**
-	 * Binds an ephemeral UDP port, preferring a port number that is also free for TCP.
-	 * The node may listen on the same number for TCP, which the kernel does not check
-	 * when it picks a UDP port.
+	 * Binds an ephemeral UDP port whose number is also free for TCP, if possible. The
+	 * node may later listen for TCP on the same port number. The kernel ignores TCP when
+	 * it picks a UDP port, so this method retries until it gets a suitable number.
 	 */
 	private static UdpSocket bindEphemeral(@Nullable InetAddress address) throws IOException {
 		UdpSocket socket = bind(address, 0);

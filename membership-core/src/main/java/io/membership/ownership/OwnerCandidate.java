@@ -29,18 +29,18 @@ record OwnerCandidate(MemberUri uri, Optional<MemberUri> optionalUri, long hash,
 	}
 
 	/**
-	 * Returns whether the member is still considered when the owner of a key is chosen. A
-	 * member that was declared dead may still be running and using its keys. It is
-	 * therefore considered until the handover delay (the wait before a key moves to a new
-	 * owner) has passed.
+	 * Returns whether the member takes part in the selection of key owners. Alive and
+	 * suspect members always do. A member that was declared dead may still be running and
+	 * using its keys. It therefore takes part for another {@code handoverNanos}, which
+	 * keeps other members from taking over those keys too early.
 	 */
 	boolean mayOwn(long nowNanos, long handoverNanos) {
 		return this.liveness != Liveness.GONE || nowNanos - this.sinceNanos < handoverNanos;
 	}
 
 	/**
-	 * Returns whether the member has been alive for the whole handover delay, so that all
-	 * members can know about it.
+	 * Returns whether the member has been alive for at least {@code handoverNanos}. By
+	 * then, all other members should have learned about it.
 	 */
 	boolean isSettled(long nowNanos, long handoverNanos) {
 		return this.liveness == Liveness.ALIVE && nowNanos - this.sinceNanos >= handoverNanos;

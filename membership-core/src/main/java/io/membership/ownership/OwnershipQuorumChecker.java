@@ -18,20 +18,23 @@ import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends extra pings to prevent a key from having two owners. Members divide the keys of a
- * job among themselves, based on their member lists. A new owner waits only one protocol
- * period before it uses a key, so an outdated member list must be noticed quickly.
+ * Sends extra pings to prevent a key from having two owners. A job is a named set of
+ * keys, which the participating members divide among themselves based on their member
+ * lists. A new owner waits only one protocol period before it uses a key. A node must
+ * therefore notice quickly that its member list is outdated.
  * <p>
- * SWIM is deliberately slow in two cases: a node with poor local health (Lifeguard)
- * delays its suspicions, and retries of an unreachable seed node back off. A node that
- * participates in a job therefore pings the following members twice per protocol period:
+ * SWIM alone is too slow for that in two cases. A node with poor local health (Lifeguard)
+ * delays its suspicions, and retries of an unreachable seed node back off. A
+ * participating node therefore sends two kinds of extra pings, in two rounds per protocol
+ * period:
  * <ul>
- * <li>The other participants, to check that enough of them (the quorum) are reachable. A
- * check starts after a failed probe, with poor local health, or if many members are
- * suspect. Only members that respond count, because only an ack proves that they receive
- * this node's packets.</li>
- * <li>Its seed nodes, while all of them are down. A restarted seed node knows no members.
- * Unless a member contacts it soon, it assumes that it is alone and takes all keys.</li>
+ * <li>It pings the other participants, to check that the required minimum number (the
+ * quorum) is reachable. A check starts if a probe fails, if local health is poor, or if
+ * many members are suspect. A participant counts only if it responds, because only an ack
+ * proves that it receives this node's packets.</li>
+ * <li>It pings its seed nodes while all of them are down. A restarted seed node knows no
+ * members. If no member contacts it soon, it assumes that it is alone and takes all
+ * keys.</li>
  * </ul>
  * An unanswered ping never causes a suspicion, and a healthy cluster sends no extra
  * pings. Only the protocol thread may use this class.
@@ -47,26 +50,28 @@ final class OwnershipQuorumChecker {
 	private static final int ROUNDS_PER_CHECK = 4;
 
 	/**
-	 * A network partition is assumed if more than one in this many members is suspect.
+	 * The threshold for suspecting a network partition. A quorum check starts if more
+	 * than 1 in 16 members is suspect.
 	 */
 	private static final int MEMBERS_PER_SUSPECT = 16;
 
 	/**
-	 * The number of protocol periods without an ack from another member after which a
-	 * quorum check starts. Shorter gaps are normal: with extensions disabled, a node also
-	 * probes itself, and may do so twice in a row.
+	 * A quorum check starts if no other member has acknowledged a probe for this many
+	 * protocol periods. Shorter gaps are normal. With protocol extensions disabled, a
+	 * node sometimes probes itself, and it may do so in two consecutive periods.
 	 */
 	private static final double UNANSWERED_PERIODS = 3.25;
 
 	/**
-	 * The maximum number of members to ping. In a larger cluster, they serve as a sample.
+	 * The maximum number of members to ping for one job. If the job has more
+	 * participants, this node pings a sample and scales the quorum down in proportion.
 	 */
 	private static final int MAX_PING_TARGETS = 128;
 
 	/**
-	 * The initial number of pings per round after the quorum is lost. As in TCP slow
-	 * start, the number grows with the acks: each ack from the previous round allows this
-	 * many more pings.
+	 * The number of pings per round while the quorum is lost and no acks arrive. Each ack
+	 * in one round raises the next round's limit by the same number, similar to TCP slow
+	 * start.
 	 */
 	private static final int SLOW_START_PINGS = 4;
 
@@ -77,9 +82,10 @@ final class OwnershipQuorumChecker {
 	private static final int SEED_PINGERS = 3;
 
 	/**
-	 * How long to stop pinging the seed nodes after one has responded. A seed node that
-	 * advertises a URI other than the configured one always appears to be missing, and
-	 * would otherwise be pinged in every round.
+	 * How long to stop pinging the seed nodes after one has responded. A seed node may
+	 * advertise a URI that differs from its entry in the seed list. That entry then never
+	 * appears in the member list, so the seed node always looks down. Without this delay,
+	 * it would be pinged in every round.
 	 */
 	private static final Duration DELAY_AFTER_SEED_ACK = Duration.ofSeconds(30);
 
@@ -163,8 +169,9 @@ final class OwnershipQuorumChecker {
 	}
 
 	/**
-	 * Returns whether many candidates are suspect. This reveals a partition even if this
-	 * node happens to probe only members on its own side.
+	 * Returns whether many participants are suspect. Other members spread those
+	 * suspicions, so this reveals a partition even if this node's own probes have all
+	 * succeeded.
 	 */
 	private boolean hasManySuspects() {
 		OwnerCandidate[] candidates = this.registry.candidates();
@@ -189,9 +196,11 @@ final class OwnershipQuorumChecker {
 
 	/**
 	 * Sends one round of pings. The first round pings only as many members as the quorum
-	 * needs. Later rounds ping all members that have not responded. A node that has
-	 * already lost its quorum starts with only a few pings, because the network may be
-	 * congested. That delay is safe, because such a node owns no keys.
+	 * needs. Later rounds ping all members that have not responded.
+	 * <p>
+	 * A node that has already lost its quorum sends only a few pings at first, because
+	 * the network may be congested. Regaining the quorum then takes longer. That is safe,
+	 * because the node owns no keys in the meantime.
 	 */
 	private void pingMembers() {
 		if (this.rounds++ == 0) {
@@ -253,9 +262,10 @@ final class OwnershipQuorumChecker {
 	}
 
 	/**
-	 * Pings one unreachable seed node per round, in round-robin order. One per round is
-	 * enough: if there are several seed nodes, a restarted seed node waits for the others
-	 * before it takes any keys.
+	 * Pings one unreachable seed node, so that it finds the cluster before it takes any
+	 * keys after a restart. Successive rounds go through the seed nodes in round-robin
+	 * order. With several seed nodes, each is therefore pinged less often. That is safe,
+	 * because a restarted seed node first waits for the other seed nodes.
 	 */
 	private void pingSeed() {
 		List<MemberUri> seeds = this.protocol.lostSeeds();

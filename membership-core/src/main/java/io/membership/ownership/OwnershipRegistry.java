@@ -54,12 +54,13 @@ public final class OwnershipRegistry implements MembershipObserver {
 	private final Map<Integer, Integer> weights = new HashMap<>();
 
 	/**
-	 * The time from which this node's member list is considered current. It is reset when
-	 * the node starts, joins a cluster or resumes from a pause.
+	 * The time at which this node's member list became up to date, which starts the
+	 * handover delay. It is reset when the node starts, joins a cluster or resumes from a
+	 * pause.
 	 */
 	private volatile long currentSinceNanos;
 
-	/** Whether this node has not seen another member since it started. */
+	/** Whether this node has been the only known member ever since it started. */
 	private volatile boolean alone;
 
 	/**
@@ -157,10 +158,10 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether the event shows that this node is still receiving the member list
-	 * through push-pull. A large list can take longer to arrive than the handover delay,
-	 * so each new member restarts that delay. An incomplete list would yield wrong
-	 * owners.
+	 * Returns whether the event adds a member that was learned through push-pull. Such an
+	 * event shows that this node is still receiving the member list, and an incomplete
+	 * list would yield wrong owners. A large list can take longer to arrive than the
+	 * handover delay. The caller therefore restarts the delay on each such event.
 	 */
 	private static boolean isCatchingUp(MembershipEvent event) {
 		return event instanceof MemberStatusChangedEvent change && change.previous() == null
@@ -168,9 +169,10 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Handles the first contact with another member. A node that is joining restarts its
-	 * handover delay, but a node that is being joined keeps its keys. This node is
-	 * joining if it was searching for members or owns no keys yet.
+	 * Handles the first contact with another member. If this node is the newcomer, it
+	 * restarts its handover delay. It is the newcomer if it was searching for members, or
+	 * if its first handover delay is still running. Otherwise the other member is the
+	 * newcomer, and this node keeps its keys.
 	 */
 	private void onFirstContact(long now) {
 		if (this.searching || now - this.currentSinceNanos < handoverNanos()) {
@@ -248,8 +250,9 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether this node's member list has been current for the whole handover
-	 * delay.
+	 * Returns whether this node can trust its member list to select owners. The node must
+	 * be running, not paused, and the only process with its URI. The list must also have
+	 * been up to date for the whole handover delay.
 	 */
 	boolean isMemberListCurrent(long nowNanos, long handoverNanos) {
 		return this.isReliable.getAsBoolean() && nowNanos - this.currentSinceNanos >= handoverNanos;

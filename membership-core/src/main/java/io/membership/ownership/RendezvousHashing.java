@@ -45,8 +45,9 @@ public final class RendezvousHashing {
 	}
 
 	/**
-	 * Returns a member's score for a key, which is the highest of {@code weight}
-	 * pseudorandom numbers.
+	 * Returns a member's score for a key. The method draws one pseudorandom number per
+	 * unit of weight and returns the highest. A member's chance of having the top score
+	 * is therefore proportional to its weight.
 	 * @param memberHash the hash of the member's URI
 	 * @param weight the member's weight
 	 * @param keyHash the hash of the key

@@ -33,7 +33,10 @@ final class RendezvousOwnership implements Ownership {
 
 	private volatile int minimumMembers = 1;
 
-	/** This node's weight, or 0 if it does not participate. */
+	/**
+	 * This node's weight, which determines its share of the keys, or 0 if it does not
+	 * participate.
+	 */
 	private volatile int weight;
 
 	/** The time at which this node announced its weight or regained its quorum. */
@@ -124,8 +127,9 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * Returns whether the candidate may own the keys for which it has the highest score.
-	 * Otherwise those keys temporarily have no owner.
+	 * Returns whether a candidate can currently own keys. A dead candidate cannot, and
+	 * neither can this node during its handover delay. While such a candidate has the
+	 * highest score for a key, that key has no owner.
 	 */
 	private boolean mayOwnKeys(OwnerCandidate winner, long now, long handover) {
 		return winner.liveness() != OwnerCandidate.Liveness.GONE
@@ -210,8 +214,8 @@ final class RendezvousOwnership implements Ownership {
 
 	/**
 	 * Records that enough participants responded. If this node had lost its quorum, other
-	 * members may have taken over its keys. The handover delay then restarts, to give
-	 * them time to release the keys.
+	 * members may have taken over its keys. This node then waits for another handover
+	 * delay, so that those members have time to release the keys.
 	 */
 	void onQuorumConfirmed(long pingNanos) {
 		if (this.quorumLost && othersNeeded() > 0 && pingNanos - this.sinceNanos > 0) {
@@ -257,9 +261,10 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * Returns a hash that changes whenever any key may have a new owner. Without a
-	 * quorum, no key has an owner. The hash is then inverted instead of constant, so that
-	 * listeners are still notified when the participants change.
+	 * Returns a hash of the participants and their states. It changes whenever a key may
+	 * have a new owner. If there is no quorum, the bits of the hash are inverted. The
+	 * hash thus changes when the quorum is lost, and still changes with the participants
+	 * while there is no quorum.
 	 */
 	private long assignmentHash() {
 		long now = this.registry.nanoTime();

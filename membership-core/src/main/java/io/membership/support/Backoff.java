@@ -24,7 +24,8 @@ public final class Backoff {
 	/**
 	 * Creates a backoff.
 	 * @param nanoTime the monotonic clock
-	 * @param minDelay the initial delay, which takes precedence if it exceeds the maximum
+	 * @param minDelay the initial delay. If it exceeds {@code maxDelay}, every delay has
+	 * this length.
 	 * @param maxDelay the maximum delay
 	 */
 	public Backoff(LongSupplier nanoTime, Supplier<Duration> minDelay, Supplier<Duration> maxDelay) {
@@ -64,9 +65,9 @@ public final class Backoff {
 	}
 
 	/**
-	 * Returns whether the current delay has elapsed, and if so starts the next delay. If
-	 * the current delay started more than twice the maximum delay ago, the next delay is
-	 * the minimum again.
+	 * Returns whether the current delay has elapsed. If it has, this method also starts
+	 * the next delay. After a long quiet period (more than twice the maximum delay), the
+	 * backoff starts again from the minimum.
 	 */
 	public boolean isDue() {
 		long elapsed = this.nanoTime.getAsLong() - this.startedNanos;

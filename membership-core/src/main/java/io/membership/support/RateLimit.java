@@ -36,9 +36,9 @@ public record RateLimit(long intervalNanos, long burstNanos) {
 	}
 
 	/**
-	 * Consumes several permits, even if they are not available, and returns the new
-	 * state. The time until the bucket is full again is capped at {@code
-	 * maxDebtNanos}.
+	 * Consumes several permits and returns the new state. If too few permits are
+	 * available, the bucket goes into debt and takes longer to fill up. {@code
+	 * maxDebtNanos} limits the time until the bucket is full again.
 	 */
 	public long consume(long fullAtNanos, long nowNanos, int count, long maxDebtNanos) {
 		return nowNanos + Math.min(Math.max(fullAtNanos - nowNanos, 0) + count * this.intervalNanos, maxDebtNanos);

@@ -16,11 +16,11 @@ import io.membership.MembershipCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts packets with AES-256 in CBC mode and PKCS#7 padding, compatibly with
- * Tarantool. The initialization vector is constant (Tarantool's option {@code
- * ENCRYPTION_INIT}) and packets are not authenticated. Equal messages therefore give
- * equal packets, and a packet that was encrypted with another key is <em>usually</em>,
- * but not always, rejected.
+ * Encrypts packets as Tarantool does, with AES-256 in CBC mode and PKCS#7 padding. The
+ * initialization vector is constant (Tarantool's option {@code ENCRYPTION_INIT}), so
+ * equal messages give equal packets. Packets are not authenticated. A packet that was
+ * encrypted with another key is usually rejected because its padding is invalid, but it
+ * occasionally decrypts to garbage.
  */
 final class AesCbcPacketCipher implements PacketCipher {
 

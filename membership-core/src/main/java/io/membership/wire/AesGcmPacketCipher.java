@@ -86,8 +86,8 @@ final class AesGcmPacketCipher implements PacketCipher {
 	private SecretKeySpec ownKey;
 
 	/**
-	 * The wall-clock time when the last packet was encrypted. The next field holds the
-	 * monotonic time of the same moment.
+	 * The wall-clock time at which the last packet was encrypted. Together with {@code
+	 * lastNanos}, it is used to detect clock jumps.
 	 */
 	private long lastMicros;
 

@@ -4,9 +4,9 @@ import io.membership.DropReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of decrypting a packet: either the plaintext, or the reason why the packet
- * is dropped. A packet from another cluster has both, because its plaintext is needed to
- * identify the sender.
+ * The result of decrypting a packet: the plaintext, or the reason why the packet is
+ * dropped. The result for a packet from another cluster has both. That packet is dropped,
+ * but its plaintext is still read to find out who sent it.
  */
 public final class DecryptionResult {
 

@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * A member's metadata (payload) in wire format: the bytes of a MessagePack map or array.
- * Lua has one type for both, so an array is read as a map whose keys are the indexes 1,
- * 2, 3 and so on. Immutable and thread-safe.
+ * A payload in wire format, which holds a member's metadata or a published event. The
+ * bytes are a MessagePack map or array. Tarantool's language, Lua, has one type for both,
+ * so an array is read as a map with the keys 1, 2, 3 and so on. Immutable and
+ * thread-safe.
  * <p>
  * A node must forward the payloads of other members unchanged. Decoding and re-encoding
- * could alter large integers or key types, so this class keeps the original bytes. That
- * also gives the exact size that the payload takes in a packet. The drawback is that an
- * inefficient encoding is never made smaller.
+ * could alter large integers or key types, so this class keeps the original bytes. The
+ * bytes also give the exact size that the payload takes in a packet. The drawback is that
+ * an inefficient encoding is never made smaller.
  */
 final class EncodedPayload implements Payload {
 
@@ -46,8 +47,8 @@ final class EncodedPayload implements Payload {
 	private volatile @Nullable LazyMap content;
 
 	/**
-	 * The cached hash, or 0 if it is not computed yet. A hash of 0 is recomputed on each
-	 * call.
+	 * The cached hash, or 0 if it has not been computed yet. In the rare case that the
+	 * hash really is 0, each call recomputes it.
 	 */
 	private volatile long canonicalHash;
 

@@ -133,8 +133,9 @@ final class MessagePackInput {
 	double integerAsDouble() {
 		boolean unsigned = nextFormat() == MessageFormat.UINT64;
 		long bits = integerBits();
-		// The value is too large for a signed long, so convert half of it and double the
-		// result. Keeping the lowest bit set makes the rounding correct
+		// A uint64 above Long.MAX_VALUE appears negative. Halve it, convert it, and
+		// double the result. The bit that the shift drops is ORed back in, so that the
+		// conversion rounds correctly
 		return (unsigned && bits < 0) ? ((bits >>> 1) | (bits & 1)) * 2.0 : bits;
 	}
 
@@ -212,10 +213,11 @@ final class MessagePackInput {
 	}
 
 	/**
-	 * Reads a str or a bin as text, because Lua does not distinguish them. Malformed
-	 * UTF-8 is replaced, so the result is suitable only for matching against known
-	 * values.
-	 * @return the text, or {@code null} after skipping a value of another type
+	 * Reads a MessagePack string (str) or byte array (bin) as text, because Tarantool's
+	 * Lua code does not distinguish them. Malformed UTF-8 becomes replacement characters,
+	 * so use the result only to compare it with known values.
+	 * @return the text, or {@code null} if the value has another type, in which case it
+	 * is skipped
 	 */
 	@Nullable String text() {
 		if (nextIsString()) {

@@ -20,9 +20,9 @@ final class MessagePackValidator {
 	static final int MAX_PAYLOAD_DEPTH = 125;
 
 	/**
-	 * The maximum nesting depth of a packet. It leaves room for the deepest allowed
-	 * payload in every message type. Most messages enclose a payload in three levels, and
-	 * a RANGE message in four.
+	 * The maximum nesting depth of a packet. It is the maximum depth of a payload plus
+	 * the levels that enclose the payload. Most messages enclose a payload in three
+	 * levels, but the anti-entropy message RANGE needs four.
 	 */
 	static final int MAX_DEPTH = MAX_PAYLOAD_DEPTH + 4;
 

@@ -23,8 +23,9 @@ final class MessagePackValueReader {
 
 	/**
 	 * The maximum number of non-string map keys with the same hash code. Further such
-	 * keys are dropped. {@code HashMap} may have to search these keys linearly, so a
-	 * crafted map would otherwise take quadratic time to decode.
+	 * keys are dropped. {@code HashMap} may have to search colliding keys linearly.
+	 * Without this limit, an attacker could craft a map that takes quadratic time to
+	 * decode.
 	 */
 	private static final int MAX_HASH_COLLISIONS = 64;
 

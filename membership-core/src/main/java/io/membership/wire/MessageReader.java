@@ -72,8 +72,8 @@ final class MessageReader {
 		this.in.skip();
 		this.piggybackedRumors = this.in.skipIfEmptyArray() ? List.of() : rumors();
 		if (!this.valid) {
-			// Without a sender, this is probably ciphertext that happens to start like a
-			// message
+			// If even the sender is invalid, the bytes are probably not a message at all,
+			// but ciphertext whose first byte happens to be an array header
 			return new PacketDecodeResult.Dropped(
 					(this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
 		}

@@ -14,8 +14,9 @@ import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes messages, {@code [sender, type, data, rumors]}, byte for byte as Tarantool
- * does: integers in their shortest form, but timestamps in 64 bits.
+ * Encodes a message as the array {@code [sender, type, data, rumors]}. The output matches
+ * Tarantool's byte for byte: integers take their shortest form, and timestamps always
+ * take 64 bits.
  */
 final class MessageWriter {
 
@@ -152,8 +153,8 @@ final class MessageWriter {
 	}
 
 	/**
-	 * Writes the data of an ACK, with the entries in the same order as in an ACK that
-	 * Tarantool sends to another member.
+	 * Writes the data of an ACK. The entries have the order that Tarantool uses when it
+	 * acknowledges another member's PING.
 	 */
 	void ack(ProbeData data) {
 		this.out.mapHeader(size(data));

@@ -141,10 +141,11 @@ public final class PacketCodec implements WireFormat {
 	}
 
 	/**
-	 * Encodes and encrypts a message.
+	 * Encodes and encrypts a message. With authenticated encryption, only the node that
+	 * advertises the URI {@code recipient} accepts the packet.
 	 * @param message the message, which must have a sender
-	 * @param recipient the recipient, or {@code null} if the recipient may use a
-	 * different URI for itself
+	 * @param recipient the recipient's advertised URI, or {@code null} if that URI is
+	 * unknown. With {@code null}, any node accepts the packet.
 	 * @return the packet
 	 * @throws IllegalArgumentException if the message has no sender or its type is
 	 * unknown
@@ -156,9 +157,10 @@ public final class PacketCodec implements WireFormat {
 	}
 
 	/**
-	 * Decrypts and decodes a packet. For any input, this method returns normally and
-	 * allocates only a small multiple of the packet's size. This node's own packet size
-	 * limit does not apply, because other members may send larger packets.
+	 * Decrypts and decodes a packet. Malformed input never causes an exception, and
+	 * decoding allocates at most a small multiple of the packet's size. The configured
+	 * maximum packet size is not enforced here, because other members may have a higher
+	 * limit.
 	 * @param packet an array that starts with the packet
 	 * @param length the length of the packet
 	 * @return the message or the drop reason
@@ -189,9 +191,10 @@ public final class PacketCodec implements WireFormat {
 	}
 
 	/**
-	 * Rates how likely it is that a packet was decrypted with the right cipher, from 0 to
-	 * {@link #CERTAIN}. A message with an unknown type and no sender is rated in between,
-	 * because the wrong cipher can produce such a message by chance.
+	 * Rates how likely it is that a packet was decrypted with the right cipher. An
+	 * unreadable packet scores 0. A message with an unknown type and no sender scores 1,
+	 * because the wrong cipher can produce such a message by chance. Every other result
+	 * scores {@link #CERTAIN}.
 	 */
 	private static int certainty(PacketDecodeResult decoded) {
 		if (decoded instanceof PacketDecodeResult.Dropped dropped) {

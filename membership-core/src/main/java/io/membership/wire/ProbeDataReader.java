@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Decodes the data element of a PING or an ACK. A member that answers or forwards a probe
- * must echo the data unchanged. Only entries with the expected values are therefore
- * converted to typed fields; all other entries are preserved.
+ * Decodes the data element of a PING or an ACK, which is a map. A member that answers or
+ * forwards a probe must echo this map unchanged. The reader therefore discards nothing. A
+ * known key with a valid value becomes a typed field of {@link ProbeData}, and every
+ * other entry is kept in {@link ProbeData#extra()}.
  */
 final class ProbeDataReader {
 
@@ -28,8 +29,8 @@ final class ProbeDataReader {
 	private static final int MAX_ENTRIES = 32;
 
 	/**
-	 * The size limit, in encoded bytes, for decoding an array or a map. Larger ones stay
-	 * encoded, because decoded objects take many times more memory.
+	 * The maximum encoded size of an array or a map that this class decodes. A larger one
+	 * stays encoded, because decoded objects take many times more memory.
 	 */
 	private static final int MAX_DECODED_COLLECTION_BYTES = 32;
 

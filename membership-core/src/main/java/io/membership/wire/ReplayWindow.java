@@ -17,8 +17,9 @@ final class ReplayWindow {
 
 	/**
 	 * How far a packet's sequence number may lag behind the highest number received. The
-	 * window is large because a sender uses one counter for all recipients. In a large,
-	 * busy cluster, that counter advances by a few thousand per second.
+	 * window must be large, because a sender uses one counter for all recipients. In a
+	 * large, busy cluster, that counter advances by a few thousand per second. Even a
+	 * slightly delayed packet can therefore lag by hundreds.
 	 */
 	static final int SIZE = 1024;
 
@@ -32,8 +33,9 @@ final class ReplayWindow {
 	private @Nullable ChallengeResponse response;
 
 	/**
-	 * The response to the previous challenge. It is kept to check delayed packets, which
-	 * were sent before the latest response but arrive after it.
+	 * The response to the previous challenge. A delayed packet can have a lower sequence
+	 * number than the latest response, which then proves nothing about it. The previous
+	 * response may still prove that the packet is recent.
 	 */
 	private @Nullable ChallengeResponse previousResponse;
 

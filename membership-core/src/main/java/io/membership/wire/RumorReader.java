@@ -38,8 +38,8 @@ final class RumorReader {
 	private final UriCache uris;
 
 	/**
-	 * Whether the depth of each payload must be checked. The check is skipped if even the
-	 * whole packet is within the depth limit for payloads.
+	 * Whether the packet is nested deeply enough to contain a payload that exceeds the
+	 * depth limit. If not, the depth check of each payload is skipped.
 	 */
 	private final boolean mayBeTooDeep;
 
@@ -79,8 +79,8 @@ final class RumorReader {
 	}
 
 	/**
-	 * Reads an array header and returns the length. A value of another type is skipped
-	 * and has length 0.
+	 * Reads an array header and returns the array's length. If the next value is not an
+	 * array, skips that value and returns 0.
 	 */
 	private int header() {
 		if (this.in.nextType() == ValueType.ARRAY) {
@@ -102,8 +102,8 @@ final class RumorReader {
 	}
 
 	/**
-	 * Reads a payload. Returns {@code null} unless the value is a map or an array within
-	 * the depth limit.
+	 * Reads a payload, which must be a map or an array. Returns {@code null} if the value
+	 * is missing, has another type, or is nested too deeply.
 	 */
 	private @Nullable EncodedPayload payload(boolean present) {
 		if (!present) {

@@ -129,8 +129,9 @@ final class RumorSupplementCodec {
 
 	/**
 	 * Reads an array and returns up to {@link #MAX_LIST_SIZE} of its valid elements. The
-	 * elements are collected in a fixed-size array. With an {@code ArrayList}, a few
-	 * input bytes would cause a disproportionately large allocation.
+	 * elements are collected in an array of the required size. An {@code ArrayList} would
+	 * allocate much more memory for a short list, which an attacker could exploit by
+	 * sending many short lists.
 	 */
 	private static <T> List<T> list(MessagePackInput in, IntFunction<T[]> arrays,
 			Function<MessagePackInput, @Nullable T> reader) {

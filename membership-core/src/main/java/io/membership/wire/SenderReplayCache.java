@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class SenderReplayCache {
 
 	/**
-	 * The maximum number of senders, enough for all members of a cluster and their recent
-	 * restarts.
+	 * The maximum number of senders. A restarted member counts as a new sender, so the
+	 * limit leaves room for recent restarts in addition to all members.
 	 */
 	private static final int MAX_SENDERS = 1 << 14;
 
