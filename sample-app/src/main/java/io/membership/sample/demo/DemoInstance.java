@@ -53,6 +53,8 @@ final class DemoInstance {
 		this.properties.put("server.shutdown", "immediate");
 		this.properties.put("management.server.port", "");
 		this.properties.put("membership.port", 0);
+		this.properties.put("membership.advertise.port", "");
+		this.properties.put("membership.snapshot-file", "");
 		this.properties.put("membership.seeds", seed.toString());
 		this.properties.put("membership.payload.name", name);
 		this.properties.put("membership.payload.zone", zone);

@@ -71,6 +71,10 @@ public final class KotlinTypeGuard {
 			// Other mapping problems are reported when a value is converted
 			throwIfRefused(ex);
 		}
+		catch (LinkageError ex) {
+			// A shared jar may contain a type that needs a library which this application
+			// lacks. That matters only if the application converts such a value.
+		}
 	}
 
 	/**

@@ -53,7 +53,8 @@ class KotlinClusterEventSupportTests {
 			"@ClusterEvent(\"e\") @kotlin.Metadata public class Event {}", "nested.Event",
 			"@ClusterEvent(\"e\") public record Event(Map<String, List<model.Toggle[]>> toggles) {}", "inherited.Event",
 			"@ClusterEvent(\"e\") public class Event extends model.Toggle {}", "safe.Event",
-			"@ClusterEvent(\"e\") public record Event(model.Color color, Event next) {}");
+			"@ClusterEvent(\"e\") public record Event(model.Color color, Event next) {}", "incomplete.Event",
+			"@ClusterEvent(\"e\") public class Event { public Absent absent; } class Absent {}");
 
 	private static URLClassLoader loader;
 
@@ -71,6 +72,7 @@ class KotlinClusterEventSupportTests {
 		}
 		assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
 			.isZero();
+		Files.delete(directory.resolve("incomplete/Absent.class"));
 		loader = new URLClassLoader(new URL[] { directory.toUri().toURL() },
 				KotlinClusterEventSupportTests.class.getClassLoader());
 	}
@@ -119,6 +121,11 @@ class KotlinClusterEventSupportTests {
 		runner("safe", new JsonMapper()).run((context) -> assertThat(
 				context.getBean(PayloadMapper.class).toValue(loader.loadClass("model.Color").getEnumConstants()[0]))
 			.isEqualTo("RED"));
+	}
+
+	@Test
+	void startsWithAJavaEventWhoseFieldTypeIsMissing() {
+		runner("incomplete", new JsonMapper()).run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test

@@ -28,6 +28,7 @@ import org.springframework.boot.origin.OriginProvider;
 import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.io.Resource;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Warns if YAML's implicit typing changed the value of one of this library's string
@@ -46,6 +47,8 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 			YamlCoercionWarningBindHandler.class.getClassLoader());
 
 	private static final Pattern SECRET_NAME = Pattern.compile("(?i)pass|pwd|secret|token|credential|key");
+
+	private static final Pattern FREE_TEXT_MAP = Pattern.compile("\\.(payload|metadata)[.\\[]");
 
 	private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}:]+)[:}]");
 
@@ -132,17 +135,34 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 		if (origin instanceof OriginProvider wrapper) {
 			origin = wrapper.getOrigin();
 		}
-		if (origin instanceof TextResourceOrigin text && text.getResource() != null && text.getLocation() != null) {
+		if (origin instanceof TextResourceOrigin text && text.getResource() != null && text.getLocation() != null
+				&& !isPropertiesFile(text.getResource())) {
 			Resource file = text.getResource();
 			List<Change> changes = this.files.computeIfAbsent(file, YamlTypeCoercionFinder::new)
 				.changes(property.getName(), text.getLocation());
 			for (Change change : changes) {
 				String warning = describe(property.getName(), file, change, isSecret);
-				if (this.warnings.add(warning)) {
+				if (!unsetsASetting(property, change) && this.warnings.add(warning)) {
 					logger.warn(warning);
 				}
 			}
 		}
+	}
+
+	/**
+	 * A properties file with colons may parse as YAML, but its values are never typed.
+	 */
+	private static boolean isPropertiesFile(Resource file) {
+		return "properties".equals(StringUtils.getFilenameExtension(file.getFilename()));
+	}
+
+	/**
+	 * Returns whether a YAML null clears a setting, which is what its author means. In a
+	 * map of free text, such as the payload, the author may have meant the word instead.
+	 */
+	private static boolean unsetsASetting(ConfigurationProperty property, Change change) {
+		return !change.isKey() && change.read().isEmpty()
+				&& !FREE_TEXT_MAP.matcher(property.getName().toString()).find();
 	}
 
 	private static String describe(ConfigurationPropertyName name, Resource file, Change change, boolean isSecret) {

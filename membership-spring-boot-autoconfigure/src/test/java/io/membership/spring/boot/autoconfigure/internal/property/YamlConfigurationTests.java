@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -72,6 +73,25 @@ class YamlConfigurationTests {
 	@Test
 	void ignoresPropertiesThatAreNotText() throws IOException {
 		bind("membership: {enabled: yes, port: 3_301}\nother: 1.10");
+		assertThat(warnings()).isEmpty();
+	}
+
+	@Test
+	void acceptsANullThatClearsASetting() throws IOException {
+		bind("membership: {advertise.host: null, encryption.key: ~}");
+		assertThat(warnings()).isEmpty();
+	}
+
+	@Test
+	void ignoresAPropertiesFileThatLooksLikeYaml() throws IOException {
+		byte[] text = "membership.payload[version]: 1.10".getBytes(StandardCharsets.UTF_8);
+		new PropertiesPropertySourceLoader().load("properties", new ByteArrayResource(text) {
+			@Override
+			public String getFilename() {
+				return "application.properties";
+			}
+		}).forEach(this.environment.getPropertySources()::addFirst);
+		assertThat(bind("other: 1").getPayload()).containsEntry("version", "1.10");
 		assertThat(warnings()).isEmpty();
 	}
 
