@@ -69,9 +69,10 @@ public final class MembershipExclusiveAutoConfiguration {
 	 * Configures the database locks if JDBC is on the class path. Each application
 	 * context competes for the locks separately.
 	 * <p>
-	 * These beans look up {@link JdbcExclusiveWork} instead of injecting it. That bean
-	 * treats an injection as a sign that the application uses it, and would connect to
-	 * the database at startup.
+	 * The beans in this class look up {@link JdbcExclusiveWork} instead of injecting it.
+	 * {@code JdbcExclusiveWork} connects to the database at startup if any bean injects
+	 * it. Injecting it here would therefore open a connection even in an application that
+	 * has no exclusive jobs.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)

@@ -26,8 +26,8 @@ import org.springframework.jdbc.UncategorizedSQLException;
  * Discovers seed nodes through a database table. Each lookup first registers or renews
  * this node's row, and then reads the unexpired rows of all nodes.
  * <p>
- * Clock skew does not prevent discovery. Of any two nodes, the one whose clock is behind
- * sees the other's row as recent, and contacts that node.
+ * Clock skew does not prevent discovery. If node A's clock is ahead of node B's, A may
+ * consider B's row expired. However, B then considers A's row recent, so B contacts A.
  */
 final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 
@@ -38,8 +38,9 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	static final Duration EXPIRY = Duration.ofMinutes(2);
 
 	/**
-	 * The age at which a row is deleted. It is long enough that a node whose clock is
-	 * hours ahead does not delete the rows of running nodes.
+	 * The age at which any node deletes a row. A node whose clock is hours ahead
+	 * overestimates the age of all rows. The value is high enough that such a node does
+	 * not delete the rows of running nodes.
 	 */
 	static final Duration RETENTION = Duration.ofDays(1);
 

@@ -58,8 +58,8 @@ final class SeedTableInitializer {
 	}
 
 	/**
-	 * Returns the script for the database, or standard SQL if it has no script of its
-	 * own.
+	 * Returns the schema script for this database product. If the product has no script
+	 * of its own, returns a script in standard SQL.
 	 */
 	private SchemaScript script() {
 		DatabaseDriver driver = DatabaseDriver.fromProductName(new JdbcTemplate(this.dataSource)

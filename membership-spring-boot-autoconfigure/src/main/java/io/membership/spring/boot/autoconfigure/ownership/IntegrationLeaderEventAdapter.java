@@ -16,7 +16,7 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener {
 	private final ObjectProvider<LeaderEventPublisher> publishers;
 
 	/**
-	 * Creates an observer.
+	 * Creates an adapter.
 	 * @param publishers provides the application's own publisher, if any
 	 */
 	IntegrationLeaderEventAdapter(ObjectProvider<LeaderEventPublisher> publishers) {

@@ -33,7 +33,8 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link OwnerOnly} and
  * {@link OwnershipChangedEvent}. It also applies when the application has no membership
- * node. This instance then owns every job, and a warning is logged.
+ * node. In that case, this instance runs every {@code @OwnerOnly} job, and a warning is
+ * logged.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
@@ -61,8 +62,8 @@ public final class MembershipOwnershipAutoConfiguration {
 	}
 
 	/**
-	 * Creates the job registry eagerly, so that this instance becomes a candidate to run
-	 * its jobs before the node starts.
+	 * Creates the job registry eagerly. The registry must register this instance as a
+	 * candidate for its {@code @OwnerOnly} jobs before the membership node starts.
 	 */
 	@Bean("membership.ownedWork")
 	@Lazy(false)

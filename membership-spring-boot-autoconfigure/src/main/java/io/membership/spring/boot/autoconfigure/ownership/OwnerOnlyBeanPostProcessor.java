@@ -8,8 +8,9 @@ import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracin
 import io.membership.spring.boot.ownership.OwnerOnly;
 
 /**
- * Proxies beans with {@link OwnerOnly} methods, and registers this instance as a
- * candidate for each method's job.
+ * Proxies beans that have {@link OwnerOnly} methods. It also registers this instance as a
+ * candidate for each such method, so that the cluster can choose this instance to run the
+ * method.
  */
 @SuppressWarnings("serial")
 final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<OwnerOnly> {

@@ -28,10 +28,13 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs an {@code @OwnerOnly} method only on the instance that owns its job. At startup, a
- * call waits until the owner is known. Reactive subscriptions and event listeners wait on
- * a background thread. Other calls block the calling thread, unless that thread must not
- * block.
+ * Runs an {@code @OwnerOnly} method only on the owner, which is the instance that the
+ * cluster has chosen to run that method. Other instances skip the call.
+ * <p>
+ * Just after startup, the owner may not be known yet. A call then waits until the owner
+ * is known or the startup timeout expires. Reactive subscriptions and event listeners
+ * wait on a background thread. Other calls block the calling thread. If that thread must
+ * not block (an event loop, for example), the call is skipped instead.
  */
 final class OwnerOnlyInterceptor implements MethodInterceptor {
 
@@ -77,8 +80,9 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 					name);
 		}
 		if (startupGate.shouldWait()) {
-			// Never postpone a listener inside a transaction. On the background thread it
-			// would run outside the transaction, and even after a rollback.
+			// Never move a listener to the background thread while a transaction is
+			// active. The listener would run outside the transaction, and it would run
+			// even if the transaction rolled back.
 			if (isListener(method) && !CurrentTransaction.exists()) {
 				if (startupGate
 					.postpone(this.tracing.propagateContext(() -> proceedInBackground(shouldRun, name, invocation)))) {
@@ -105,8 +109,9 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 	}
 
 	/**
-	 * Returns {@code false} on event loops and on the node's own threads, where blocking
-	 * would delay other listeners.
+	 * Returns whether the current thread may block. Event loops and the membership node's
+	 * own threads must not block, because that would delay their other tasks and
+	 * listeners.
 	 */
 	private static boolean mayBlock() {
 		return !Thread.currentThread().getName().startsWith("membership-")
@@ -125,8 +130,9 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 	}
 
 	/**
-	 * Defers the ownership check of a reactive method until subscription. Spring calls a
-	 * scheduled reactive method once, and subscribes to the result for each run.
+	 * Checks the ownership each time the result of a reactive method is subscribed to.
+	 * Checking at the method call is not enough: Spring calls a scheduled reactive method
+	 * only once, and then subscribes to its result again for each run.
 	 */
 	private static final class ReactiveSupport {
 
@@ -175,14 +181,16 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 					checked.subscribe(subscriber);
 				}
 			};
-			// Mono.from() would cancel the method's Mono as soon as it emits a value
+			// Use fromDirect(), because Mono.from() would cancel the source as soon as
+			// the source emits a value
 			return MONO.equals(adapter.getReactiveType().getName()) ? Mono.fromDirect(gated)
 					: adapter.fromPublisher(gated);
 		}
 
 		/**
-		 * Observes each subscription. Reactor keeps the current observation in the
-		 * subscriber's context, not in a thread-local.
+		 * Wraps a subscription in a Micrometer observation. The parent observation is
+		 * read from the subscriber's context, because Reactor does not keep it in a
+		 * thread-local.
 		 */
 		private static Publisher<Object> observed(Publisher<Object> source, Observation run) {
 			return Flux.deferContextual((context) -> {

@@ -31,14 +31,16 @@ import org.springframework.context.support.AbstractApplicationContext;
 /**
  * Holds the {@code @OwnerOnly} jobs and the leader election roles of one application
  * context. For each job or role, the cluster chooses one owner among the nodes that
- * registered as candidates. Contexts that share a node also share their jobs and roles,
- * and the node remains a candidate as long as any context uses the job or role.
- * Thread-safe.
+ * registered as candidates. Thread-safe.
  * <p>
- * The node registers as a candidate after all singletons are created and before it
- * starts. Other members therefore learn of the node and its jobs together. At shutdown
- * this bean stops first, so listeners give up their roles before the node leaves and
- * other instances take over.
+ * Several contexts may share one membership node. They then also share their jobs and
+ * roles. The node remains a candidate for a job or role as long as any of those contexts
+ * uses it.
+ * <p>
+ * This bean registers the node as a candidate after all singletons are created, and
+ * before the node starts. Other members therefore learn of the node and its jobs
+ * together. At shutdown, this bean stops before the node does. Listeners therefore give
+ * up their roles before other instances take over.
  */
 final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
 		ApplicationListener<ApplicationContextEvent> {
@@ -54,8 +56,8 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	private final MembershipOwnershipProperties properties;
 
 	/**
-	 * The registry of the topmost context with the same node. Its monitor guards all
-	 * registries of that node.
+	 * The registry of the topmost context that shares this context's membership node. All
+	 * registries of that node synchronize on this object.
 	 */
 	private final OwnerOnlyJobRegistry root;
 
@@ -169,9 +171,10 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	}
 
 	/**
-	 * Returns whether this instance owns a job for which it has not registered as a
-	 * candidate. This happens during bean creation, without a membership node, and with a
-	 * mocked node.
+	 * Decides whether to run a job for which no node is registered as a candidate. That
+	 * situation occurs while beans are still being created, if the application has no
+	 * membership node, or if the node is a mock. In the last two cases, the job always
+	 * runs.
 	 */
 	private boolean isOwnedWithoutRegistration(RoleOwnershipTracker role) {
 		Membership node = node();
@@ -193,9 +196,10 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	}
 
 	/**
-	 * Warns about annotated beans that are not intercepted.
-	 * {@link OwnerOnlyChildContextInitializer} applies only to child contexts that Spring
-	 * Boot starts.
+	 * Logs a warning for each bean of a child context whose {@code @OwnerOnly}
+	 * annotations have no effect. Such beans exist if the child context was not started
+	 * by Spring Boot, because {@link OwnerOnlyChildContextInitializer} is then not
+	 * applied.
 	 */
 	private static void warnAboutUninterceptedBeans(ApplicationContext child) {
 		for (String name : SkippableMethodPostProcessor.beanNamesWithAnnotatedMethods(child, OwnerOnly.class)) {

@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Delays {@code @OwnerOnly} calls that arrive at startup, before this instance knows
- * which instance owns (runs) their job. A call waits until the owner is known or the
- * startup timeout expires. If a call is skipped because the owner is still unknown, a
- * warning is logged once per method. Thread-safe.
+ * Delays {@code @OwnerOnly} calls at startup, until the owner of their job is known. The
+ * owner is the instance that the cluster has chosen to run the job. A call stops waiting
+ * when the startup timeout expires. If a call is skipped because the owner is still
+ * unknown, a warning is logged once per method. Thread-safe.
  */
 final class OwnerOnlyStartupGate {
 
@@ -62,7 +62,10 @@ final class OwnerOnlyStartupGate {
 		this.executor = CoalescingCallbackQueue.start("membership-calls-" + name, platform::createEventThread);
 	}
 
-	/** Sets the node that participates in the job, and restarts the startup timeout. */
+	/**
+	 * Sets the membership node to ask for the job's owner, and restarts the startup
+	 * timeout.
+	 */
 	void watch(Membership participant) {
 		this.startNanos = this.platform.nanoTime();
 		this.node = participant;
@@ -84,8 +87,9 @@ final class OwnerOnlyStartupGate {
 	}
 
 	/**
-	 * Returns whether an owner is currently known. Once ownership has settled, later
-	 * calls are no longer delayed.
+	 * Returns whether an owner is currently known. As a side effect, this method ends the
+	 * startup phase if {@link Ownership#isSettled()} is also true. After the startup
+	 * phase, calls are no longer delayed.
 	 */
 	boolean checkOwnerKnown() {
 		Ownership ownership = (this.node != null) ? this.node.ownership(this.name) : null;
@@ -103,8 +107,9 @@ final class OwnerOnlyStartupGate {
 	}
 
 	/**
-	 * Returns whether a call should wait for an owner. A call never waits for a node that
-	 * has not started, because the node's startup may depend on the calling thread.
+	 * Returns whether a call should wait until the owner is known. A call never waits
+	 * before the membership node has started. The calling thread may be the thread that
+	 * has to start the node, so the wait could never succeed.
 	 */
 	boolean shouldWait() {
 		return isAwaitingOwner() && !this.stopped && isNodeRunning() && !hasTimedOut();
@@ -140,8 +145,10 @@ final class OwnerOnlyStartupGate {
 	}
 
 	/**
-	 * Queues a call for a background thread, which runs it after waiting for an owner.
-	 * @return {@code false} if the call need not or cannot be delayed
+	 * Queues a call for a background thread. That thread waits until the owner is known,
+	 * and then runs the call.
+	 * @return whether the call was queued. It is not queued if there is no reason to
+	 * wait, or if the queue is full or closed.
 	 */
 	boolean postpone(Runnable call) {
 		if (!shouldWait() || !this.queuePermits.tryAcquire()) {

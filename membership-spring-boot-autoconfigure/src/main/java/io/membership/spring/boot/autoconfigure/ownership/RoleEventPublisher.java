@@ -33,8 +33,9 @@ final class RoleEventPublisher {
 	}
 
 	/**
-	 * Publishes the current state to all contexts. A context that starts later receives
-	 * the event if this instance still holds the role.
+	 * Tells all application contexts whether this instance now holds the role. A context
+	 * that starts later also receives the event, provided that this instance still holds
+	 * the role then.
 	 */
 	void publishChange() {
 		this.listeners.clearState();
@@ -43,7 +44,10 @@ final class RoleEventPublisher {
 		this.observers.forEach((observer) -> observer.onRoleChanged(this.role, publisher));
 	}
 
-	/** Publishes a revocation to one closing context. */
+	/**
+	 * Tells the listeners of one closing context that they have lost the role. Other
+	 * contexts keep the role.
+	 */
 	void publishRevocation(AbstractApplicationContext closing) {
 		ApplicationEventPublisher publisher = this.listeners.detach(closing);
 		publisher.publishEvent(new OwnershipChangedEvent(this.role.name(), false));

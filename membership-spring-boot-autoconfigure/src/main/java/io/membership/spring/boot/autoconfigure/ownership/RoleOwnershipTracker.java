@@ -47,8 +47,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	private volatile @Nullable Ownership ownership;
 
 	/**
-	 * Publishes ownership changes as application events. It is {@code null} if only
-	 * {@code @OwnerOnly} methods use the name, because they need no events.
+	 * Publishes ownership changes as application events. It is {@code null} if this
+	 * tracker is for an {@code @OwnerOnly} job and not for a configured role, because
+	 * jobs need no events.
 	 */
 	private volatile @Nullable RoleEventPublisher eventPublisher;
 
@@ -179,8 +180,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	}
 
 	private void revoke(Runnable revocation) {
-		// Wait with a timeout to avoid a deadlock: a listener that holds the lock may be
-		// stopping the application and waiting for this thread
+		// Wait with a timeout to avoid a deadlock. A listener holds the lock while it
+		// runs. That listener may itself be stopping the application, and waiting for
+		// this thread.
 		if (this.granted && !tryRunLocked(revocation)) {
 			logger.warn(
 					"Timed out waiting for an ownership listener, so another instance may take over before this one has stopped. Check for listeners that block: name={}",
@@ -208,8 +210,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	}
 
 	/**
-	 * Stops the threads. If the role is still running, also withdraws the node as a
-	 * candidate.
+	 * Stops this tracker's threads. If {@link #stop()} has not been called yet, this
+	 * method also revokes the role and withdraws the node as a candidate.
 	 */
 	void close() {
 		if (this.running) {
@@ -272,7 +274,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	}
 
 	/**
-	 * Withdraws this node, and registers it again if too few other candidates remain.
+	 * Withdraws this node as a candidate for the role. If that leaves fewer candidates
+	 * than the configured minimum, registers this node again.
 	 */
 	private void withdrawIfReplaceable(Ownership roleOwnership) {
 		roleOwnership.withdraw();

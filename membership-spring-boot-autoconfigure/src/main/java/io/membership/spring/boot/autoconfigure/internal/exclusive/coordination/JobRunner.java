@@ -60,9 +60,9 @@ public final class JobRunner {
 		if (outer != null) {
 			this.coordinator.claim(lock);
 		}
-		// A scheduled method may call the job several times in one invocation. Only the
-		// first call waits for the lock. Later calls are skipped at once if it is not
-		// held.
+		// One execution of a @Scheduled method may call the job several times. Only the
+		// first of those calls waits to acquire the lock. A later call is skipped at once
+		// if this instance does not hold the lock.
 		if (call == null || !call.job().isLaterCall(call) || lock.isHeld()) {
 			this.coordinator.requestLock(lock, (call != null) ? call.job() : null);
 		}
@@ -140,8 +140,9 @@ public final class JobRunner {
 	}
 
 	/**
-	 * Records the end of a run. Returns {@code false} if work remains for the next
-	 * database heartbeat, such as storing the outcome or releasing the lock.
+	 * Records the end of a run. Returns {@code false} if the background thread that
+	 * renews the lease still has work to do for this run, such as storing the outcome or
+	 * releasing the lock.
 	 */
 	private boolean finish(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome end) {
 		if (end.equals(RunOutcome.NO_CONNECTION)) {
@@ -154,9 +155,9 @@ public final class JobRunner {
 		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
 		boolean isSaved = this.recorder.finish(lock, call.job(), record);
 		if (record.isRepeatable()) {
-			// Give up the lock before the retry. A commit whose response was lost may
-			// still take effect, and its result is certain only once the lock has been
-			// acquired again.
+			// Give up the lock before the run is retried. If the response to a commit was
+			// lost, that commit may still be in progress. Acquiring the lock again waits
+			// for the commit, so the retry then knows whether it succeeded.
 			run.heldLease().end();
 		}
 		return isSaved;

@@ -219,9 +219,8 @@ public final class LeaseCoordinator {
 
 	private boolean isOffered(LocalLockState lock) {
 		if (!acceptsRuns() || lock.hasRunWithoutLease()) {
-			// A run that is still going after losing the lock may be hanging. It would
-			// block every further run on this instance, so leave the lock to other
-			// instances.
+			// A run that continues after losing the lock may be hanging. It would block
+			// every further run on this instance, so leave the lock to other instances.
 			return false;
 		}
 		return !lock.isBackingOff() || this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
@@ -252,10 +251,13 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Returns whether a running job should stop because the application is shutting down.
-	 * The next lock holder resumes a stopped run from the run history tables. The job is
-	 * therefore not stopped if an instance that does not use those tables could get the
-	 * lock.
+	 * Returns whether a running job should be asked to stop because the application is
+	 * shutting down.
+	 * <p>
+	 * Stopping is safe only if the next lock holder can resume the run. To do so, the
+	 * next holder needs the optional tables that record each run. This method therefore
+	 * returns {@code false} if those tables are missing, or if any candidate for the lock
+	 * does not use them.
 	 */
 	boolean shouldStopRuns(String lockName) {
 		return this.shuttingDown && this.runs.isAvailable()
@@ -263,10 +265,12 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Asks the holder of an idle lock to hand it over, and waits a few seconds for that.
-	 * This is used when one exclusive job calls another job that has a different lock.
-	 * Only this instance runs the outer job, so the inner job would otherwise run
-	 * nowhere.
+	 * Asks another instance to hand over a lock under which no job is running, and waits
+	 * a few seconds for the handover.
+	 * <p>
+	 * This is needed when exclusive job A calls exclusive job B, and B has a different
+	 * lock. Only this instance runs A, so only this instance makes that call of B. If
+	 * another instance kept B's lock, the call would be skipped and B would run nowhere.
 	 */
 	void claim(LocalLockState lock) {
 		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
@@ -282,8 +286,10 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Requests a lock if the cluster prefers this instance as its holder. Then waits for
-	 * the next heartbeat, if that heartbeat could make it possible to run the job.
+	 * Tries to make a lock available for a call of a job. If the cluster prefers this
+	 * instance as the holder, this method asks the current holder to hand over the lock.
+	 * It also waits for the next heartbeat if the job might be able to run after that
+	 * heartbeat.
 	 */
 	void requestLock(LocalLockState lock, @Nullable ExclusiveJob job) {
 		if (!acceptsRuns() || this.session.problem() != null || (lock.isHeld() && isPrepared(lock, job))) {

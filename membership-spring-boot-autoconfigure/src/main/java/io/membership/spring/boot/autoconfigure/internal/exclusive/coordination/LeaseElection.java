@@ -94,7 +94,7 @@ public final class LeaseElection {
 		long age = snapshot.age(other);
 		if (other.endReason() != null) {
 			// Keep the row of an ended session for twice the lease duration. The next
-			// holder reads from it why the lock became free.
+			// holder of a lock reads that row to find out why the lock became free.
 			if (other.profile().recoveryLock() == null && age > 2 * this.lease.toMillis()) {
 				this.storage.deleteSession(other.id());
 			}
@@ -163,9 +163,11 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Updates this process's state of a lock from the lock's database row, and releases
-	 * the lock if required. The row is the source of truth: an attempt to acquire the
-	 * lock may have succeeded even though its response was lost.
+	 * Updates the in-memory state of a lock to match the lock's database row. Releases
+	 * the lock if this process has given it up.
+	 * <p>
+	 * The row alone decides whether this process holds the lock. An attempt to acquire
+	 * the lock may have succeeded even though the database's response was lost.
 	 */
 	private boolean keepOrRelease(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
 		String lockName = lock.name();
@@ -198,13 +200,14 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Returns whether another process has asked for a lock. There are two ways to ask:
+	 * Returns whether the holder should hand over a lock because another process has
+	 * asked for it. There are two ways to ask:
 	 * <ul>
-	 * <li>The process that the cluster prefers requests the lock whenever its job is
-	 * called.</li>
-	 * <li>Any process can claim the lock because the holder is not running a due job. A
-	 * claim is ignored in the first seconds after an acquisition, so that the new holder
-	 * has time to start the job.</li>
+	 * <li>A request comes from the process that the cluster prefers as the holder. That
+	 * process makes a request whenever one of the lock's jobs is called there.</li>
+	 * <li>A claim can come from any process. It means that a job is due, but the holder
+	 * is not running it. The holder ignores claims for a few seconds after acquiring the
+	 * lock, so that it has time to start the job.</li>
 	 * </ul>
 	 */
 	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row,
@@ -219,8 +222,9 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Returns the process that should acquire a free lock. A process that has claimed the
-	 * lock for a waiting job comes first, then the process that the cluster prefers.
+	 * Returns the process that should acquire a free lock. If a process has asked for the
+	 * lock because it has a job waiting to run, that process is chosen. Otherwise, the
+	 * process that the cluster prefers is chosen.
 	 */
 	private @Nullable SessionRow nextHolder(String lockName, ExclusiveTablesSnapshot snapshot) {
 		return claimants(lockName, snapshot).findFirst().orElse(preferred(lockName, snapshot));
@@ -240,8 +244,8 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Whether a former holder's commit is keeping this process from acquiring a lock.
-	 * Thread-safe.
+	 * Returns whether this process is waiting to acquire a lock because a former holder
+	 * has not finished a commit. Thread-safe.
 	 */
 	boolean isBlockedByCommit(String lockName) {
 		return this.blockedByCommit.contains(lockName);

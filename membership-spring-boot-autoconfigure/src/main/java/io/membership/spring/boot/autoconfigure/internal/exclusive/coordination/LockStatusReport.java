@@ -18,8 +18,8 @@ import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link WorkStatus} of each lock from the table content that was read last.
- * It does not query the database.
+ * Builds the {@link WorkStatus} of each lock from the most recently read copy of the lock
+ * tables. It does not query the database.
  */
 public final class LockStatusReport {
 

@@ -19,7 +19,8 @@ public interface TaskRecoveryHook {
 	void onHeartbeat(LeaseCoordinator coordinator) throws SQLException;
 
 	/**
-	 * Returns whether a task that began under a lock is unfinished and will be restarted.
+	 * Returns whether a job with the given lock has started a task, such as a Spring
+	 * Batch execution, that is unfinished and will be restarted.
 	 */
 	boolean hasRestartableTask(String lockName);
 

@@ -11,9 +11,10 @@ import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
- * Distinguishes an unavailable or broken database connection from a failure of the job
- * itself. With lazy connections or JPA, any statement can fail for lack of a connection,
- * wrapped in any exception.
+ * Decides whether an exception was caused by an unavailable or broken database
+ * connection, rather than by the job itself. The whole cause chain is examined. With lazy
+ * connections or JPA, any statement may be the first to need a connection, so the failure
+ * can be wrapped in any type of exception.
  */
 final class ConnectionFailureClassifier {
 

@@ -125,16 +125,17 @@ public final class ExclusiveRun implements Lease {
 	}
 
 	/**
-	 * Returns the run's database record if it still has to be marked as committed, and
-	 * otherwise {@code null}. The run's first commit sets that mark.
+	 * Returns the database record that the run's next commit must mark as committed.
+	 * Returns {@code null} if an earlier commit has already set that mark, or if the run
+	 * has no record.
 	 */
 	@Nullable RunRecord recordToMark() {
 		return (this.start != null && !this.committed) ? this.start.run() : null;
 	}
 
 	/**
-	 * Returns whether the run's first commit must also store the run's scheduled time in
-	 * the {@code CRON} table, which marks that time as done.
+	 * Returns whether the run's first commit must also update the {@code CRON} table.
+	 * That table stores the latest scheduled time for which each cron job has run.
 	 */
 	boolean marksCronRow() {
 		return this.hasCronRow && this.start != null && this.start.run().trigger().cause().equals(RunTrigger.SCHEDULE);

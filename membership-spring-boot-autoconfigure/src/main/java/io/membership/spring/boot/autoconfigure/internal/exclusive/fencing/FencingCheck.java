@@ -22,18 +22,21 @@ import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 /**
  * Verifies before a commit that this process still holds the job's lock. Thread-safe.
  * <p>
- * The lock's database row has an epoch, a counter that increases each time the lock is
- * acquired. The check selects the row by the epoch in which the run began, and keeps the
- * row locked until the commit. If another process has taken over, no row is found and the
- * commit is refused. Otherwise, a takeover has to wait for the commit.
+ * Each job lock has a database row. The row contains an epoch, which is a counter that
+ * increases each time the lock is acquired. The check selects the row only if it still
+ * has the epoch in which the run began. If another process has taken over, no row is
+ * found, and the commit is refused. If the row is found, the check holds a row lock on it
+ * until the commit, so a takeover has to wait.
  * <p>
- * The first check of a run also marks the run as committed, in the same transaction.
+ * The first check of a run also sets the {@code COMMITTED} flag in the run's database
+ * record, within the same transaction.
  */
 public final class FencingCheck {
 
 	/**
-	 * How often a check is retried if the connection that is reserved for the locks
-	 * fails. Each retry first waits for a lease renewal, which reconnects.
+	 * The maximum number of retries for a check that fails on the connection reserved for
+	 * the lock tables. Each retry first waits for the next lease renewal, because the
+	 * renewal replaces a broken connection.
 	 */
 	private static final int MAX_CHECK_RETRIES = 3;
 
@@ -64,16 +67,19 @@ public final class FencingCheck {
 	}
 
 	/**
-	 * Locks the lock's database row within the connection's current transaction, and
-	 * returns whether the row was found. In a multi-tenant application, the connection
-	 * may lead to another database or schema. The result is then {@code false} too,
-	 * because the table or the row does not exist there.
+	 * Selects and locks the database row of the job's lock, within the connection's
+	 * current transaction. Returns whether the row was found.
+	 * <p>
+	 * The row is not found if this process has lost the lock. It is also not found if the
+	 * connection leads to another database or schema, as can happen in a multi-tenant
+	 * application.
 	 */
 	boolean lockRow(Connection connection, ExclusiveRun run) throws SQLException {
 		if (SqlDialect.of(connection.getMetaData()) != dialect()) {
 			return false;
 		}
-		// Only PostgreSQL aborts a transaction after a failed statement
+		// The statement fails if the table is missing. PostgreSQL alone then aborts the
+		// whole transaction, so only PostgreSQL may need a savepoint.
 		boolean abortsOnError = dialect() == SqlDialect.POSTGRESQL;
 		boolean needsSavepoint = abortsOnError && !this.storage.hasSameLogin(connection.getMetaData());
 		try {
@@ -112,25 +118,26 @@ public final class FencingCheck {
 				statement.execute("ROLLBACK TO " + SAVEPOINT);
 			}
 			catch (SQLException ex) {
-				// With the driver option autosave=always, the driver has already rolled
-				// back and the savepoint is gone. The transaction is still usable then.
-				// This query succeeds in that case, and throws in any other.
+				// The rollback fails if the driver option autosave=always is set, because
+				// the driver has already rolled back and removed the savepoint. The
+				// transaction is still usable in that case. The query below verifies
+				// that, and throws if the transaction is aborted.
 				statement.execute("SELECT 1");
 			}
 		}
 	}
 
 	/**
-	 * Returns whether this process still holds the lock, and if so marks the run as
-	 * committed. The lock's row does not stay locked, so a takeover can happen
-	 * immediately afterward.
+	 * Returns whether this process still holds the job's lock. If it does, the run's
+	 * database record is marked as committed. This check keeps no row lock, so another
+	 * process can take over immediately afterward.
 	 * <p>
-	 * The check uses the connection that is reserved for the locks. The job's own
-	 * transaction could see outdated data, or could be in another database.
-	 * @param hasTriedToLock whether the job's transaction has already tried to lock the
-	 * row and did not find it. On MySQL, that failed attempt leaves the run's record
-	 * locked. This method then checks with a read first, because an update would block on
-	 * that record.
+	 * The check uses the connection that is reserved for the lock tables. It avoids the
+	 * job's own transaction, which could see outdated data or be in another database.
+	 * @param hasTriedToLock whether the job's transaction has already looked for the
+	 * lock's row without finding it. On MySQL, that attempt leaves a row lock on the
+	 * run's record, so an update from this method would block. This method therefore
+	 * first checks with a read, and skips the update if the job's lock is lost.
 	 */
 	boolean checkWithoutLock(ExclusiveRun run, boolean hasTriedToLock) throws SQLException {
 		boolean readsFirst = hasTriedToLock && run.recordToMark() != null;
@@ -148,7 +155,10 @@ public final class FencingCheck {
 		}
 	}
 
-	/** Returns whether the epoch is current, without marking the run as committed. */
+	/**
+	 * Returns whether the lock's row still has the epoch of the given lease, which means
+	 * that this process still holds the lock. This method writes nothing.
+	 */
 	boolean isEpochCurrent(HeldLease lease) throws SQLException {
 		return executeOnDedicatedConnection("SELECT 1" + LeaseStorage.HELD_ROW, lease.key());
 	}
@@ -167,9 +177,9 @@ public final class FencingCheck {
 		}
 		String select = "SELECT 1" + LeaseStorage.HELD_ROW + dialect().lockClause;
 		List<Object> key = run.heldLease().key();
-		// The update both checks the epoch and marks the run. It also matches no row if
-		// the run is already marked or its record was deleted, so confirm with a plain
-		// SELECT.
+		// The UPDATE checks the epoch and marks the run as committed. If it matches no
+		// row, the lock is not necessarily lost: the run may already be marked, or its
+		// record may have been deleted. The SELECT decides in that case.
 		boolean isEpochCurrent = (record != null && executor.execute(
 				"UPDATE {RUN} SET COMMITTED = 1 WHERE JOB = ? AND SEQ = ? AND EXISTS (" + select + ")",
 				Stream.concat(Stream.of(record.job(), record.sequence()), key.stream()).toList()))
@@ -181,11 +191,12 @@ public final class FencingCheck {
 	}
 
 	/**
-	 * Locks the lock's row and marks the run as committed, in one statement.
+	 * Locks the database row of the job's lock, and records that the run has committed,
+	 * in one statement.
 	 * <p>
-	 * The marks are written as upserts, because PostgreSQL would execute an {@code
-	 * UPDATE} of such a small table as a full scan. Under {@code SERIALIZABLE} isolation,
-	 * a full scan conflicts with the writes of all other jobs.
+	 * The statement writes with upserts instead of {@code UPDATE}. The tables are so
+	 * small that PostgreSQL would execute an {@code UPDATE} as a full scan. Under {@code
+	 * SERIALIZABLE} isolation, a full scan conflicts with the writes of all other jobs.
 	 */
 	private boolean lockOnPostgreSql(HeldLease lease, @Nullable RunRecord record, @Nullable RunRecord cron,
 			StatementExecutor executor) throws SQLException {

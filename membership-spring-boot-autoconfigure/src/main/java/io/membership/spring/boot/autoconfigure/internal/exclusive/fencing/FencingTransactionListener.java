@@ -56,7 +56,8 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 
 	/**
 	 * The JDBC URLs of databases that are known not to store the locks. A URL is added
-	 * when the lock's row was not found there although the lock was still held.
+	 * when a transaction on that database cannot find the row of a lock, but a separate
+	 * check shows that this process still holds the lock.
 	 */
 	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
 
@@ -121,8 +122,9 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		}
 		catch (SQLException | TransactionException ex) {
 			runs.forEach((run) -> detectTakeover(run, ex));
-			// Wrap the exception. After a TransactionException, Spring would skip the
-			// rollback and re-enable auto-commit, which commits the transaction.
+			// Do not let a TransactionException escape unwrapped. Spring would then skip
+			// the rollback and re-enable auto-commit, and that would commit the
+			// transaction.
 			throw new ConcurrencyFailureException(
 					"The commit was refused, because it could not be verified that this process still holds the locks "
 							+ runs,
@@ -161,9 +163,10 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Makes MariaDB close the connection if it is idle for too long before the commit.
-	 * This is done only if the original timeout can be restored before the connection
-	 * returns to the pool.
+	 * Makes MariaDB close the connection if this process pauses for too long before the
+	 * commit. The timeout is a connection setting, and must be restored after the commit.
+	 * It is therefore set only if the transaction manager still holds the connection at
+	 * that point.
 	 */
 	private void limitIdleTime(Connection connection, FencingCheck fence, PendingCommit commit) throws SQLException {
 		if (commit.idleLimit == null && fence.dialect() == SqlDialect.MARIADB && holdsConnection()) {
@@ -171,16 +174,20 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		}
 	}
 
-	/** Whether the transaction still has its connection after a commit or rollback. */
+	/**
+	 * Returns whether the transaction manager keeps the connection until the listeners
+	 * have been notified of a commit or rollback.
+	 */
 	private boolean holdsConnection() {
 		return this.manager instanceof DataSourceTransactionManager
 				|| JpaTransactionSupport.holdsConnection(this.manager);
 	}
 
 	/**
-	 * Finds out whether the fencing check threw an exception because another process has
-	 * taken the lock. With snapshot isolation, a takeover causes an SQL error instead of
-	 * an empty result.
+	 * Checks whether an exception from the fencing check means that another process has
+	 * taken the lock. If so, marks the run's commit as refused. This is needed under
+	 * snapshot isolation, where a takeover makes the check fail with an SQL error instead
+	 * of finding no row.
 	 */
 	private static void detectTakeover(ExclusiveRun run, Exception failure) {
 		try {
@@ -226,10 +233,10 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Returns whether the transaction's connection is broken. The connection is tested
-	 * directly, because a failed rollback hides the original exception. A connection that
-	 * has returned to the pool cannot be tested, so in that case the result is based on
-	 * the exception.
+	 * Returns whether the transaction's connection is broken. If possible, this method
+	 * tests the connection itself. The exception is less reliable, because a failed
+	 * rollback hides the original exception. The exception is examined only if the
+	 * connection has already returned to the pool.
 	 * @param failure the exception of the commit or the rollback
 	 */
 	private boolean hasLostConnection(@Nullable Throwable failure) {

@@ -28,9 +28,9 @@ final class JpaTransactionSupport {
 	}
 
 	/**
-	 * Flushes the persistence context now instead of during the commit. The fencing check
-	 * locks a database row until the commit, so entity listeners and slow statements
-	 * should run before the check.
+	 * Flushes the persistence context before the fencing check, instead of during the
+	 * commit. The check locks a database row from then until the commit. Flushing first
+	 * keeps entity listeners and slow statements out of that period.
 	 */
 	static void flush(Object manager, TransactionExecution transaction) {
 		if (IS_PRESENT && !transaction.isRollbackOnly() && transaction instanceof TransactionStatus status

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes MariaDB close a connection whose process pauses just before a commit. At that
- * point the transaction has locked the row of the job's lock, which blocks a takeover.
+ * Makes MariaDB close a connection if this process pauses just before a commit. At that
+ * point, the transaction holds a row lock that prevents other instances from taking over
+ * the job. Closing the connection releases the row lock.
  * <p>
  * MariaDB has no idle timeout for a single transaction, so this class changes a session
  * variable. The variable must be restored before the connection returns to the pool.

@@ -104,9 +104,9 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 	}
 
 	/**
-	 * Runs or skips an intercepted call. A call by the scheduler is skipped if its
-	 * scheduled time already has a run. That rule does not apply to calls by application
-	 * code.
+	 * Runs or skips an intercepted call. The call is skipped if this instance does not
+	 * hold the lock. A call by the scheduler is also skipped if some instance has already
+	 * run the job for the same scheduled time.
 	 */
 	private @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Method method = method(invocation);

@@ -117,9 +117,12 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 
 	/**
 	 * Describes a call of an exclusive job that comes from application code, not directly
-	 * from the scheduler. If the calling code is a {@code @Scheduled} method, the job
-	 * gets that method's schedule. A call from within another exclusive job never gets a
-	 * schedule, because the schedule belongs to the outer job.
+	 * from the scheduler.
+	 * <p>
+	 * If the calling code is a {@code @Scheduled} method, the job is treated as having
+	 * that method's schedule. The exception is a call from within another exclusive job.
+	 * The schedule then belongs to the outer job, and the inner job is treated as
+	 * unscheduled.
 	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
 	 * call of {@link ExclusiveWork}
 	 */
@@ -348,12 +351,13 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	}
 
 	/**
-	 * Returns whether an application bean depends on this bean specifically.
+	 * Returns whether an application bean injects this bean in order to use it.
 	 * <p>
-	 * A bean that injects, for example, all {@code SmartLifecycle} beans must not count.
-	 * Such a bean is recognized because it also depends on {@link LeaseSessionLifecycle}.
-	 * That class must therefore implement every Spring and JDK interface that this class
-	 * implements.
+	 * A bean that collects all beans of a general type, such as {@code SmartLifecycle},
+	 * also depends on this bean, but must not count. Such a bean receives
+	 * {@link LeaseSessionLifecycle} too, so this method ignores the dependents of {@code
+	 * LeaseSessionLifecycle}. For that to work, {@code LeaseSessionLifecycle} must
+	 * implement every Spring and JDK interface that this class implements.
 	 */
 	private boolean isInjected() {
 		return !dependents(LeaseSessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));

@@ -8,8 +8,9 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Asks running jobs to stop as soon as the context begins to close, before other
- * listeners and lifecycle beans use up the time for a graceful shutdown.
+ * Asks running exclusive jobs to stop as soon as the context begins to close. This
+ * listener runs first, because other listeners and lifecycle beans could use up the time
+ * that is available for a graceful shutdown.
  */
 public final class JobShutdownListener implements ApplicationListener<ContextClosedEvent>, Ordered {
 

@@ -21,8 +21,9 @@ public final class LeaseSessionLifecycle implements SmartLifecycle {
 	private volatile boolean running;
 
 	/**
-	 * Creates an instance. The parameter is a supplier, because Spring would order the
-	 * two beans by their dependency instead of by their lifecycle phases.
+	 * Creates an instance. The parameter is a supplier, to avoid a bean dependency on
+	 * {@link JdbcExclusiveWork}. With a dependency, Spring would start and stop the two
+	 * beans in dependency order, and ignore their lifecycle phases.
 	 */
 	public LeaseSessionLifecycle(Supplier<JdbcExclusiveWork> exclusiveWork) {
 		this.exclusiveWork = SingletonSupplier.of(exclusiveWork)::obtain;
@@ -46,8 +47,9 @@ public final class LeaseSessionLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Returns a phase that starts after connection pools and stops before them. The order
-	 * matters because pools are suspended for a JVM checkpoint.
+	 * Returns a phase in which this bean starts after the connection pools and stops
+	 * before them. The order matters for a JVM checkpoint, where Spring suspends the
+	 * pools. This bean needs a connection to open and to end the session.
 	 */
 	@Override
 	public int getPhase() {

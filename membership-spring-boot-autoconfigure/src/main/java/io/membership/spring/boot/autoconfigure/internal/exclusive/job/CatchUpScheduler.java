@@ -151,8 +151,9 @@ public final class CatchUpScheduler {
 			}
 			finally {
 				CatchUpScheduler.this.submitted.remove(this.job, this);
-				// Submit again at once only if this call was too early or has started a
-				// run. Otherwise wait for the next periodic check, to avoid a busy loop.
+				// Schedule the next catch-up at once if this one came too early, or if it
+				// started a run. In any other case, the next catch-up would probably be
+				// skipped too. Leave it to the next periodic check, to avoid a busy loop.
 				if (isEarly || !Objects.equals(before, this.job.history().last())) {
 					submit(this.lock);
 				}

@@ -19,17 +19,22 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseC
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the scheduling state of one job, and decides whether a call of the job runs.
- * Thread-safe.
+ * Holds the scheduling state of one exclusive job, and decides whether a call of the job
+ * runs or is skipped. Thread-safe.
  * <p>
- * Each run is for a trigger time, the time at which the schedule wanted it to start. A
- * call runs for the first of these that is due: the retry of an interrupted run, the
- * call's own trigger time, a missed trigger time, or an operator's request. A catch-up is
- * an extra call that this library schedules when no regular call would start such a run.
+ * This class uses the following terms:
+ * <ul>
+ * <li>A trigger time is a time at which the schedule wants the job to start.</li>
+ * <li>A catch-up is an extra call that this library schedules for a retry, a missed
+ * trigger time or an operator's request.</li>
+ * <li>A scheduled caller is a {@code @Scheduled} method that is not exclusive itself, but
+ * calls the job.</li>
+ * <li>The run history is a pair of optional database tables that record each run.</li>
+ * </ul>
  * <p>
- * A scheduled caller is a {@code @Scheduled} method that is not exclusive itself, but
- * calls the job. The run history is a pair of optional database tables that record each
- * run.
+ * A call starts at most one run. If several runs are due, the retry of an interrupted run
+ * comes first. Next come the call's own trigger time, a missed trigger time, and an
+ * operator's request, in that order.
  */
 public final class ExclusiveJob {
 
@@ -50,23 +55,29 @@ public final class ExclusiveJob {
 	private boolean isRecorded;
 
 	/**
-	 * The lease that this process held when it last read the job's state. A run may start
-	 * only under that lease, because another instance may have run the job since.
+	 * The lease (one acquisition of the lock) that this process held when it last read
+	 * the job's state from the database. A run may start only under the same lease. If
+	 * the lock has changed hands since, another instance may have run the job, so the
+	 * state must be read again first.
 	 */
 	private @Nullable HeldLease lease;
 
-	/** The trigger time of the scheduler's latest skipped call, or 0. */
+	/**
+	 * The trigger time of the scheduler's latest call if that call was skipped, and
+	 * otherwise 0.
+	 */
 	private long skipped;
 
 	/**
-	 * The trigger times of earlier skipped calls by a scheduled caller, for which no
-	 * instance has run the job.
+	 * The trigger times of older skipped calls, for which no instance has run the job
+	 * yet. Only calls by a scheduled caller are tracked here.
 	 */
 	private final Set<Long> skippedEarlier = new HashSet<>();
 
 	/**
-	 * When this instance's scheduler started, by the schedule's clock. The value is 0 if
-	 * trigger times before that start should not be caught up.
+	 * The time at which this instance's scheduler started, by the schedule's clock. It is
+	 * used to find a trigger time that was missed before the start. The value 0 disables
+	 * that search.
 	 */
 	private long schedulerStart;
 
@@ -75,8 +86,9 @@ public final class ExclusiveJob {
 	private boolean hasCalled;
 
 	/**
-	 * Whether the latest run was started by a regular call from this instance's
-	 * scheduler. If so, the scheduler's timing matches the recorded runs.
+	 * Whether this instance's scheduler started the latest run with a regular call. If
+	 * so, the scheduler measures its interval from that run, so its next call will be on
+	 * time.
 	 */
 	private boolean isInPhase;
 
@@ -104,16 +116,18 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Returns the schedule that all instances follow together, or {@code null} if there
-	 * is none. Without the run history tables, only an exclusive method with a cron
-	 * expression has such a schedule.
+	 * Returns the schedule that is coordinated across all instances, or {@code null} if
+	 * the job is treated as unscheduled. Coordination needs a record of past runs.
+	 * Without the run history tables, such a record exists only for an exclusive method
+	 * that has its own cron expression.
 	 */
 	public synchronized @Nullable JobSchedule schedule() {
 		return (this.isRecorded || this.definition.hasCronRow()) ? this.definition.schedule() : null;
 	}
 
 	/**
-	 * Records when the scheduler started. Later calls have no effect.
+	 * Records when the scheduler started. Only the first call of this method has an
+	 * effect.
 	 */
 	synchronized void schedulerStarted(long millisAgo) {
 		JobSchedule schedule = this.definition.schedule();
@@ -151,9 +165,9 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Discards pending catch-ups because the lock holder does not record its runs. That
-	 * holder may already have run the job for those trigger times, and there is no way to
-	 * check.
+	 * Discards the pending catch-ups. This method is called when the lock is held by an
+	 * instance that does not record its runs. That instance may already have run the job
+	 * for the same trigger times, so a catch-up could be a duplicate.
 	 */
 	public synchronized void forgetUnverifiableTriggers() {
 		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
@@ -182,8 +196,9 @@ public final class ExclusiveJob {
 		}
 		RunRecord last = this.history.last();
 		boolean committed = earlier != null && (earlier.committed() || RunOutcome.COMPLETED.equals(earlier.end()));
-		// A request counts as served once a run has started at or after the request time.
-		// Never record an earlier start, even if the database's clock was set back.
+		// An operator's request counts as served once a run has a start time at or after
+		// the request time. If the database's clock was set back, use the request time as
+		// the start time. Otherwise the request would stay open.
 		long now = this.clock.millis();
 		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
 		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
@@ -206,9 +221,10 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Selects the trigger when a scheduled caller calls the job again after its earlier
-	 * calls in this invocation were skipped. If no other instance ran the job for that
-	 * trigger time, the time is counted as missed.
+	 * Handles a scheduled caller that calls the job several times in one invocation, when
+	 * the earlier calls were skipped. Returns the trigger for the current call, or {@code
+	 * null} to skip this call too. If this call runs and no other instance has run the
+	 * job for the same trigger time, the skipped calls count as one missed trigger time.
 	 */
 	private @Nullable RunTrigger selectAfterSkippedCalls(JobCall call) {
 		if (!(schedule() instanceof CronSchedule cron)) {
@@ -268,7 +284,10 @@ public final class ExclusiveJob {
 					.count();
 	}
 
-	/** Returns the past or future trigger time that needs a catch-up, or 0. */
+	/**
+	 * Returns the trigger time that needs a catch-up, or 0 if there is none. The time may
+	 * still be in the future.
+	 */
 	private long catchUpTime(JobSchedule schedule) {
 		if (!this.policy.catchesUp() && schedule instanceof CronSchedule) {
 			return 0;
@@ -306,8 +325,9 @@ public final class ExclusiveJob {
 
 	/**
 	 * Records that a call was skipped.
-	 * @return the previous run of the same invocation, if that run has ended and is not
-	 * yet recorded as interrupted
+	 * @return the run that the caller must now mark as interrupted, or {@code null}. Such
+	 * a run exists if a scheduled caller called the job earlier in the same invocation,
+	 * and that call ran to its end.
 	 */
 	public synchronized @Nullable RunRecord skipped(JobCall call) {
 		if (!isLaterCall(call)) {
@@ -360,7 +380,9 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Returns whether this instance would have run the job by now if it held the lock.
+	 * Returns whether a run is due that this instance would start if it held the lock. A
+	 * waiting job eventually makes this instance ask the holder for the lock.
+	 * <p>
 	 * The trigger time must have passed by both the local clock and the database's clock.
 	 * Otherwise, an instance whose clock is ahead would take the lock from a holder that
 	 * runs on time.
@@ -411,10 +433,9 @@ public final class ExclusiveJob {
 	/**
 	 * A run that is about to start.
 	 *
-	 * @param lostTriggers how many trigger times before this run were missed, not
-	 * counting those that passed while the previous run was in progress
-	 * @param canResume whether the run can be resumed if it stops early because its lease
-	 * is no longer valid
+	 * @param lostTriggers the number of trigger times that were missed before this run.
+	 * Trigger times that passed during the previous run do not count.
+	 * @param canResume whether the run can be resumed later if it is asked to stop early
 	 */
 	public record PendingRun(RunRecord run, int lostTriggers, boolean canResume) {
 	}

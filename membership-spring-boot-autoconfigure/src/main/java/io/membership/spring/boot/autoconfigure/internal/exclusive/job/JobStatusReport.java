@@ -20,8 +20,8 @@ import io.membership.spring.boot.exclusive.JobStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link JobStatus} and {@link JobRun} values for operators, from the table
- * content that was read last.
+ * Builds the {@link JobStatus} and {@link JobRun} values for operators, from the most
+ * recently read copy of the job tables.
  */
 public final class JobStatusReport {
 
@@ -39,9 +39,13 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Describes the jobs that use a lock. If this instance has a scheduled exclusive
-	 * method for the lock, other such methods that exist only in the database are
-	 * omitted. Their rows are usually left over from earlier releases of the application.
+	 * Describes the jobs that use a lock. The result combines this instance's jobs with
+	 * the jobs that are stored in the database.
+	 * <p>
+	 * There is one exception. If this instance has a {@code @Scheduled @Exclusive} method
+	 * for the lock, the result omits stored methods of that kind that this instance does
+	 * not have. Their rows are usually left over from earlier releases of the
+	 * application.
 	 */
 	public List<JobStatus> jobs(String lockName) {
 		Map<String, JobStatus> byName = new TreeMap<>();
@@ -97,9 +101,9 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Returns whether a run is unfinished although its process no longer holds the lock.
-	 * The result is {@code false} if the lock was acquired for the run after the tables
-	 * were read.
+	 * Returns whether a run was left unfinished by a former lock holder. A run may be
+	 * newer than the snapshot, and belong to a holder that the snapshot does not show
+	 * yet. The result is {@code false} for such a run.
 	 */
 	private boolean isOrphan(String lockName, RunRecord run) {
 		LockRow row = this.snapshot.locks().get(lockName);

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the exclusive jobs of this process in sync with the job tables in the database.
- * It inserts rows for new jobs, marks runs that a former lock holder left unfinished as
- * interrupted, and loads each job's stored state. It is called in every database
- * heartbeat, after locks have been acquired and released.
+ * It inserts rows for new jobs, and loads each job's stored state. If a former lock
+ * holder has left a run unfinished, this class marks the run as interrupted. It is called
+ * about once per second, after the lease has been renewed and locks have been acquired or
+ * released.
  */
 public final class JobTableSynchronizer {
 
@@ -41,8 +42,8 @@ public final class JobTableSynchronizer {
 	private final SchedulerAccessor scheduler;
 
 	/**
-	 * The lease that this process held when it last deleted old runs of each lock. Old
-	 * runs are deleted only once per acquisition of the lock.
+	 * For each lock, the lease (one acquisition of the lock) during which old runs were
+	 * last deleted. This map ensures that the deletion happens only once per acquisition.
 	 */
 	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new HashMap<>();
 
@@ -163,11 +164,13 @@ public final class JobTableSynchronizer {
 	}
 
 	/**
-	 * Returns whether a stored cron job that this process does not have could be the
-	 * given job before a code change. That is assumed if the two jobs share their name or
-	 * their schedule. Times at which the stored job has run are then not run again.
-	 * @param other the stored job's row in the job table, or {@code null} if it was only
-	 * run by an older release of this library, which does not write that table
+	 * Returns whether a stored cron job may be an earlier version of the given job. A job
+	 * gets a new database key when its method is renamed or its cron expression changes.
+	 * The two jobs are assumed to be the same if they share their name or their schedule.
+	 * The given job then does not run again for times at which the stored job has run.
+	 * @param other the stored job's row in the job table, or {@code null} if it has no
+	 * row. Older releases of this library write no such row. The result is {@code true}
+	 * in that case.
 	 */
 	private static boolean mayBeSameJob(JobDefinition job, @Nullable JobRow other) {
 		return other == null || other.name().equals(job.name())
@@ -175,13 +178,16 @@ public final class JobTableSynchronizer {
 	}
 
 	/**
-	 * Registers a job that so far has only run on other instances.
+	 * Registers a job that so far has run only on other instances.
 	 * <p>
-	 * If a {@code @Scheduled} method calls exclusive code in another bean, this process
-	 * normally learns about that job at the first call. Registering the job from its
-	 * database row lets a new instance resume an interrupted run before then. A job that
-	 * should have run over an hour ago is ignored, because the scheduled method may no
-	 * longer call it.
+	 * This applies to a {@code @Scheduled} method that calls exclusive code in another
+	 * bean. Normally, this process learns about such a job only when the method first
+	 * calls it. This method registers the job earlier, from its database row. A new
+	 * instance can then resume an interrupted run without waiting for that call.
+	 * <p>
+	 * A job is ignored if it is more than an hour overdue, because the application may
+	 * have changed and may no longer call it. However, a job with a pending retry or an
+	 * operator's request is still registered.
 	 */
 	private void registerJobSeenElsewhere(JobRow row, ExclusiveTablesSnapshot snapshot) {
 		RunRecord last = row.history().last();

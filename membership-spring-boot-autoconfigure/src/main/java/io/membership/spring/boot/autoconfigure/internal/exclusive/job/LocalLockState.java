@@ -49,7 +49,9 @@ public final class LocalLockState {
 
 	private @Nullable HeldLease heldLease;
 
-	/** The lease of the run in progress. */
+	/**
+	 * The lease under which the current run began, or {@code null} if no job is running.
+	 */
 	private @Nullable HeldLease runningLease;
 
 	private boolean lackedConnection;
@@ -124,7 +126,10 @@ public final class LocalLockState {
 		return this.counts.computeIfAbsent(counterName, (key) -> new LongAdder());
 	}
 
-	/** Returns the latest lease, which may have ended. */
+	/**
+	 * Returns this process's latest lease, which represents one acquisition of the lock.
+	 * The lease may have ended.
+	 */
 	public synchronized @Nullable HeldLease heldLease() {
 		return this.heldLease;
 	}
@@ -156,7 +161,7 @@ public final class LocalLockState {
 		}
 	}
 
-	/** Ends the lease, unless a run under it is in progress. */
+	/** Gives up the lock, unless a job is running under the current lease. */
 	public synchronized void endLeaseIfIdle() {
 		if (!isRunning() || hasRunWithoutLease()) {
 			endLease();
@@ -165,7 +170,8 @@ public final class LocalLockState {
 
 	/**
 	 * Gives up the lock at another instance's request. The lock is kept if a job is
-	 * running or about to start, or if a scheduled method is between two calls of a job.
+	 * running or about to start. It is also kept if a {@code @Scheduled} method has just
+	 * called one of the lock's jobs and may call it again.
 	 */
 	public synchronized void handOver() {
 		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(ExclusiveJob::isBetweenCalls)) {
@@ -220,8 +226,9 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Records that a run returned normally. If this was the first run and it had no
-	 * transaction that was protected by the lock, logs a warning.
+	 * Records that a run returned normally. Logs a warning if this was the lock's first
+	 * run and the run had no fenced transaction. A transaction is fenced if it can commit
+	 * only while this process holds the lock.
 	 */
 	public synchronized void onRunReturned(boolean fenced) {
 		this.lackedConnection = false;
@@ -248,8 +255,9 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Asks the holder to hand the lock over. This is done only when the job is actually
-	 * called, because a call proves that this instance has a free thread to run the job.
+	 * Asks the holder to hand the lock over. This instance asks only when one of the
+	 * lock's jobs is called here. The call proves that this instance has a free thread,
+	 * so it could run the job after the handover.
 	 */
 	public synchronized void request() {
 		this.requestedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
@@ -277,8 +285,8 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Returns whether the lock has taken part in at least one election since it was
-	 * registered.
+	 * Returns whether the background thread that acquires and releases locks has
+	 * processed this lock at least once.
 	 */
 	public boolean isProcessed() {
 		return this.processed;

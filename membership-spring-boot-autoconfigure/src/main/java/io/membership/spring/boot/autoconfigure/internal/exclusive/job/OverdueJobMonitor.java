@@ -83,9 +83,10 @@ public final class OverdueJobMonitor {
 	}
 
 	/**
-	 * Returns whether taking the lock would help this instance to start a job. While the
-	 * holder is running a job, two kinds of job do not count: unscheduled jobs, and the
-	 * job that is already running.
+	 * Returns whether this instance could start a job if it took the lock from the
+	 * holder. The result is {@code false} if this instance has already queued an extra
+	 * run of the job. While the holder is busy with a run, the result is also {@code
+	 * false} for the job that is running, and for jobs without a schedule.
 	 */
 	private boolean couldStart(ExclusiveJob job, boolean isBusy) {
 		RunRecord last = job.history().last();

@@ -70,8 +70,9 @@ public final class RunRecorder {
 		}
 		catch (SQLException ex) {
 			if (!(ex instanceof DedicatedConnection.NotSentException)) {
-				// The row may have been written despite the error. Give up the lock, so
-				// that the stored runs are read again when the lock is next acquired.
+				// The start may have been stored despite the error, so the in-memory
+				// state may be outdated. Give up the lock. Acquiring it again reloads the
+				// state from the database.
 				lease.end();
 			}
 			logger.warn("A run of an exclusive job was skipped, because its start could not be recorded:"
@@ -102,8 +103,9 @@ public final class RunRecorder {
 	 */
 	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
 		job.onEnded(run);
-		// The end of an interrupted run is always queued. Its commit may still be in
-		// progress in the database, and would block an update of the run's row.
+		// Never store the end of an interrupted run on this thread; queue it instead. The
+		// run's last commit may still be in progress in the database, and would block an
+		// update of the run's row.
 		if (!run.isInterrupted()) {
 			try {
 				save(lock, run);
@@ -130,8 +132,8 @@ public final class RunRecorder {
 	}
 
 	private boolean isInCommit(LocalLockState lock) throws SQLException {
-		// Also check that the row exists, because SKIP LOCKED returns nothing for a
-		// deleted row either
+		// isRowLocked() uses SKIP LOCKED, so it also returns true for a deleted row.
+		// Therefore check that the row exists.
 		return this.storage.isRowLocked(lock.name()) && this.storage.read().locks().containsKey(lock.name());
 	}
 
@@ -147,8 +149,8 @@ public final class RunRecorder {
 			report(lock, name, run);
 			return;
 		}
-		// Reread the run's row. A commit may have succeeded even though its response was
-		// lost.
+		// For an interrupted run, read from the database whether the run has committed. A
+		// commit may have succeeded even though its response was lost.
 		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
 		this.runs.finish(run);
 		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class ScheduledCallerInvocation {
 
 	/**
-	 * How long the all-or-none rule applies. A method that executes for longer may be a
-	 * loop that polls for the lock. Its later calls must be able to run even though its
-	 * earlier calls were skipped.
+	 * How long the calls are treated as a group that must all run or all be skipped. The
+	 * limit is needed because a scheduled method may be an endless loop that keeps
+	 * calling the job. Without the limit, one skipped call would cause all later calls of
+	 * that loop to be skipped.
 	 */
 	static final long GROUPING_WINDOW_MILLIS = 10_000;
 
@@ -34,7 +35,8 @@ final class ScheduledCallerInvocation {
 	}
 
 	/**
-	 * Returns the run of the latest call. The next call runs for the same scheduled time.
+	 * Returns the run that the latest call started, or {@code null}. The next call reuses
+	 * the scheduled time of that run.
 	 */
 	@Nullable RunRecord run() {
 		return this.run;
@@ -56,8 +58,9 @@ final class ScheduledCallerInvocation {
 	}
 
 	/**
-	 * Returns whether further calls should be skipped because the first calls were. The
-	 * lock holder will execute the scheduled method again from the beginning.
+	 * Returns whether the next call must be skipped because the first calls of this
+	 * execution were skipped. No work is lost: the instance that holds the lock will
+	 * execute the scheduled method again from the beginning.
 	 */
 	boolean isDeferredToCatchUp(long now) {
 		return this.run == null && now - this.skippedSince < GROUPING_WINDOW_MILLIS;

@@ -25,7 +25,10 @@ public final class StalledLockHolderDetector {
 	/** The time at which each waiting job began to wait. */
 	private final Map<ExclusiveJob, Wait> waits = new HashMap<>();
 
-	/** Counts unscheduled calls that were skipped since the last run under the lock. */
+	/**
+	 * The number of skipped calls of unscheduled jobs, since any instance last ran a job
+	 * under the lock. The count stops at 2.
+	 */
 	private int skippedCalls;
 
 	private long lastRunVersion;
@@ -42,8 +45,9 @@ public final class StalledLockHolderDetector {
 	 * Updates which jobs are waiting for the lock. It is called after each database read
 	 * while another instance holds the lock.
 	 * <p>
-	 * An unscheduled job counts as waiting only after two skipped calls. After just one,
-	 * the holder may simply be about to make the same call.
+	 * A job without a schedule counts as waiting only after this instance has skipped two
+	 * calls of it. One skipped call proves nothing, because the holder may be about to
+	 * make the same call.
 	 * @param jobs the jobs that this instance could start
 	 * @param runVersion a value that changes whenever a run under the lock starts or ends
 	 */

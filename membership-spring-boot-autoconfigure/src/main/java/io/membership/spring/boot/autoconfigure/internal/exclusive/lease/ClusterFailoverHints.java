@@ -27,11 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Uses cluster membership to speed up the failover of database locks. Membership tells
- * which instance should hold a lock, and whether the current holder has probably failed.
- * Without a membership node, a failover waits for the lease to expire. Thread-safe.
+ * Uses cluster membership to speed up the failover of database locks. Thread-safe.
  * <p>
- * A session is the database row that a process renews to show that it is alive.
+ * Each process has a session, which is a database row that the process renews every
+ * second to show that it is alive. Without a membership node, a failover has to wait
+ * until the session of the lock holder times out. With a node, this class can report
+ * earlier that the holder has probably failed. It also determines which instance should
+ * hold each lock.
  */
 public final class ClusterFailoverHints {
 
@@ -65,7 +67,8 @@ public final class ClusterFailoverHints {
 	/**
 	 * Makes this node a candidate for holding locks, and subscribes to membership
 	 * changes.
-	 * @param listener receives the URI of each member whose change may cause a failover
+	 * @param listener receives a member's URI when that member's status or lock-related
+	 * metadata changes
 	 */
 	public synchronized void join(Consumer<String> listener) {
 		Map<MemberUri, List<?>> known = new ConcurrentHashMap<>();
@@ -141,9 +144,9 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Returns the sessions of the healthy processes that are willing to hold a lock, most
-	 * preferred first. Processes that are not in the cluster come last. Among those, this
-	 * process comes first.
+	 * Returns the sessions of the healthy processes that are willing to hold a lock.
+	 * Cluster members come first, in the cluster's order of preference. This process
+	 * comes next if it is not one of those members. All remaining processes come last.
 	 * @param ownSessionId the id of this process's session, which always counts as
 	 * healthy
 	 */
@@ -165,8 +168,9 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Returns what the cluster knows about why a process would have stopped renewing its
-	 * session.
+	 * Returns the reason to record if a process stops renewing its session. The reason is
+	 * based on what the cluster knows about the process. It is
+	 * {@link SessionEndReason#SILENT} if there is no sign of a failure.
 	 */
 	public SessionEndReason endReason(SessionRow session, ExclusiveTablesSnapshot snapshot) {
 		Member member = member(session);
@@ -197,10 +201,13 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Returns the cluster member that opened a session, or {@code null} if it is unknown.
-	 * The URI alone is not enough, because a restarted process has the same URI. The boot
-	 * id, a random number that a node chooses at startup, must match too. A different
-	 * boot id does not tell which of the two processes is newer.
+	 * Returns the cluster member that opened a session, or {@code null} if that member is
+	 * unknown. The member must have the session's URI and also its boot id, which is a
+	 * random number that a node chooses at startup.
+	 * <p>
+	 * A member with the same URI but another boot id is a different process. This method
+	 * ignores such a member, because the random ids do not show whether it started before
+	 * or after the session's process.
 	 */
 	private @Nullable Member member(SessionRow session) {
 		long bootId = session.profile().bootId();

@@ -38,8 +38,8 @@ public final class LeaseSession {
 	private static final long RENEWAL_TIMEOUT_MILLIS = SessionEndReason.STALE_MILLIS - LeaseHeartbeat.PERIOD_MILLIS;
 
 	/**
-	 * How often to check whether the running jobs have ended. Until then, a lost database
-	 * connection is not announced to the cluster.
+	 * The delay before this node tries again to tell the cluster that it has lost the
+	 * database. That announcement is postponed while a job is running.
 	 */
 	private static final long ANNOUNCEMENT_RETRY_MILLIS = 100;
 
@@ -98,7 +98,10 @@ public final class LeaseSession {
 		return new SecureRandom().nextLong(1, Long.MAX_VALUE);
 	}
 
-	/** Renews the session, or opens a new one if it has ended, and reads the tables. */
+	/**
+	 * Renews the session, and then reads the current content of the lock tables. Opens a
+	 * new session if there is none yet, or if the previous one has ended.
+	 */
 	public void renew(SessionProfile profile) throws SQLException {
 		long begin = this.clock.millis();
 		startRenewalTimeout();
@@ -144,10 +147,12 @@ public final class LeaseSession {
 	}
 
 	/**
-	 * Handles a renewal that has not succeeded in time. It prevents new runs, and tells
-	 * the cluster that this process has lost the database, so that another instance can
-	 * take over early. The cluster is told only once no job is running, because one slow
-	 * renewal should not interrupt a run.
+	 * Handles a renewal that has not succeeded in time. This method prevents new runs. It
+	 * also tells the cluster that this process has lost the database, so that another
+	 * instance can take over the locks early.
+	 * <p>
+	 * If a job is running, the announcement is postponed until the job has ended. A
+	 * takeover would interrupt the job, and one slow renewal does not justify that.
 	 */
 	private synchronized void onRenewalTimeout() {
 		if (this.renewalTimeout == null || this.snapshot.sessions().isEmpty()) {
@@ -225,8 +230,9 @@ public final class LeaseSession {
 	}
 
 	/**
-	 * Returns whether the database has been reachable for a few seconds. After an outage,
-	 * other processes need that time to renew their sessions.
+	 * Returns whether this process has been able to reach the database for a few seconds
+	 * without interruption. Just after an outage, the sessions of other processes look
+	 * expired, because those processes have not had time to renew them.
 	 */
 	public boolean isConnectionStable() {
 		return this.clock.millis() - this.stableSince > SessionEndReason.STALE_MILLIS;

@@ -52,9 +52,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	abstract @Nullable Object intercept(MethodInvocation call, TaskOwnershipTable table) throws Throwable;
 
 	/**
-	 * Restarts the tasks of dead processes. A task that is not removed from the table is
-	 * passed in again later.
-	 * @param orphans maps each task id to the session id of the dead process
+	 * Restarts the tasks of dead processes. If a task's row remains in the table
+	 * afterward, a later call of this method receives the task again.
+	 * @param orphans maps each task id to the id of the dead process
 	 */
 	abstract void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table);
 
@@ -86,8 +86,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Starts recording which tasks this process runs. A task's row is removed when the
-	 * task finishes, even if this process has lost its lease by then.
+	 * Starts recording which tasks this process runs. From then on, a row is inserted
+	 * when a task begins, and deleted when the task finishes. The row is deleted even if
+	 * the other instances have declared this process dead in the meantime.
 	 */
 	public void attach(LeaseCoordinator coordinator, String applicationName) {
 		this.tasks = new TaskOwnershipTable(this.kind + " of " + applicationName, coordinator);
@@ -102,14 +103,17 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Returns whether a task that an exclusive job has begun must be restarted under that
-	 * job's lock.
+	 * Returns whether this kind of task is tied to locks. If so, a task that was started
+	 * by an exclusive job is restarted only while holding that job's lock.
 	 */
 	boolean runsUnderLocks() {
 		return false;
 	}
 
-	/** Returns whether a task that began under a lock is still unfinished. */
+	/**
+	 * Returns whether an exclusive job with the given lock has started a task that is
+	 * still unfinished.
+	 */
 	boolean hasTaskUnder(String lockName) {
 		TaskOwnershipTable table = this.tasks;
 		try {
@@ -127,8 +131,8 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Recovers the tasks that were begun under a lock. The calling thread must be running
-	 * under that lock.
+	 * Recovers the tasks that dead processes started from exclusive jobs with the given
+	 * lock. The caller must hold that lock.
 	 */
 	void recoverAllUnder(String lockName) {
 		TaskOwnershipTable table = Objects.requireNonNull(this.tasks).under(lockName);

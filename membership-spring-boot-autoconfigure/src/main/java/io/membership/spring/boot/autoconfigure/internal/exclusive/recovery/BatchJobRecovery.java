@@ -72,9 +72,10 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		}
 		long id = execution.getId();
 		if (!row.table().lock(id, row.session())) {
-			// Another instance has taken the execution over, which this process may not
-			// have noticed yet. Mark the enclosing exclusive runs as interrupted now,
-			// because Spring Batch may swallow the exception below.
+			// Another instance has taken over the execution. Any exclusive job on this
+			// thread has therefore lost its lock too, but may not have noticed yet. Mark
+			// those jobs as interrupted now, because Spring Batch may swallow the
+			// exception below.
 			ExclusiveRun.allOnThisThread()
 				.stream()
 				.filter((run) -> run.heldLease().row().session() == row.session())
@@ -95,15 +96,16 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			throws Throwable {
 		if (restart != null) {
 			CURRENT_RESTART.remove();
-			// The old execution's ownership row is deleted in the transaction that
-			// creates the new execution. If two instances compete, only one can delete
-			// the row and restart the job.
+			// Delete the row that records the old execution's owner, in the transaction
+			// that creates the new execution. If two instances compete, only one can
+			// delete the row, so only one restarts the job.
 			Assert.state(restart.table().end(restart.id()), "Another instance has already restarted the job execution");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
-		// Find the lock of the exclusive job that launches this execution. Ignore the
-		// internal recovery lock, whose runs have no start record.
+		// Find the lock of the exclusive job that launches this execution. The recovery
+		// code also runs under a lock, but that lock must not count. Its runs are
+		// recognized by having no start record.
 		TaskOwnershipTable owningTable = ExclusiveRun.allOnThisThread()
 			.stream()
 			.filter((run) -> run.start() != null)
@@ -172,8 +174,9 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		if (orphan == null || last == null || last.getId() != id) {
 			return false;
 		}
-		// Restart FAILED too, because an earlier recovery attempt has set that status. Do
-		// not restart STOPPING, because an operator has stopped that job.
+		// Restart a FAILED execution too, because an earlier recovery attempt may have
+		// set that status. Do not restart a STOPPING execution, because an operator has
+		// asked it to stop.
 		boolean shouldRestart = EnumSet.of(BatchStatus.STARTING, BatchStatus.STARTED, BatchStatus.FAILED)
 			.contains(orphan.getStatus());
 		Restart restart = new Restart(id, table, new CompletableFuture<>());
@@ -219,8 +222,9 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 	}
 
 	private static void markFailed(JobExecution orphan, JobOperator operator, Restart restart) {
-		// Remove Spring Batch's "recovered" flag. A restarted execution inherits the flag
-		// from its predecessor, and would not be recovered a second time.
+		// Remove Spring Batch's "recovered" flag, which a restarted execution inherits
+		// from its predecessor. Spring Batch does not recover an execution that has this
+		// flag, so the job could not be recovered after a second crash.
 		orphan.getExecutionContext().remove("batch.recovered");
 		CURRENT_RESTART.set(restart);
 		try {

@@ -25,9 +25,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Calls the application's recovery callbacks ({@link Heir} beans) for each process that
- * has died. A lock ensures that only one instance calls them. The dead process's session
- * row is deleted only after all callbacks have returned, so an interrupted recovery is
- * repeated.
+ * has died. A lock ensures that only one instance calls them.
+ * <p>
+ * Each process has a session row in the database. The row of a dead process is deleted
+ * only after all callbacks have returned. If a recovery is interrupted, the row remains,
+ * and the recovery is repeated.
  */
 public final class DeadProcessRecovery implements TaskRecoveryHook {
 
@@ -79,8 +81,8 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 		this.retryIntervalMillis = retryInterval.toMillis();
 		this.clock = clock;
 		this.attemptedAt = clock.millis() - this.retryIntervalMillis;
-		// Suppress the warning that the first run under a lock had no transaction. A
-		// recovery callback does not have to write anything.
+		// Normally, a warning is logged if the first run under a lock has no transaction.
+		// Suppress that warning, because a recovery callback may have nothing to write.
 		recoveryLock.onRunReturned(true);
 	}
 

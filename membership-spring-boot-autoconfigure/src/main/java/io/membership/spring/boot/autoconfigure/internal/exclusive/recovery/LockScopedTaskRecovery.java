@@ -37,10 +37,13 @@ final class LockScopedTaskRecovery {
 
 	private final MonotonicClock clock;
 
-	/** The locks under which a recovery is running or waiting. */
+	/**
+	 * The names of the locks for which a recovery thread exists. That thread is
+	 * recovering tasks, or waiting for the lock's current job to end.
+	 */
 	private final Set<String> active = ConcurrentHashMap.newKeySet();
 
-	/** When the last failed recovery under each lock ended. */
+	/** The time of the latest failed recovery, by lock name. */
 	private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
 
 	private Set<Long> openSessions = Set.of();

@@ -67,8 +67,9 @@ public final class ModulithPublicationRecovery extends AbstractTaskRecovery {
 		this.beans.getBean(IncompleteEventPublications.class).resubmitIncompletePublications((publication) -> {
 			boolean isOrphan = orphans.containsKey(id(publication));
 			if (isOrphan) {
-				// Mark the publication as failed first. The dead process may already have
-				// resubmitted it, and Modulith skips publications in that state.
+				// Mark the publication as failed first. Its status may be "resubmitted"
+				// if the dead process was retrying it, and Modulith does not resubmit a
+				// publication with that status.
 				ReflectionUtils.invokeMethod(this.markFailed, repository, publication.getIdentifier());
 			}
 			return isOrphan;

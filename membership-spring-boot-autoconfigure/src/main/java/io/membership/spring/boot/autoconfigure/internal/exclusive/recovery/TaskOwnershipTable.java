@@ -60,9 +60,10 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Returns a view of the tasks that were begun under a lock. Their rows have a
-	 * different {@code KIND} value, which hides them from older releases of this library.
-	 * Those releases would restart the tasks without holding the lock.
+	 * Returns a view of the tasks that were started by exclusive jobs with the given
+	 * lock. The rows of these tasks have a separate {@code KIND} value, so older releases
+	 * of this library do not see them. An older release would restart the tasks without
+	 * holding the lock.
 	 */
 	TaskOwnershipTable under(String lockName) {
 		return new TaskOwnershipTable(lockedPrefix() + lockName, true, this.coordinator);
@@ -88,8 +89,8 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Returns the names of the locks under which dead processes began tasks that are
-	 * still unfinished.
+	 * Finds the unfinished tasks that dead processes started from exclusive jobs, and
+	 * returns the lock names of those jobs.
 	 */
 	Set<String> locksWithOrphans() {
 		String prefix = lockedPrefix();
@@ -133,8 +134,8 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Removes a session as the owner of a task. Returns {@code false} if the task has
-	 * finished in the meantime.
+	 * Takes a task away from the given session, and leaves the task without an owner.
+	 * Returns {@code false} if the task has finished in the meantime.
 	 */
 	boolean revoke(String id, long session) {
 		return session == NO_OWNER || updateInTransaction("UPDATE {TASK} SET SESSION_ID = " + NO_OWNER, id, session);

@@ -10,8 +10,9 @@ import java.time.Clock;
 public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSchedule {
 
 	/**
-	 * How long the scheduler may need after its start to register its cron tasks. A
-	 * trigger time within that gap is treated as missed.
+	 * The time that Spring's scheduler may need at startup to register its cron tasks.
+	 * The scheduler may not fire for a trigger time within that period, so such a trigger
+	 * time is treated as missed.
 	 */
 	private static final long REGISTRATION_MILLIS = 1000;
 
@@ -78,9 +79,10 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	}
 
 	/**
-	 * Returns the time up to which no further run is due. As in Spring's scheduler,
-	 * trigger times that pass during the previous run are skipped. For that purpose, the
-	 * previous run is treated as if it had started exactly at its trigger time.
+	 * Returns the time up to which all trigger times have been dealt with. Normally, that
+	 * is the previous run's trigger time plus the run's duration. The duration is added
+	 * because Spring's scheduler also skips trigger times that pass during a run. If the
+	 * previous run started late, its delay is not added.
 	 */
 	private long coveredUntil(StoredJobState history) {
 		long lastTriggerTime = lastTriggerTime(history);
@@ -91,8 +93,9 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	}
 
 	/**
-	 * Returns 0 instead of a recorded time that is far in the future. A host whose clock
-	 * is days ahead could record such a time, which would suspend the job for days.
+	 * Returns a recorded trigger time, or 0 if that time is far in the future. A host
+	 * whose clock is days ahead could record such a time. All earlier trigger times would
+	 * then count as done, so the job would not run for days.
 	 */
 	private long ignoreIfFarAhead(long time) {
 		return (time < now() + HORIZON_MILLIS) ? time : 0;

@@ -76,8 +76,10 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 	}
 
 	/**
-	 * Returns the trigger time for which the scheduler is calling the job now. The call
-	 * may be very late, or slightly early if the clock was adjusted.
+	 * Returns the trigger time to which a call by the scheduler belongs. Normally, that
+	 * is the latest past trigger time, even if the call is very late. If the next trigger
+	 * time is very close, that time is returned instead, because a clock adjustment can
+	 * make a call slightly early.
 	 */
 	public long intendedTime(long now) {
 		long last = last(now);

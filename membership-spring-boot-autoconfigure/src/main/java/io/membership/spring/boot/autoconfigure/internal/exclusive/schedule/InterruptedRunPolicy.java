@@ -20,7 +20,7 @@ public record InterruptedRunPolicy(Repetition repetition, int retries) {
 				annotation.resumable() ? Repetition.ALWAYS : Repetition.IF_SAFE, annotation.retries());
 	}
 
-	/** Returns whether the job is run late if its scheduled time was missed. */
+	/** Returns whether the job makes up for a missed scheduled time by running late. */
 	public boolean catchesUp() {
 		return this.repetition != Repetition.NEVER;
 	}

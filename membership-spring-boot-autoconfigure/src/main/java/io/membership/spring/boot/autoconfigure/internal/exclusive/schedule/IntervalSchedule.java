@@ -65,12 +65,13 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	}
 
 	/**
-	 * Returns when to run the job to make up for a skipped call, or 0 if no call was
+	 * Returns when to run the job to make up for a skipped call. Returns 0 if no call was
 	 * skipped since the last run.
 	 * <p>
-	 * After a failover, this instance's scheduler may always call too early, so that each
-	 * call is skipped and made up for later. Requiring a skipped call ensures that the
-	 * job stops running once its task is canceled.
+	 * Such an extra run is needed after a failover. This instance's scheduler does not
+	 * know when the job last ran elsewhere, so its calls may come too early and be
+	 * skipped. Each extra run requires a skipped call. If the application cancels the
+	 * scheduled task, the calls stop, and so do the extra runs.
 	 */
 	@Override
 	public long catchUpAfterSkip(long skipped, StoredJobState history) {
@@ -82,13 +83,14 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	}
 
 	/**
-	 * Returns when to run the job while this instance's scheduler is still waiting for
-	 * its initial delay, or 0.
+	 * Returns when to run the job if this instance's scheduler has not called it yet
+	 * because of the initial delay. Returns 0 if there is no initial delay, or if the
+	 * scheduler has already called the job.
 	 * <p>
 	 * Each new instance waits for the initial delay again, so frequent deployments could
-	 * postpone the job indefinitely. A due run is therefore postponed by one initial
-	 * delay at most. If the initial delay is at least as long as the period, it counts
-	 * from the previous run.
+	 * postpone the job indefinitely. This method limits the postponement. If the initial
+	 * delay is shorter than the period, the job runs at most one initial delay after it
+	 * became due. Otherwise, it runs at most one initial delay after the previous run.
 	 */
 	@Override
 	public long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history) {

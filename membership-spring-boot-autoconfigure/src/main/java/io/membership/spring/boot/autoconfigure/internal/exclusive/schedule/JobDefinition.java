@@ -28,9 +28,10 @@ public record JobDefinition(String lockName, String key, String name, @Nullable 
 	}
 
 	/**
-	 * Defines the job of a method that is both scheduled and exclusive. Changing the cron
-	 * expressions creates a new job, because past times of the new expressions would
-	 * otherwise count as missed.
+	 * Defines the job of a method that is both scheduled and exclusive. The cron
+	 * expressions are part of the job's key, so changing them creates a new job. If the
+	 * job kept its key, past times that match the new expressions would count as missed
+	 * runs.
 	 */
 	public static JobDefinition ofMethod(String lockName, String name, JobSchedule schedule, Runnable task) {
 		String variant = (schedule instanceof CronSchedule cron) ? cron.times().text() : "interval";
@@ -54,8 +55,9 @@ public record JobDefinition(String lockName, String key, String name, @Nullable 
 	}
 
 	/**
-	 * Computes a job's database key. The key of a cron method must not change, because
-	 * older releases of this library use it in the same table.
+	 * Computes a job's database key. The result for a cron method must stay the same in
+	 * future releases of this library. During a rolling upgrade, old and new releases
+	 * must find the same row for the job.
 	 */
 	private static String key(String name, String variant) {
 		return StringUtils.truncate(name, 200) + " "

@@ -13,8 +13,10 @@ import java.time.Duration;
 public interface JobSchedule {
 
 	/**
-	 * How long before its own start an instance looks for a missed trigger time. The same
-	 * value limits how far ahead another host's clock may be.
+	 * A time limit with two uses. A starting instance makes up for a missed trigger time
+	 * only if that time is more recent than this limit. Also, a recorded time that is
+	 * further in the future than this limit is ignored, because it must come from a wrong
+	 * clock.
 	 */
 	long HORIZON_MILLIS = Duration.ofHours(1).toMillis();
 
@@ -39,8 +41,8 @@ public interface JobSchedule {
 	long catchUpAfterSkip(long skipped, StoredJobState history);
 
 	/**
-	 * Returns the trigger time that needs a catch-up because the scheduler started too
-	 * late for it, or 0.
+	 * Returns a trigger time that needs a catch-up because it comes before the
+	 * scheduler's first call on this instance. Returns 0 if there is none.
 	 * @param hasCalled whether the scheduler has called the job since it started
 	 */
 	long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history);
@@ -49,7 +51,9 @@ public interface JobSchedule {
 	int missedBefore(long triggerTime, StoredJobState history);
 
 	/**
-	 * Counts the missed trigger times, except those during the job's own previous run.
+	 * Counts the missed trigger times before the given one. Unlike {@link #missedBefore},
+	 * this method does not count trigger times that passed while the job's previous run
+	 * was in progress.
 	 */
 	int lostBefore(long triggerTime, StoredJobState history);
 

@@ -28,8 +28,9 @@ import org.springframework.util.StringUtils;
 public final class ScheduledAnnotationParser {
 
 	/**
-	 * The longest period that counts as recurring. Applications use a longer one, such as
-	 * {@link Long#MAX_VALUE}, to run a job once after each startup.
+	 * The longest period that is treated as a recurring schedule. Some applications set a
+	 * huge period, such as {@link Long#MAX_VALUE}, to run a job once after each startup.
+	 * Such a job is treated as having no schedule.
 	 */
 	private static final Duration MAX_PERIOD = Duration.ofDays(3650);
 
@@ -39,7 +40,11 @@ public final class ScheduledAnnotationParser {
 		this.beans = beans;
 	}
 
-	/** Returns a method's {@code @Scheduled} annotations, except disabled ones. */
+	/**
+	 * Returns a method's {@code @Scheduled} annotations, except those whose cron
+	 * expression is disabled. Returns an empty list if scheduling is not enabled in the
+	 * application context.
+	 */
 	public List<Scheduled> annotations(Method method) {
 		if (!this.beans.containsLocalBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
 			return List.of();
@@ -55,10 +60,11 @@ public final class ScheduledAnnotationParser {
 	}
 
 	/**
-	 * Returns the schedule that the annotations define.
-	 * @return {@code null} unless they define only cron expressions or exactly one
-	 * recurring interval. With a mix, it is impossible to tell which schedule caused a
-	 * call.
+	 * Returns the schedule that the annotations define. Two cases are supported: all
+	 * annotations have cron expressions, or there is a single annotation with a recurring
+	 * interval. An interval cannot be combined with other schedules, because it would be
+	 * impossible to tell which schedule caused a call.
+	 * @return the schedule, or {@code null} if the case is not supported
 	 */
 	public @Nullable JobSchedule schedule(List<Scheduled> annotations, DatabaseClock clock) {
 		if (annotations.stream().allMatch(this::isCron)) {

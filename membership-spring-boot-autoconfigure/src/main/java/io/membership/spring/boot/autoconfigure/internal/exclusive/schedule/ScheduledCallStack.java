@@ -39,8 +39,9 @@ public record ScheduledCallStack(List<StackWalker.StackFrame> frames) {
 	}
 
 	/**
-	 * Whether the scheduler is calling a method directly, rather than through an
-	 * application method of the same name.
+	 * Returns whether the scheduler is calling the given method directly. The result is
+	 * {@code false} if the scheduler has called another application method, even one with
+	 * the same name, and that method calls the given one.
 	 * @param interceptor the class that intercepts the call, whose frames are ignored
 	 */
 	public boolean callsDirectly(Method method, Class<?> interceptor) {

@@ -98,9 +98,10 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	}
 
 	/**
-	 * Returns a scheduled method by its {@linkplain ScheduledCaller#name() name}.
-	 * @return {@code null} unless the method has exactly one recurring schedule. With
-	 * several, it is impossible to tell which schedule caused a call.
+	 * Returns the scheduled method with the given {@linkplain ScheduledCaller#name()
+	 * name}, if that method has exactly one recurring schedule. Otherwise returns {@code
+	 * null}. A method with several schedules is not supported, because it is impossible
+	 * to tell which schedule caused a call.
 	 */
 	public @Nullable ScheduledCaller caller(String name) {
 		return (this.registrar != null) ? this.callers.computeIfAbsent(name, this::find) : null;

@@ -44,8 +44,10 @@ public record StoredJobState(long created, long requested, long lastDoneTriggerT
 	}
 
 	/**
-	 * Returns whether the job has since run for the same scheduled time or a later one,
-	 * on an instance that does not record individual runs.
+	 * Returns whether another run has replaced the given interrupted run. An older
+	 * release of this library may have run the job since, for the same scheduled time or
+	 * a later one. Such a release does not record individual runs, so only {@code
+	 * lastDoneTriggerTime} reveals its run.
 	 */
 	private boolean isSuperseded(RunRecord run) {
 		return this.lastDoneTriggerTime > run.trigger().time()

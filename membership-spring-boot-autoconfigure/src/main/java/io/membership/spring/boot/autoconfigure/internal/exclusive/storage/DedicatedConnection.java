@@ -106,10 +106,12 @@ public final class DedicatedConnection {
 	}
 
 	/**
-	 * Executes a statement. If PostgreSQL's default isolation level is stricter than
-	 * {@code READ COMMITTED}, the level is lowered, because serializable lease renewals
-	 * would make unrelated jobs fail with serialization errors. The level is set per
-	 * statement, because PgBouncer could pass a session setting on to other clients.
+	 * Executes a statement. On PostgreSQL, the statement runs at {@code READ COMMITTED}
+	 * even if the default isolation level is stricter. Serializable lease renewals would
+	 * make unrelated jobs fail with serialization errors.
+	 * <p>
+	 * The level is set for each statement, not for the connection. PgBouncer shares
+	 * connections, so a connection setting could affect other clients.
 	 */
 	private <T> T execute(Connection open, String sql, @Nullable Object[] values, ResultReader<T> reader)
 			throws SQLException {
@@ -179,9 +181,9 @@ public final class DedicatedConnection {
 	}
 
 	/**
-	 * Waits until a queued statement starts, and returns {@code false} on a timeout.
-	 * Interrupts are deferred, because the end of an interrupted job must still be
-	 * recorded.
+	 * Waits until a queued statement starts, and returns {@code false} on a timeout. An
+	 * interrupt does not end the wait, because an interrupted job thread must still be
+	 * able to record the end of its run. The interrupt flag is restored afterward.
 	 */
 	private static boolean awaitBegin(CompletableFuture<Boolean> begun) {
 		boolean interrupted = false;

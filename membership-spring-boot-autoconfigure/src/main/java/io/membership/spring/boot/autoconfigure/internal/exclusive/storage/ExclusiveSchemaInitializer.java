@@ -23,9 +23,10 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  * Checks that a database is suitable for the locks of exclusive jobs, and creates the
  * tables if the application allows it.
  * <p>
- * The optional run history tables, which record each run, were added in a later release
- * and have their own script. Extending the first script would change its checksum, which
- * tools such as Flyway reject.
+ * There are two schema scripts. The first creates the lock tables. The second creates the
+ * optional run history tables, which record each run and were added in a later release.
+ * They could not be added to the first script, because tools such as Flyway reject a
+ * script whose checksum has changed.
  */
 public final class ExclusiveSchemaInitializer {
 
@@ -43,8 +44,9 @@ public final class ExclusiveSchemaInitializer {
 	private final SqlDialect dialect;
 
 	/**
-	 * Examines the database, and rejects it if its row locks could not stop a former lock
-	 * holder from committing.
+	 * Examines the database, and throws an exception if it is unsuitable. The database
+	 * must be a supported product with a single primary. Otherwise, row locks could not
+	 * stop a former lock holder from committing.
 	 */
 	ExclusiveSchemaInitializer(Connection connection, ExclusiveSettings settings, String prefix) throws SQLException {
 		this.settings = settings;
@@ -149,11 +151,13 @@ public final class ExclusiveSchemaInitializer {
 	}
 
 	/**
-	 * Returns the schema-qualified name of each existing table, keyed by its name without
-	 * the prefix. The map is empty for databases other than PostgreSQL.
+	 * Returns the schema-qualified name of each existing table. The keys are the table
+	 * names without the prefix. The map is empty if the database is not PostgreSQL, or if
+	 * the prefix already names a schema.
 	 * <p>
-	 * A job's connection may have a different search path. With an unqualified name, the
-	 * lock check before a commit could then fail and abort the job's transaction.
+	 * Before each commit, the lock table is queried on the job's own connection. That
+	 * connection may have a different search path. A query with an unqualified name could
+	 * then fail, which would abort the job's transaction.
 	 */
 	Map<String, String> qualifiedNames() throws SQLException {
 		Map<String, String> names = new HashMap<>();

@@ -23,9 +23,9 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 			Map.of());
 
 	/**
-	 * A marker that a process adds to the list of locks that it is willing to hold. The
-	 * marker shows that the process writes the run history. Older releases of this
-	 * library ignore the marker, because it is not a valid lock name.
+	 * A marker that shows that a process writes the run history. The process stores the
+	 * marker as an extra entry in {@link SessionProfile#offeredLocks()}. Older releases
+	 * of this library ignore the entry, because it is not a valid lock name.
 	 */
 	static final String RECORDS_RUNS = " runs/1";
 
@@ -34,9 +34,10 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 	 * claim a lock. A claim means: "I have a job waiting that the current holder is not
 	 * running."
 	 * <p>
-	 * A plain lock name in that set only means: "The cluster prefers me as the holder."
-	 * The two need different entries, because without a cluster every process considers
-	 * itself preferred.
+	 * A plain lock name in that set is a weaker request. It means: "The cluster prefers
+	 * me as the holder." The holder grants such a request only if it agrees. Without a
+	 * cluster, every process considers itself preferred, so only a claim can move the
+	 * lock.
 	 */
 	public static String claimEntry(String lockName) {
 		return " claim/1 " + lockName;
@@ -95,8 +96,8 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 	}
 
 	/**
-	 * Returns whether a run has no recorded end, although the process that started the
-	 * run no longer holds the lock.
+	 * Returns whether a run was left unfinished by a former lock holder. Such a run has
+	 * no recorded end, and the process that started it no longer holds the lock.
 	 */
 	public boolean isOrphan(String lockName, RunRecord run) {
 		LockRow row = this.locks.get(lockName);

@@ -23,8 +23,9 @@ import org.springframework.jdbc.core.RowMapper;
  * renews every second to show that it is alive. Each statement checks its own
  * precondition, so a statement that arrives late does no harm. Thread-safe.
  * <p>
- * Sessions and locks have separate tables. A job locks its lock's row during each commit,
- * so that row must not be updated every second.
+ * The renewal time is stored in the session table, not in the lock table. During each
+ * commit, a job holds a row lock in the lock table. A renewal that updated the same row
+ * would have to wait for the commit.
  */
 public final class LeaseStorage {
 
@@ -82,8 +83,9 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Returns whether the optional tables that record each run are in use. They must have
-	 * existed at every connection attempt since startup.
+	 * Returns whether the optional tables that record each run are in use. If those
+	 * tables are missing when this process connects or reconnects, they stay unused until
+	 * the next restart.
 	 */
 	public boolean recordsRuns() {
 		DatabaseInfo known = this.database;
@@ -154,9 +156,9 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Returns whether a transaction has locked a lock's row, which means that a job is
-	 * about to commit. The query does not wait for that transaction, because waiting
-	 * would delay the lease renewal.
+	 * Returns whether a transaction holds a row lock on the row of the named job lock. If
+	 * so, a job is about to commit. The query does not wait for that transaction, because
+	 * waiting would delay the lease renewal.
 	 */
 	public boolean isRowLocked(String lockName) throws SQLException {
 		return query("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", (row, index) -> index, lockName)
@@ -164,8 +166,9 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Acquires a lock and increments its epoch. The statement has an effect only if the
-	 * given session is open and the previous holder's session is not.
+	 * Acquires a lock, and increments its epoch (the number of times it has been
+	 * acquired). The statement has no effect if the given session has ended, or if the
+	 * previous holder's session is still open.
 	 */
 	public boolean acquire(String lockName, LockRow expected, long session, String reason) throws SQLException {
 		return update(

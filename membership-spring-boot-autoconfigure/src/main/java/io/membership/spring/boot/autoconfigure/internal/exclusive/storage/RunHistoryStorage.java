@@ -96,8 +96,9 @@ public final class RunHistoryStorage {
 	}
 
 	/**
-	 * Marks the run's scheduled time as done in the cron table. This is needed only if
-	 * the run committed nothing, because otherwise its first commit has set the mark.
+	 * Records in the cron table that the job has run for the given run's scheduled time.
+	 * Normally, the run's first commit records that. This method is needed for a run that
+	 * committed nothing.
 	 */
 	public void markDone(RunRecord run, String lockName) throws SQLException {
 		this.storage.update(

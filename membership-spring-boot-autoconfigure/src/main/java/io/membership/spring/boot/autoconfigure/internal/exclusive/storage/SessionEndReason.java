@@ -35,10 +35,13 @@ public enum SessionEndReason {
 	 */
 	SILENT;
 
-	/** The time since the last renewal after which the next renewal counts as late. */
+	/** A session is considered late if it has not been renewed for this long. */
 	public static final long LATE_MILLIS = LeaseHeartbeat.PERIOD_MILLIS * 5 / 4;
 
-	/** The time since the last renewal after which two renewals have been missed. */
+	/**
+	 * A session is considered stale if it has not been renewed for this long. It has then
+	 * missed two renewals.
+	 */
 	public static final long STALE_MILLIS = LeaseHeartbeat.PERIOD_MILLIS * 5 / 2;
 
 	/** Returns how many milliseconds after its last renewal the session may be ended. */

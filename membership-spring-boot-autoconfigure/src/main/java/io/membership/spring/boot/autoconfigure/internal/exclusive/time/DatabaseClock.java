@@ -16,10 +16,11 @@ public final class DatabaseClock {
 	}
 
 	/**
-	 * Corrects the estimate with a timestamp from a query result. The database took the
-	 * timestamp at some point between the query and its response, so it defines a range
-	 * of possible current times. The estimate changes only if it is outside that range. A
-	 * slow response therefore does not set the clock back.
+	 * Corrects the estimate with a timestamp that a query has just returned. The database
+	 * took the timestamp while the query was in progress. Its current time is therefore
+	 * at least the timestamp, and at most the timestamp plus the query's duration. The
+	 * estimate is changed only if it lies outside that range, so a slow response does not
+	 * set this clock back.
 	 * @param sent when the query was sent, by the monotonic clock
 	 */
 	public synchronized void adjust(long databaseMillis, long sent) {

@@ -8,9 +8,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the background thread that renews the database lease of exclusive jobs. The thread
- * executes a task once per period, or earlier when it is woken. One execution is called a
- * heartbeat. Thread-safe.
+ * Runs the background thread that renews this process's lease on its database locks. The
+ * thread executes a task repeatedly, and each execution is called a heartbeat. The task
+ * chooses the delay until the next heartbeat. {@link #wake()} starts the next heartbeat
+ * early. Thread-safe.
  */
 public final class LeaseHeartbeat {
 
@@ -35,9 +36,9 @@ public final class LeaseHeartbeat {
 
 	/**
 	 * Starts the thread.
-	 * @param task runs one heartbeat, and must not throw an exception. It returns how
-	 * many milliseconds after its own start the next heartbeat is due.
-	 * @param onStop runs on the thread after the last heartbeat
+	 * @param task runs one heartbeat, and must not throw an exception. It returns the
+	 * delay until the next heartbeat, in milliseconds from the start of the current one.
+	 * @param onStop runs on the heartbeat thread after the last heartbeat
 	 */
 	public void start(LongSupplier task, Runnable onStop) {
 		newDaemonThread("membership-exclusive", () -> {
