@@ -64,8 +64,9 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	private static final Duration DELAY_FOR_RUMORS = Duration.ofMillis(1);
 
 	/**
-	 * The name of the events that evict cache entries. These events have low priority in
-	 * the rate limit, because their publisher tries again if an event is rejected.
+	 * The name of the events that evict cache entries. The rate limit rejects these
+	 * events sooner than other events. A rejection does little harm, because the cache
+	 * publishes the eviction again later.
 	 */
 	private static final String CACHE_EVICTION_EVENT = "membership.cache";
 
@@ -217,10 +218,12 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Sends this node's unsent events to many members before this node leaves, and sends
-	 * its most recent events again. The repetition is needed because of replay
-	 * protection: a recipient may have postponed a recent event until this node answers a
-	 * PING, and a node that has left no longer answers.
+	 * Sends this node's last events to many members before this node leaves. The last
+	 * events are the unsent events and the events that this node published a moment ago.
+	 * <p>
+	 * The recent events are repeated because a recipient may not have accepted them yet.
+	 * To rule out a replay, the recipient pings this node and then requests the event
+	 * again. That request would fail after this node has left.
 	 */
 	@Override
 	public void leave() {
@@ -233,13 +236,13 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Sends one packet of events to random members. An event that expired or no longer
-	 * fits in a packet is discarded. If this node published that event, the metrics count
-	 * it as refused.
-	 * @param ids the events to send. This method removes the ids of the events that it
-	 * sends or discards.
-	 * @param isLast whether this node is leaving. It cannot resend the events later, so
-	 * it keeps the packet small enough for every network.
+	 * Sends one packet of events to random members. An event is discarded if it has
+	 * expired or is too large for a packet. The metrics count a discarded event as
+	 * refused if it is a local event that was never sent.
+	 * @param ids the ids of the events to send. This method removes the id of each event
+	 * that it sends or discards.
+	 * @param isLast whether this node is leaving. A leaving node cannot resend a lost
+	 * packet, so it uses a packet size that every network delivers.
 	 */
 	private void sendBatch(int fanout, Collection<Long> ids, boolean isLast) {
 		if (ids.isEmpty()) {
@@ -322,10 +325,12 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Returns the current age of a received event in nanoseconds: the age that the sender
-	 * reported, plus the time that the packet may have waited to be read. A very high
-	 * reported age is reduced to just above the maximum age, so the event still counts as
-	 * expired.
+	 * Returns the current age of a received event in nanoseconds. The result is the age
+	 * that the sender reported, plus the time that the packet may have waited in this
+	 * node's receive buffer.
+	 * <p>
+	 * The reported age is capped at one millisecond above the maximum event age. The cap
+	 * prevents an overflow, and a capped event still counts as expired.
 	 */
 	private long age(long reportedMillis) {
 		return TimeUnit.MILLISECONDS.toNanos(Math.min(reportedMillis, EventRetransmissionBuffer.MAX_AGE.toMillis() + 1))
@@ -333,9 +338,13 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Returns whether an event is new and should be delivered. If this node cannot tell
-	 * yet, the method returns {@code false} and schedules a request for the event to the
-	 * sender or the origin. The response settles the question.
+	 * Returns whether an event is new and should be delivered.
+	 * <p>
+	 * Sometimes this node cannot decide yet: the packet may be a replay, or the event may
+	 * have been published before this node started. The method then returns {@code false}
+	 * and schedules a request for the event. A possible replay is requested from the
+	 * sender, and an event of uncertain age is requested from the origin. This node
+	 * decides when the event arrives again.
 	 */
 	private boolean isNew(Publication publication, long age, MemberUri sender) {
 		long id = publication.id();
@@ -363,12 +372,22 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Returns whether an event was certainly published after this node started. The
-	 * method compares the event's age with this node's uptime. A reported age omits the
-	 * time in the network, so an estimate of that time is added.
-	 * <p>
-	 * The comparison is skipped if the origin sent the event directly and without a
-	 * request. The origin then already knew this node, so this node was already running.
+	 * Returns whether an event was certainly published after this node started. There are
+	 * three cases:
+	 * <ul>
+	 * <li>The origin (the publisher) sent the event without being asked. The result is
+	 * {@code true}. The origin sends new events only to members that it knows, so this
+	 * node was already running.</li>
+	 * <li>The origin responded to a request. The result is {@code true} if the event's
+	 * age is within this node's uptime. Otherwise the event is marked as seen, so that it
+	 * is never delivered.</li>
+	 * <li>Another member forwarded the event, so the reported age may be too low. The
+	 * result is {@code true} if the {@link EventDeduplicator} also confirms that the
+	 * event is young enough. Otherwise this node requests the event from the origin,
+	 * which knows the exact age.</li>
+	 * </ul>
+	 * A reported age does not include the time in the network, so this method adds an
+	 * estimate of that time.
 	 * @param isOriginResponse whether the origin sent the event in response to a request
 	 */
 	private boolean isPublishedAfterStartup(Publication publication, long age, MemberUri sender,
@@ -390,9 +409,12 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 
 	/**
 	 * Handles an offer (a list of recent event ids and ages), and requests the events
-	 * that this node is missing. Nothing is requested from an unknown sender. The ages
-	 * from such a sender are still recorded: they can show that an event is older than
-	 * this node, and a node that has just started knows few members.
+	 * that this node is missing.
+	 * <p>
+	 * If the sender is not in the member list, this node requests nothing but still
+	 * records the ages. An age can reveal that an event was published before this node
+	 * started. A node needs that information just after startup, when most senders are
+	 * not in its member list yet.
 	 */
 	private void receiveOffer(MemberUri sender, List<Long> idsAndAges) {
 		for (int i = 0; i + 1 < idsAndAges.size(); i += 2) {
@@ -407,9 +429,10 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Retransmits the requested events. An attacker could forge the sender's URI, but
-	 * cannot trigger a retransmission without a valid event id. Only a node that received
-	 * the event, or an offer of it, knows that id.
+	 * Retransmits the requested events. An attacker could forge the sender's URI to
+	 * direct retransmissions at another member. However, a request has no effect without
+	 * a valid event id, and an attacker can learn an id only by receiving the event or an
+	 * offer that lists it.
 	 */
 	private void receiveRequest(MemberUri sender, List<Long> missed) {
 		if (this.retransmitter.retransmit(sender, missed)) {

@@ -13,12 +13,13 @@ import io.membership.message.Publication;
  * than once, even if this node restarts or a sender forges the event's age. An event is
  * not new if it has expired or was published before this node started.
  * <p>
- * A publisher numbers its events consecutively, and one such run of numbers is called a
- * series. This class remembers the id of each event for twice the maximum event age.
- * After that, it remembers only the highest sequence number of each series.
+ * Each event belongs to a <em>series</em>, which is a run of consecutively numbered
+ * events from one publisher. This class remembers the id of each event for twice the
+ * maximum event age. After that, it remembers only the highest sequence number of each
+ * series.
  * <p>
- * Remote nodes choose the ids, so they could choose ids whose hash codes collide. Lookups
- * stay fast anyway, because {@code HashMap} stores colliding {@code Long} keys in a tree.
+ * An attacker could choose event ids whose hash codes collide. Lookups stay fast anyway,
+ * because {@code HashMap} stores colliding {@code Long} keys in a tree.
  */
 final class EventDeduplicator {
 
@@ -37,12 +38,16 @@ final class EventDeduplicator {
 	/** The events that were already seen, by id and in order of arrival. */
 	private final Map<Long, SeenEvent> seen = new LinkedHashMap<>(0);
 
-	/** For each series, the highest sequence number whose id is no longer remembered. */
+	/**
+	 * For each series, the highest sequence number among the events that were removed
+	 * from {@link #seen}.
+	 */
 	private final Map<Long, Long> highestExpired = new LinkedHashMap<>(0, 0.75f, true);
 
 	/**
 	 * The events that may have been published just before this node started. Maps an
-	 * event id to the uptime from which the event may be accepted.
+	 * event id to the uptime at which this node may accept the event. The value is
+	 * {@link #NEVER} if a member has reported an age above this node's uptime.
 	 */
 	private final Map<Long, Long> borderline = new HashMap<>(0);
 
@@ -55,9 +60,10 @@ final class EventDeduplicator {
 	}
 
 	/**
-	 * Records the age that a member reported for an event.
-	 * @return {@code true} if the event has not been seen, has not expired, and is not
-	 * older than this node's uptime
+	 * Checks the age that a member reported for an event. If the age exceeds this node's
+	 * uptime, the event is remembered as one that probably predates this node's startup.
+	 * @return {@code true} if the event has not been seen, has not expired, and has an
+	 * age within this node's uptime
 	 */
 	boolean recordOffer(long id, long ageNanos) {
 		if (isSeen(id) || ageNanos > MAX_AGE_NANOS) {
@@ -71,8 +77,9 @@ final class EventDeduplicator {
 	}
 
 	/**
-	 * Returns whether this event, or a later event of its series, was seen so long ago
-	 * that its id has expired.
+	 * Returns whether an event is too old to be checked by its id. That is the case if
+	 * this class has already forgotten the id of this event, or of a later event in the
+	 * same series.
 	 */
 	boolean isExpired(Publication publication) {
 		return publication.number() <= this.highestExpired.getOrDefault(publication.series(), 0L);
@@ -80,17 +87,21 @@ final class EventDeduplicator {
 
 	/**
 	 * Returns whether a forwarded event was certainly published after this node started.
-	 * The reported age can be too low if a forwarding member was briefly paused without
-	 * noticing. So if the age is close to this node's uptime, the event is accepted only
-	 * after a short wait, in which another member can report a higher age.
-	 * @param originKnown whether the publisher is a known member. The wait does not start
-	 * until it is.
+	 * <p>
+	 * A forwarding member may have been paused briefly without noticing, and then reports
+	 * an age that is too low. An event whose age is close to this node's uptime is
+	 * therefore not accepted at once. This method returns {@code false} for a short
+	 * waiting time, during which another member can report a higher age. If no member
+	 * does, later calls return {@code true}.
+	 * @param originKnown whether the publisher is in the member list. The waiting time
+	 * starts with the first call in which this parameter is {@code true}.
 	 */
 	boolean isPublishedAfterStartup(long id, long ageNanos, long undetectedPauseNanos, boolean originKnown) {
 		long now = this.uptime.getAsLong();
 		long pause = Math.min(undetectedPauseNanos, MAX_AGE_NANOS);
-		// If another member reported a higher age, some member was paused. This node may
-		// have been paused too, so use a wider safety margin
+		// NEVER means that another member reported an age above this node's uptime. If
+		// the current report is lower, some member was paused without noticing. This node
+		// may have been paused too, so allow for three pauses instead of one.
 		int pauses = (this.borderline.getOrDefault(id, 0L) == NEVER) ? 3 : 1;
 		if (ageNanos + pauses * pause <= now) {
 			return true;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * whole, because every member receives every event. Each node therefore counts both the
  * events that it publishes and the events that it receives.
  * <p>
- * A node drops received events only if their publisher alone exceeds the cluster's limit.
- * A node rejects its own events if the cluster exceeds the limit and the node has also
- * used up its fair share.
+ * A received event is dropped if its publisher exceeds the whole cluster's limit by
+ * itself. A local event is rejected if two conditions hold: the cluster exceeds the
+ * limit, and this node has used up its own share of the rate.
  */
 final class EventRateLimiter {
 
@@ -33,9 +33,9 @@ final class EventRateLimiter {
 	private static final int JITTER_ALLOWANCE = 10;
 
 	/**
-	 * The longest time that publishers must wait after the cluster has exceeded the
-	 * limit. The limit can be exceeded when several members publish at once, before they
-	 * have received each other's events.
+	 * The longest time for which publishing stays blocked after the cluster has exceeded
+	 * the limit. Several members can exceed the limit together if they publish at the
+	 * same moment, because none of them has counted the others' events yet.
 	 */
 	private static final long MAX_DEBT_NANOS = EventRetransmissionBuffer.MAX_AGE.toNanos();
 
@@ -63,12 +63,13 @@ final class EventRateLimiter {
 	}
 
 	/**
-	 * Acquires a permit to publish a local event, and returns whether it succeeded. Half
-	 * of the cluster's rate is divided equally among the members. A node may always
-	 * publish within its own share, even if the cluster exceeds the limit.
-	 * @param lowPriority whether the event has low priority, because its publisher tries
-	 * again after a rejection. Such events may use only half of the burst, and cannot use
-	 * this node's share.
+	 * Tries to acquire a permit to publish a local event, and returns whether it
+	 * succeeded. Each member has a guaranteed share: half of the cluster's rate, divided
+	 * by the number of members. A node may publish within its share even if the cluster
+	 * exceeds the limit.
+	 * @param lowPriority whether the event may be rejected early, because its publisher
+	 * will try again. A low-priority event is rejected as soon as the cluster has used
+	 * half of the burst. The guaranteed share does not apply to it.
 	 */
 	boolean tryAcquireLocal(int members, boolean lowPriority) {
 		long now = this.uptime.getAsLong();

@@ -31,8 +31,9 @@ final class EventRetransmissionBuffer {
 	static final int MAX_EVENTS = 1024;
 
 	/**
-	 * The size limit of the buffer. With a very high {@code maxPacketSize}, a larger
-	 * limit applies, so that two full bursts of events always fit.
+	 * The size limit of the buffer in bytes. If {@code maxPacketSize} is very high, the
+	 * buffer uses a larger limit, so that it can hold twice
+	 * {@link EventRateLimiter#MAX_BURST} events of the maximum size.
 	 */
 	private static final long MAX_BYTES = 1536 * 1024;
 

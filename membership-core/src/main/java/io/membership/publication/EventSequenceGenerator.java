@@ -40,10 +40,11 @@ final class EventSequenceGenerator {
 	}
 
 	/**
-	 * Creates the next event. A process that was restored from a virtual machine snapshot
-	 * would reuse sequence numbers. There are two signs of such a restore: the wall clock
-	 * has jumped, or this node had to refute a rumor about itself. Either sign starts a
-	 * new series.
+	 * Creates the next event. If this process is restored from a virtual machine
+	 * snapshot, its counter goes back and would repeat sequence numbers. This method
+	 * therefore starts a new series if it sees either sign of a restore since the
+	 * previous event: the wall clock has jumped, or this node has refuted a rumor about
+	 * itself.
 	 */
 	Publication next(Rumor self, Payload content) {
 		long offset = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.environment.nanoTime());
@@ -61,9 +62,9 @@ final class EventSequenceGenerator {
 	}
 
 	/**
-	 * Handles a received event that this node itself published. If the event's number is
-	 * higher than the local counter, the counter was set back by the restore of a virtual
-	 * machine snapshot, so a new series starts.
+	 * Handles a received event that this node itself published. An event number above the
+	 * local counter means that the counter has gone back, because this process was
+	 * restored from a virtual machine snapshot. This method then starts a new series.
 	 */
 	void onOwnEventReceived(Publication own) {
 		if (own.bootId() == this.seriesId && own.number() > this.number) {

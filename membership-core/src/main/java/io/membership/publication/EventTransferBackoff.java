@@ -47,9 +47,9 @@ final class EventTransferBackoff {
 
 	/**
 	 * Returns whether this node may respond to another request for the event. The
-	 * responder waits only three quarters of the delay. The requester uses the same
-	 * backoff, so with the full delay, a request that arrives slightly early would be
-	 * ignored.
+	 * requester and the responder use the same backoff. If the responder waited for the
+	 * full delay, it would ignore a request that arrives slightly early. The responder
+	 * therefore waits only three quarters of the delay.
 	 */
 	boolean isAnswerDue(long nowNanos) {
 		return isRequestDue(nowNanos + this.delayNanos / 4);

@@ -20,13 +20,13 @@ import io.membership.swim.state.PauseAwareClock;
  * recent events by sending a list of ids, and this class requests each missing event from
  * a member that offered it.
  * <p>
- * The first request lists many events, but each retry lists only one. The reason is that
- * an older release of this library puts all requested events in one packet, which may be
- * too large for the network.
+ * The first request lists many events. A member that runs an older release of this
+ * library puts all of these events in one response packet, and the network may drop so
+ * large a packet. Each retry therefore lists only one event.
  * <p>
  * Retries back off for each member and event (see {@link EventTransferBackoff}). All
- * retries also share one rate limit, the retry budget, which successful retries refill.
- * The traffic therefore stays low even if many events cannot be delivered.
+ * retries also share one rate limit, called the retry budget. A successful retry adds to
+ * the budget. The traffic therefore stays low even if many events cannot be delivered.
  */
 final class MissedEventRequester {
 
@@ -78,8 +78,8 @@ final class MissedEventRequester {
 	}
 
 	/**
-	 * Records that a member has a missing event. A repeated offer does not reset the
-	 * backoff.
+	 * Records that a member can provide an event that this node is missing. A repeated
+	 * offer does not reset the backoff.
 	 */
 	void addMissing(MemberUri member, long id) {
 		Map<Long, MissingEvent> events = this.missingByMember.computeIfAbsent(member, (key) -> new LinkedHashMap<>());
@@ -126,17 +126,20 @@ final class MissedEventRequester {
 
 	/**
 	 * Retries the requests that are due, starting with the events that have had the
-	 * fewest attempts. The event with the most attempts is retried even if the budget is
-	 * used up, because the {@link MtuBlackHoleDetector} of both nodes needs a series of
-	 * attempts for one event.
+	 * fewest attempts.
+	 * <p>
+	 * One event is exempt from the retry budget: the event with the most attempts. The
+	 * {@link MtuBlackHoleDetector} recognizes a network that drops large packets only
+	 * after many failed attempts for the same event, so these attempts must continue.
 	 */
 	private void runRound() {
 		long now = now();
 		List<MissingEvent> pending = pendingEvents(now);
 		MissingEvent mostRetried = pending.stream().max(MissingEvent.BY_ATTEMPTS).orElse(null);
 		if (mostRetried != null) {
-			// Mark this member's entry as recently written. In a large cluster, entries
-			// for other members would otherwise soon evict it from the bounded map
+			// The bounded map evicts the entry that was written longest ago. Write this
+			// member's entry again, so that offers from the many other members of a large
+			// cluster do not evict it.
 			this.missingByMember.put(mostRetried.member,
 					this.missingByMember.getOrDefault(mostRetried.member, new LinkedHashMap<>()));
 		}
@@ -191,11 +194,13 @@ final class MissedEventRequester {
 	}
 
 	/**
-	 * Returns whether a request must wait until the member has answered a challenge, and
-	 * if so repeats the challenge. A challenge is a PING whose ACK proves that the
-	 * member's packets are not replays. Without that proof, this node might reject the
-	 * requested event. {@link MtuBlackHoleDetector} also sends challenges, but a request
-	 * never waits for those.
+	 * Returns whether a request must wait because the member has not answered a challenge
+	 * yet. In that case, this method also repeats the challenge.
+	 * <p>
+	 * A challenge is a PING whose ACK proves that the member's packets are not replays.
+	 * Without that proof, this node might reject the requested event when it arrives.
+	 * {@link MtuBlackHoleDetector} uses challenges for another purpose, to test the
+	 * network path. A request does not wait while such a test is running.
 	 */
 	private boolean awaitsChallenge(MemberUri member) {
 		boolean isAwaited = this.cluster.replayProtection().isChallengePending(member)

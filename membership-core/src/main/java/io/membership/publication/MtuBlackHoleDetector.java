@@ -11,20 +11,21 @@ import io.membership.swim.state.ProtocolEnvironment;
  * Detects a path MTU black hole, which is a network path that drops only large packets.
  * Random packet loss and a member that is down must not be mistaken for a black hole.
  * <p>
- * For each member, this class watches one published event that has failed to arrive many
- * times. With each further attempt to transfer the event, it also sends a small PING,
- * called a challenge. If the member answers several challenges in a row while the event
- * stays missing, this class calls {@link ProtocolEnvironment#largePacketsLost}.
+ * For each member, this class watches one published event whose transfer has failed many
+ * times. With each further attempt to transfer the event, this class also sends a small
+ * PING, called a challenge. If the member answers several challenges in a row while the
+ * event stays missing, this class calls {@link ProtocolEnvironment#largePacketsLost}.
  * <p>
- * Both the sender and the requester of the event run this check, because the other node
- * may run an older release of this library that lacks the check.
+ * A node runs this check both when it sends an event and when it requests one. It cannot
+ * leave the check to the other node, because older releases of this library do not have
+ * the check.
  */
 final class MtuBlackHoleDetector {
 
 	/**
-	 * How many times in a row the event must be lost while the small PING is answered.
-	 * Random loss alone causes that combination with a probability of 1/4 or less per
-	 * attempt.
+	 * The number of consecutive attempts in which the event must be lost although the
+	 * small PING is answered. With random packet loss, a single attempt has that outcome
+	 * with a probability of 1/4 or less.
 	 */
 	private static final int FAILURE_THRESHOLD = 6;
 
@@ -38,22 +39,30 @@ final class MtuBlackHoleDetector {
 		this.cluster = cluster;
 	}
 
-	/** Records that this node has sent a large event that the member still lacks. */
+	/**
+	 * Records that this node has resent a large event to a member. Reports a black hole
+	 * if enough attempts have failed.
+	 */
 	void onResent(MemberUri member, EventTransferBackoff attempts) {
 		if (recordAttempt(member, attempts, true)) {
 			this.cluster.environment().largePacketsLost(member);
 		}
 	}
 
-	/** Records that this node has requested an event, whose size it does not know. */
+	/**
+	 * Records that this node has requested an event from a member. This method never
+	 * reports a black hole. {@link #onOffered} does that later.
+	 */
 	void onRequested(MemberUri member, EventTransferBackoff attempts) {
 		recordAttempt(member, attempts, false);
 	}
 
 	/**
-	 * Records that a member has again listed a missing event as available. Only then is a
-	 * black hole reported, because requests also stay unanswered if the member has
-	 * restarted or discarded the event.
+	 * Handles a member's announcement that it still has an event that this node is
+	 * missing. Reports a black hole if enough requests for the event have failed.
+	 * <p>
+	 * Failed requests alone are not proof, because the member may have restarted or
+	 * discarded the event. The announcement rules out both causes.
 	 */
 	void onOffered(MemberUri member, EventTransferBackoff attempts) {
 		Watch watch = this.watches.get(member);
@@ -93,9 +102,9 @@ final class MtuBlackHoleDetector {
 
 	/**
 	 * Stops watching transfers that are no longer retried, and returns whether there is
-	 * room to watch another member. Active transfers are never evicted. In a large
-	 * cluster, they would otherwise keep displacing each other before any check has a
-	 * result.
+	 * room to watch another member. An active transfer is never evicted to make room.
+	 * Otherwise, in a large cluster, new transfers would evict the watched ones before
+	 * any check could finish.
 	 */
 	private boolean hasRoom() {
 		long now = this.cluster.environment().nanoTime();

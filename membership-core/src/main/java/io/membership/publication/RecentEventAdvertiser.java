@@ -13,14 +13,17 @@ import io.membership.swim.state.PauseAwareClock;
 
 /**
  * Sends offers to random members. An offer lists the ids of recently published events, so
- * that the recipient can request any that it missed (see {@link MissedEventRequester}).
+ * that the recipient can request the events that it missed (see
+ * {@link MissedEventRequester}).
  * <p>
- * Normally, one member receives an offer in each protocol period. When a new event
- * arrives, or a member turns out to have missed one, a few eager rounds follow, which are
- * more frequent and reach more members. A node that stores no events sends nothing.
+ * Normally, this node sends an offer to one member in each protocol period. When a new
+ * event arrives or a member requests a missed event, this node runs a few <em>eager
+ * rounds</em>. Eager rounds are more frequent and reach more members. A node that stores
+ * no events sends nothing.
  * <p>
- * An offer lists the newest events. If not all events fit, half of the offers list older
- * events instead. Offers are split into small packets that fit any path MTU.
+ * An offer normally lists the newest events. If this node stores more events than one
+ * offer can list, half of the offers start at a random older event. Offers are split into
+ * small packets that fit any path MTU.
  */
 final class RecentEventAdvertiser {
 
@@ -88,9 +91,10 @@ final class RecentEventAdvertiser {
 	private void offer(int count) {
 		List<MemberUri> unknown = new ArrayList<>();
 		List<MemberUri> recipients = this.cluster.selectRecipients(count, unknown);
-		// This node may not know whether a member supports events, because Tarantool
-		// nodes do not forward that information. Ping such members, so that their ACKs
-		// provide it before the next round
+		// Some members were skipped because this node does not know whether they support
+		// events. That happens when Tarantool nodes relay the gossip, because they drop
+		// this information. Ping the skipped members: their ACKs provide the information
+		// before the next round.
 		unknown.stream().limit(count).forEach(this.cluster.replayProtection()::challenge);
 		int limit = Math.min(MAX_EVENTS_PER_OFFER,
 				this.cluster.newPacketBuilder(recipients, this::offerMessage).roomFor(ENTRY_BYTES));

@@ -66,8 +66,12 @@ public final class EventProtocolBridge {
 	}
 
 	/**
-	 * Returns whether the membership protocol is running. Call this before handling an
-	 * application request, because it also detects whether this process was paused.
+	 * Prepares the membership protocol for a call from the application, and returns
+	 * whether the protocol is running. Call this method first when handling such a call.
+	 * <p>
+	 * The process may have been paused since the protocol last ran. This method detects
+	 * such a pause and starts the recovery, so that the caller does not act on outdated
+	 * state.
 	 */
 	public boolean enter() {
 		return this.runState.enter();
@@ -116,10 +120,11 @@ public final class EventProtocolBridge {
 	}
 
 	/**
-	 * Selects random other members that support published events and are alive or
-	 * suspect.
-	 * @param unknown an output parameter that receives the alive members that were
-	 * skipped because this node does not know yet whether they support published events
+	 * Selects random members to send events to. A selected member is alive or suspect,
+	 * and supports published events. This node is never selected.
+	 * @param unknown an output parameter. If this node does not know yet whether an alive
+	 * member supports published events, the method skips the member and adds it to this
+	 * collection.
 	 */
 	public List<MemberUri> selectRecipients(int limit, Collection<MemberUri> unknown) {
 		List<MemberUri> selected = new ArrayList<>();

@@ -22,12 +22,13 @@ import io.membership.swim.sync.PauseRecovery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for all received messages. It drops messages from other clusters, and
- * messages that waited in the receive buffer during a long pause of this process.
+ * The entry point for all received messages. This class drops messages from other
+ * clusters. It also drops messages that waited in the receive buffer during a long pause
+ * of this process.
  * <p>
  * For every other message, this class first applies the piggybacked rumors (gossiped
- * member states) and then calls the {@link MessageDispatcher}. In this order, any reply
- * already reflects the rumors.
+ * member states) and then calls the {@link MessageDispatcher}. The rumors come first so
+ * that a reply is based on the updated member list.
  */
 public final class MessageReceiver {
 
@@ -74,12 +75,13 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Returns whether a received packet is too large to accept. The limit applies only in
-	 * Tarantool mode (all protocol extensions off), because Tarantool does not read
-	 * packets above its maximum packet size either.
+	 * Returns whether a received packet is too large to accept. Only a node in Tarantool
+	 * mode (all protocol extensions off) rejects large packets. It imitates Tarantool,
+	 * which does not read packets above its maximum packet size.
 	 * <p>
-	 * Packets up to Tarantool's default size are always accepted. An operator can
-	 * therefore lower the maximum packet size one node at a time.
+	 * Packets up to Tarantool's default size are accepted even if the configured maximum
+	 * is lower. An operator can therefore lower the maximum one node at a time, while the
+	 * other nodes still send packets of the default size.
 	 * @param length the packet size in bytes
 	 * @return whether to drop the packet
 	 */
@@ -89,10 +91,10 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Raises the number of bytes that this node may send to the sender of a packet. To
-	 * prevent amplification attacks, an address that has never answered a ping is sent
-	 * only a small multiple of the bytes received from that address.
-	 * @param sender the sender that the packet names, or {@code null}
+	 * Counts a received packet toward the number of bytes that this node may send back.
+	 * If an address has never answered a ping, this node sends it only a small multiple
+	 * of the bytes received from it. This limit prevents amplification attacks.
+	 * @param sender the URI in the packet's sender field, or {@code null}
 	 * @param length the packet size in bytes
 	 */
 	public void credit(@Nullable MemberUri sender, int length) {
@@ -102,12 +104,13 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Handles a packet from a member's address that could not be decrypted. If the member
-	 * is marked dead, its status changes to non-decryptable: the packet shows that the
-	 * member is running with another key.
+	 * Handles a packet that came from a member's address and could not be decrypted. The
+	 * packet suggests that the member is running with another encryption key. If the
+	 * member is marked dead, its status therefore changes to
+	 * {@link MemberStatus#NON_DECRYPTABLE}.
 	 * <p>
-	 * With authenticated encryption the packet is ignored, so that an attacker without
-	 * the key cannot change a member's status.
+	 * With authenticated encryption, this method does nothing, so that an attacker
+	 * without the key cannot change a member's status.
 	 */
 	void receiveNonDecryptable(MemberUri uri) {
 		if (this.transport.format().isAuthenticated()) {

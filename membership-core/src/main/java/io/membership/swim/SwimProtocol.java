@@ -108,9 +108,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Contacts a sample of the members that this node knew before it restarted. The
-	 * attempt is repeated several times, and then continues only while this node knows no
-	 * other alive member.
+	 * Contacts a sample of the members that this node knew before it restarted. This node
+	 * always makes several attempts. After those, it keeps trying until it knows at least
+	 * one other alive member.
 	 * @param contacts the previously known members
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
@@ -152,9 +152,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Changes this node's advertised URI. The old URI stays in the member list until a
-	 * probe of it fails. If protocol extensions are enabled, this node probes the old URI
-	 * immediately, because it may be the only node that knows the old URI.
+	 * Changes this node's advertised URI. The old URI stays in the member list as an
+	 * alive member until a probe of it fails. The other members may never have learned
+	 * the old URI, and would then never probe it. This node therefore probes the old URI
+	 * immediately, unless all protocol extensions are off.
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
@@ -184,10 +185,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Reports that a packet from a member's address could not be decrypted. If the member
-	 * is marked dead, its status changes to non-decryptable: the packet shows that the
-	 * member is running with another key. With authenticated encryption, the report is
-	 * ignored.
+	 * Reports that a packet came from a member's address and could not be decrypted. The
+	 * packet suggests that the member is running with another encryption key. If the
+	 * member is marked dead, its status therefore changes to {@code NON_DECRYPTABLE}.
+	 * With authenticated encryption, this method does nothing.
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
@@ -195,15 +196,16 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the only member that should accept a message, or {@code null} if the
-	 * message must not be restricted to one member.
+	 * Returns the member to which an outgoing message should be bound. A process with any
+	 * other advertised URI rejects a bound message.
 	 * <p>
-	 * Messages to non-members are not restricted, and neither are PINGs to seed nodes
-	 * that are dead or have left. In both cases the process at the destination address
-	 * may advertise a different URI, and would reject a restricted message.
+	 * Two kinds of message are not bound: messages to non-members, and PINGs to seed
+	 * nodes that are dead or have left. In both cases, the process at the destination
+	 * address may advertise a URI that differs from that address, and must still accept
+	 * the message.
 	 * @param to the destination address
 	 * @param message the message
-	 * @return {@code to}, or {@code null} if any process at that address may read the
+	 * @return {@code to}, or {@code null} if any process at that address may accept the
 	 * message
 	 */
 	public @Nullable MemberUri recipient(MemberUri to, Message message) {
@@ -368,8 +370,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Gossips which protocol extensions this node supports now. Also cancels running
-	 * anti-entropy exchanges if this node no longer compares member list digests.
+	 * Gossips this node's supported protocol extensions if they have changed. If this
+	 * node has stopped using member list digests (hashes), this method also cancels the
+	 * anti-entropy exchanges in progress.
 	 */
 	private void updateCapabilities() {
 		if (this.wiring.runState().isRunning()) {

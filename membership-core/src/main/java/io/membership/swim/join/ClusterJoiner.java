@@ -24,26 +24,25 @@ import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins a cluster by contacting seed nodes and previously known members, and reconnects
- * the cluster after a network partition. Attempts run in rounds with exponential backoff.
- * Jitter keeps nodes that started together from retrying together. The attempts continue
- * after the first member has answered, because stopping there could leave separate groups
- * of members.
+ * Joins a cluster, and reconnects the cluster after a network partition. This class pings
+ * addresses in rounds with exponential backoff. Jitter keeps nodes that started together
+ * from retrying together. The rounds continue after the first member has answered,
+ * because that member may belong to only one of several groups that have not found each
+ * other yet. There are three kinds of address.
  * <p>
  * <em>Configured seeds</em> are retried indefinitely while they are not alive. There are
- * few of them, and each costs one PING per round. While all seeds are alive, this class
- * checks their status at the start of each protocol period, so it needs no timer of its
- * own.
+ * few of them, and each costs one PING per round. While all seeds are alive, no round
+ * runs, and this class only checks their status at the start of each protocol period.
  * <p>
  * <em>Discovered seeds</em>, such as those from DNS, can be numerous. They are looked up
- * and checked once per round, or every 30 seconds while all seeds are alive. Of those
- * that are not alive, only a sample is contacted.
+ * once per round, or every 30 seconds while all seeds are alive. Each round pings a
+ * sample of the discovered seeds that are not alive.
  * <p>
  * <em>Contacts</em> are the members that this node knew before it restarted. They let a
  * cluster form again after a full outage, even without seeds. Many contacts never return,
- * so they are retried for only a few rounds, unless this node is still alone. If most
- * addresses change during an outage, contacts do not help, and the cluster needs seeds
- * from a name service.
+ * so this node gives up on them after a few rounds. If this node is still alone, it keeps
+ * trying. Contacts do not help if most addresses change during an outage. Such a cluster
+ * needs seeds from a name service.
  */
 public final class ClusterJoiner {
 
@@ -57,7 +56,7 @@ public final class ClusterJoiner {
 	/**
 	 * The maximum number of previously known members to contact after a restart. This
 	 * limit is higher than {@link #MAX_SEEDS_PER_ROUND} for two reasons: half of these
-	 * members may be down, and the sample is not drawn again for later rounds.
+	 * members may be down, and all rounds use the same sample.
 	 */
 	public static final int MAX_CONTACTS = 64;
 

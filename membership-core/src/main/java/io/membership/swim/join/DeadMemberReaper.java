@@ -15,13 +15,14 @@ import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Removes members whose status has been dead, non-decryptable or left for a long time,
- * and replaces them with tombstones. Seed nodes are never removed, so that the two sides
- * of a long network partition can find each other again.
+ * Removes members that died or left a long time ago, and replaces them with tombstones.
+ * Seed nodes are never removed, so that the two sides of a long network partition can
+ * find each other again.
  * <p>
- * A non-decryptable member uses another encryption key, and may still be running. It is
- * removed anyway: its status never changes to dead, so it would otherwise stay in the
- * list indefinitely. Each packet from such a member postpones its removal.
+ * This class also removes members with the status {@code NON_DECRYPTABLE}, which means
+ * that the member uses another encryption key. That status does not change to dead when
+ * the member stops, so the member would otherwise stay in the list indefinitely. Each
+ * packet from such a member postpones its removal.
  */
 public final class DeadMemberReaper {
 

@@ -53,8 +53,8 @@ public final class IsolationDetector {
 	private final ClusterJoiner joiner;
 
 	/**
-	 * When this node last received a response. This time also advances while there is no
-	 * other node that should respond.
+	 * When this node last received a response. While this node expects no response from
+	 * any node, the field is set to the current time in each protocol period.
 	 */
 	private long lastResponseNanos;
 
@@ -161,8 +161,8 @@ public final class IsolationDetector {
 	}
 
 	/**
-	 * Returns when this node last received a response. This time also advances while
-	 * there is no other node that should respond.
+	 * Returns when this node last received a response. While this node expects no
+	 * response from any node, the result is the start of the current protocol period.
 	 */
 	public long lastResponseNanos() {
 		return this.lastResponseNanos;

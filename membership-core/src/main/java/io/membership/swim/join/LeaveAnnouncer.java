@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class LeaveAnnouncer {
 
 	/**
-	 * The total number of LEAVE packets to send in a small cluster. Each recipient gets
-	 * several copies until about this total is reached, so that it is unlikely that every
-	 * packet is lost.
+	 * The approximate minimum number of LEAVE packets to send. If there are fewer
+	 * recipients than this, each recipient gets several copies. It is then unlikely that
+	 * all packets are lost.
 	 */
 	private static final int TARGET_PACKET_COUNT = 8;
 

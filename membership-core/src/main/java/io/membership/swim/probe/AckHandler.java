@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class AckHandler {
 
 	/**
-	 * The maximum difference between the timestamp of a short (compact) ACK and the
-	 * expected time. A short ACK is matched to its probe only by a sequence number, which
-	 * an attacker can guess. The ACK therefore rules out a replay only if its timestamp
-	 * is plausible too.
+	 * The maximum difference between the timestamp in a short (compact) ACK and the
+	 * expected time on the sender's clock. A short ACK is matched to its probe by a small
+	 * sequence number, so a replayed ACK could match a new probe. This node therefore
+	 * treats a short ACK as proof of recent contact only if the timestamp is within this
+	 * limit.
 	 */
 	private static final long MAX_TIMESTAMP_ERROR_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -83,9 +84,10 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Handles an ACK in the full format. If the application requested the probe, the
-	 * probe completes only after the target has sent its own member state. The
-	 * application then finds the target in the member list.
+	 * Handles an ACK in the full format. An ACK normally ends its probe. The exception is
+	 * a probe that the application requested: it stays open until the target has also
+	 * sent its own member state. The target is then already in the member list when the
+	 * application gets the result.
 	 */
 	public void receive(Message.Ack ack) {
 		Probe probe = this.probes.findByData(ack.data());
@@ -103,9 +105,9 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Returns whether the ACK lacks the member state of its sender. The sender withholds
-	 * its state until this node has answered one of its pings, see
-	 * {@link AmplificationLimiter}.
+	 * Returns whether the ACK lacks the member state of its sender. To prevent
+	 * amplification attacks, a member keeps its ACKs small until this node has answered a
+	 * ping from that member (see {@link AmplificationLimiter}).
 	 */
 	private static boolean omitsSenderState(Message.Ack ack) {
 		return ack.data().extra().containsKey(ProbeData.TARGET_ANNOUNCEMENT)
@@ -141,11 +143,13 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Records who sent an ACK: the target itself or an indirect prober.
+	 * Records whether an ACK came directly from the target or through an indirect prober,
+	 * and reports the response to the {@link IsolationDetector}.
 	 * <p>
-	 * Before any indirect prober is asked, the PING has gone only to the target's
-	 * address. If a different member answers at that stage, that member has taken over
-	 * the address, so the target's host name is resolved again.
+	 * If no indirect prober has been asked yet, only the process at the target's address
+	 * has received the PING. An ACK from a different member then means that the target's
+	 * address now belongs to that member. In this case, the target's host name is
+	 * resolved again.
 	 */
 	private void updateRoute(Probe probe, @Nullable MemberUri sender) {
 		if (!this.table.isSelf(sender)) {
@@ -191,8 +195,9 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Notifies the replay protection that the sender has just answered this node. Any
-	 * packet that the sender sends after this ACK must be recent too.
+	 * Tells the replay protection that the ACK's sender has just answered a probe. The
+	 * ACK is therefore not a replay, and neither is any packet that the sender sends
+	 * after it. For a direct ACK, this method also records the round-trip time.
 	 */
 	private void markSenderFresh(Probe probe) {
 		if (probe.isDirect()) {

@@ -56,8 +56,8 @@ public final class EventReplayProtection {
 	private static final long PROOF_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	/**
-	 * The longest pause of a member, in protocol periods, that may pass without the
-	 * member being declared dead.
+	 * An upper bound, in protocol periods, for how long a member can be paused before the
+	 * cluster declares it dead.
 	 */
 	private static final int UNDETECTED_PAUSE_PERIODS = 10;
 
@@ -107,13 +107,15 @@ public final class EventReplayProtection {
 	}
 
 	/**
-	 * Challenges the member that started a probe, unless its PING is known to be fresh.
-	 * This has two purposes:
+	 * Challenges the member that started a probe of this node, unless the PING is already
+	 * known to be fresh. The challenge has two purposes:
 	 * <ul>
-	 * <li>A replayed PING may announce the capabilities from before the member restarted.
-	 * The answer to the challenge provides the current capabilities.</li>
-	 * <li>A joining member is verified before it publishes its first event. This node can
-	 * then accept the event even if the member stops right after publishing it.</li>
+	 * <li>The PING lists the protocol extensions that the member supports. If the PING is
+	 * a replay from before the member restarted, that list may be outdated. The answer to
+	 * the challenge contains the current list.</li>
+	 * <li>A joining member proves its freshness before it publishes its first event. A
+	 * later challenge could go unanswered, because the member may stop right after
+	 * publishing. This node would then have to drop the event.</li>
 	 * </ul>
 	 */
 	public void challengeUnprovenSource(ProbeData ping) {
@@ -191,11 +193,13 @@ public final class EventReplayProtection {
 	}
 
 	/**
-	 * Checks whether a published event in the current message is fresh. Challenges the
-	 * sender if freshness cannot be proven yet.
+	 * Checks whether a published event is fresh. The event must be part of the message
+	 * that is being processed. If freshness cannot be proven yet, this method challenges
+	 * the sender.
 	 * @param ageNanos the age of the event according to the sender
-	 * @param marginNanos the tolerated error in that age. If the event were older by more
-	 * than this margin, it would have been published before this process started
+	 * @param marginNanos the time from the start of this process to the claimed
+	 * publication of the event. If the claimed age is too low by more than this margin,
+	 * the event predates this process.
 	 */
 	public Verdict check(MemberUri sender, long ageNanos, long marginNanos) {
 		boolean proven = this.transport.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
@@ -208,12 +212,15 @@ public final class EventReplayProtection {
 
 	/**
 	 * Checks whether an event may be older than its sender claims. The clocks of a
-	 * suspended virtual machine stop, so after resuming, the sender reports old events as
-	 * new.
+	 * suspended virtual machine stop. After resuming, the sender therefore reports ages
+	 * that are too low by the length of the suspension.
 	 * <p>
-	 * A suspension leaves two signs: the sender was dead or unknown for some time, and
-	 * its clock is now behind. Either sign alone is harmless. The event is therefore
-	 * stale only if both the absence and the clock lag exceed the margin.
+	 * A suspension leaves two signs: this node saw the sender as dead or unknown for some
+	 * time, and the sender's clock is now behind. One sign alone can have another cause,
+	 * such as a network partition or a wrong clock. The event is therefore stale only if
+	 * both signs indicate a suspension longer than {@code marginNanos}. Measuring the
+	 * sender's clock requires a challenge, so the result is {@code UNPROVEN} until the
+	 * sender has answered one.
 	 */
 	private Verdict checkAge(MemberUri sender, long ageNanos, long marginNanos) {
 		long now = this.scheduler.nanoTime();

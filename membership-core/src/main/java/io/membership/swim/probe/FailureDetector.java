@@ -66,15 +66,15 @@ public final class FailureDetector implements Probe.Listener {
 	private @Nullable Probe periodicProbe;
 
 	/**
-	 * Whether a direct probe has gone unanswered and no other member has answered a probe
-	 * since.
+	 * Whether this node has had no ACK from another member since the last direct probe
+	 * that failed.
 	 */
 	private boolean lastProbeUnanswered;
 
 	/**
-	 * The time until which {@link #expediteProbe} is not used for alive members. It is
-	 * set when an ACK arrives late, which suggests that members are slow rather than
-	 * down.
+	 * The time until which this node starts no {@linkplain #expediteProbe extra probes}
+	 * of alive members. The time is extended whenever an ACK arrives after indirect
+	 * probing has begun. Such a late ACK suggests that members are slow rather than down.
 	 */
 	private long slowUntilNanos;
 
@@ -106,9 +106,9 @@ public final class FailureDetector implements Probe.Listener {
 	// Starting probes
 
 	/**
-	 * Starts the first protocol period immediately. Any probes in flight are canceled
-	 * without suspecting their targets. Such probes exist only after this node has
-	 * changed its URI, and their ACKs would go to the old URI.
+	 * Starts the first protocol period immediately. This method is called again when this
+	 * node changes its URI. The ACKs for the probes in flight would then go to the old
+	 * URI, so these probes are canceled without suspecting their targets.
 	 */
 	public void start() {
 		this.probes.cancelAll();
@@ -239,10 +239,11 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Suspects the target without waiting for the probe's timeout, which also lets a
-	 * running target refute sooner. This happens if every indirect prober sent a NACK, or
-	 * if enough members received a refusal (ICMP port unreachable) from the target's
-	 * host. If the target is already suspect, each new refusal is added to the suspicion.
+	 * Handles a NACK or a refusal (ICMP port unreachable from the target's host). This
+	 * node reports the failure before the probe times out if every indirect prober has
+	 * sent a NACK, or if enough members have received a refusal. An early suspicion also
+	 * lets a running target refute sooner. If the target is already suspect, a new
+	 * refusal is added to the evidence for the suspicion.
 	 */
 	@Override
 	public void onFailureConfirmed(Probe probe) {

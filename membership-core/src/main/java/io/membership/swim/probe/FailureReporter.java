@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * the suspicion only to the target.</li>
  * </ul>
  * <p>
- * If the target then refutes the suspicion, this node must have lost packets, and its
- * local health score gets worse. If the target does not refute, the score stays the same,
- * because the target and the indirect probers may all have failed.
+ * A failed probe does not worsen this node's local health score at once, because the
+ * target and the indirect probers may really have failed. The penalty applies when the
+ * target refutes the suspicion. The refutation shows that the target was running, so this
+ * node probably lost the packets itself.
  */
 public final class FailureReporter {
 
@@ -79,10 +80,12 @@ public final class FailureReporter {
 	}
 
 	/**
-	 * Reports a failed probe, unless it was already reported, and records the penalty for
-	 * this node's local health. There is no penalty if the target has recently sent
-	 * packets that could not be decrypted. Those packets show that this node's network
-	 * works.
+	 * Reports a failed probe, unless it was already reported. Also records a penalty for
+	 * this node's local health score, which applies if the target refutes.
+	 * <p>
+	 * No penalty is recorded if the target has recently sent packets that this node could
+	 * not decrypt. The probe then failed because the encryption keys differ, and not
+	 * because of this node's network.
 	 */
 	void reportFailure(Probe probe) {
 		MemberUri target = probe.target();

@@ -15,8 +15,10 @@ import io.membership.swim.state.MemberTable;
 /**
  * Sends a last direct ping to a member before this node declares it dead. The ping
  * carries the rumor (gossiped state) that the member is suspect or dead, so a running
- * member answers with a refutation. If this node has received no packets recently, it
- * omits the rumor, because the refutation would probably not reach it.
+ * member answers with a refutation.
+ * <p>
+ * If this node has received no packets recently, the fault may be its own. The ping then
+ * carries no rumor, because this node would probably miss the refutation.
  * <p>
  * The number of pings in flight is limited, because many members fail at once when an
  * availability zone is lost. Further pings wait in a queue.
@@ -105,8 +107,8 @@ public final class FinalPingSender {
 		if (request == null) {
 			return;
 		}
-		// A probe that ended before its timeout was canceled, which happens when this
-		// node changes its URI. Its ping is sent again.
+		// A probe without an answer and without a timeout was canceled. That happens when
+		// this node changes its URI. Send the ping again.
 		boolean wasCanceled = result instanceof ProbeResult.NoResponse && !probe.hasTimedOut();
 		if (wasCanceled || request.isUnsent()) {
 			this.queue.put(probe.target(), request.unsent(false));

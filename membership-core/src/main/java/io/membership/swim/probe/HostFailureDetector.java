@@ -21,17 +21,18 @@ import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Suspicion;
 
 /**
- * Detects the failure of several members on one host, which often stop together.
+ * Detects the failure of several members on one host. Such members often stop together.
  * <p>
  * Fast crash detection depends on <em>refusals</em>: the ICMP port unreachable errors
- * that a host sends for packets to a closed port. Linux rate-limits these errors. Each
- * remote host gets a burst of six and then one per second, across all ports. Senders on
- * the same host are not limited.
+ * that a host sends for packets to a closed port. Linux rate-limits these errors. It
+ * sends each remote host a burst of six and then one per second, for all ports together.
+ * Errors to senders on the same host are not limited.
  * <p>
- * When a member fails, this class therefore probes the other members on its host at once,
- * before other traffic exhausts the rate limit. It also probes suspects on this node's
- * own host. If the rate limit suppresses the refusal for a crashed member, that member is
- * declared dead after the normal suspect timeout.
+ * When a member fails, this class therefore probes the other members on that member's
+ * host at once, before other traffic exhausts the rate limit. This class also probes
+ * suspects that run on this node's own host, because no limit applies there. If the rate
+ * limit suppresses the refusal for a crashed member, that member is declared dead after
+ * the normal suspect timeout.
  */
 public final class HostFailureDetector {
 
@@ -57,8 +58,8 @@ public final class HostFailureDetector {
 	private final Consumer<MemberUri> startProbe;
 
 	/**
-	 * The hosts that have recently sent a refusal (ICMP port unreachable) to any member,
-	 * with the time of the last report.
+	 * The hosts on which some member has recently found a suspect's port closed, with the
+	 * time of the latest such report.
 	 */
 	private final Map<String, Long> refusingHosts = new BoundedMap<>(MAX_REFUSAL_PROBES);
 
@@ -83,8 +84,9 @@ public final class HostFailureDetector {
 	 * probes start at once, before indirect probes and gossip exhaust that host's ICMP
 	 * rate limit.
 	 * <p>
-	 * A host with many members is skipped if the failed member merely did not answer. The
-	 * host may be overloaded, and each further suspicion would add to its load.
+	 * If the failed member's port was not found closed, the host may just be overloaded.
+	 * Further probes could then start many false suspicions, and refuting them would add
+	 * to the load. In that case, this method does nothing if the host runs many members.
 	 * @param wasRefused whether the failed member's port was found closed
 	 */
 	void probeHostOf(MemberUri member, boolean wasRefused) {
@@ -107,9 +109,12 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Handles another member's confirmation of a suspicion. If no member has found the
-	 * suspect's port closed yet, this node may check the port itself. It does so only if
-	 * it is likely to get an ICMP error that the other members could not get.
+	 * Handles another member's confirmation of a suspicion. If the suspect's port has
+	 * been found closed, this method records that the suspect's host sends refusals.
+	 * <p>
+	 * Otherwise, the host's ICMP rate limit may have suppressed the refusal. A few
+	 * members then check the port themselves. This node can be one of them if it runs on
+	 * the suspect's host, or if that host has recently sent refusals for other suspects.
 	 */
 	public void onSuspicionConfirmed(Suspicion suspicion) {
 		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
@@ -126,12 +131,13 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Returns whether the suspect's host has recently sent refusals, so that its ICMP
-	 * rate limit may have suppressed the refusal for this suspect.
+	 * Returns whether further members should check the suspect's port. They should if the
+	 * suspect's host has recently sent refusals, because its ICMP rate limit may then
+	 * have suppressed the refusal for this suspect.
 	 * <p>
-	 * The result is {@code false} if the suspect uses lifelines (idle TCP connections for
-	 * crash detection). The members whose lifelines broke have then already asked members
-	 * on other hosts to check the port.
+	 * No further check is needed if the suspect uses lifelines (idle TCP connections for
+	 * crash detection). Its crash would have broken the lifelines, and the members at the
+	 * other ends would already have asked members on other hosts to check the port.
 	 */
 	private boolean needsMoreRefusals(MemberUri suspect) {
 		Long nanos = this.refusingHosts.get(suspect.host());
@@ -140,9 +146,10 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Returns whether this node is among the first few candidates after the suspect in
-	 * the hash order of the {@code MemberRing}. Only those candidates probe the suspect,
-	 * because probes from all members would overload a slow host.
+	 * Returns whether this node is one of the few members that should probe the suspect.
+	 * If all members probed the suspect, they would overload a slow host. The {@code
+	 * MemberRing} orders all members by hash, and the first few candidates after the
+	 * suspect are selected.
 	 */
 	private boolean isAmongNearest(MemberUri suspect, Predicate<MemberUri> candidates) {
 		return this.table.ring()
@@ -153,9 +160,10 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Checks whether a suspect's port is closed. The suspect's host may have exhausted
-	 * its ICMP rate limit for the suspecting members, but not for this node. No limit
-	 * applies if this node runs on the suspect's host.
+	 * Checks whether a suspect's port is closed. The ICMP rate limit of the suspect's
+	 * host applies to each remote host separately, so this node may get a refusal
+	 * although the suspecting members got none. No limit applies if this node runs on the
+	 * suspect's host.
 	 */
 	private void checkPort(MemberUri suspect) {
 		Suspicion suspicion = this.table.suspicionOf(suspect);

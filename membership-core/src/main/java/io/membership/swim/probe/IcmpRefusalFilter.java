@@ -121,9 +121,10 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	}
 
 	/**
-	 * Returns whether this node received a credible refusal for the member's current
-	 * incarnation within the last ack timeout. Callers reuse such a refusal, because the
-	 * host's ICMP rate limit may suppress a second one.
+	 * Returns whether this node has a refusal for the member's current incarnation that
+	 * counts as evidence and arrived within the last ack timeout. Callers use that
+	 * refusal instead of checking the port again, because the host's ICMP rate limit may
+	 * suppress a second refusal.
 	 */
 	boolean isRecent(MemberUri member) {
 		Refusal refusal = this.refusals.get(member);
@@ -134,15 +135,18 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	}
 
 	/**
-	 * Returns whether this node may shorten a member's suspicion timeout because of
-	 * refusals, including refusals that other members report. It may not in these cases:
+	 * Returns whether refusals may shorten a member's suspicion timeout on this node.
+	 * This includes refusals that other members report. The result is {@code false} in
+	 * three cases:
 	 * <ul>
 	 * <li>This node's own network may be faulty.</li>
 	 * <li>This node reaches the member only by TCP. UDP was therefore already failing
 	 * while the member was running.</li>
-	 * <li>Lifelines work in this cluster, but this node has not seen a lifeline to the
-	 * member break. A real crash always breaks some lifelines. The members at their other
-	 * ends use the short timeout, and this node learns of the death by gossip.</li>
+	 * <li>The member uses lifelines and they work in this network, but this node has not
+	 * seen a lifeline to the member break. Without a broken lifeline, the refusal may
+	 * come from a firewall. A real crash is still detected quickly: it breaks the
+	 * lifelines of some other members, which use the short timeout and gossip the
+	 * death.</li>
 	 * </ul>
 	 */
 	public boolean mayShortenSuspicion(MemberUri member) {

@@ -104,10 +104,12 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns the two witnesses to name when the target's death is gossiped, or {@code
-	 * null} if no crash is proven. Call this only after the prober's lifeline (idle TCP
-	 * connection) to the target broke. Because of the broken lifeline, the prober counts
-	 * as a witness even if it received no refusal.
+	 * Returns the two members that witnessed the target's crash, or {@code null} if no
+	 * crash is proven. The gossip about the death names these witnesses.
+	 * <p>
+	 * The parameter {@code prober} is the member that started the probe. Call this method
+	 * only after that member's lifeline (idle TCP connection) to the target broke. The
+	 * broken lifeline makes that member a witness, even if it received no refusal.
 	 */
 	@Nullable RumorSupplement proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
 		if (areRefusalsConclusive(target, witnesses)) {
@@ -131,12 +133,14 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns whether the suspicion may be gossiped. It may be gossiped after a NACK or a
-	 * refusal. It may also be gossiped if indirect probers were asked and none of them
-	 * supports NACKs, because no confirmation can then arrive.
+	 * Returns whether the suspicion may be gossiped. The result is {@code true} after a
+	 * NACK or a refusal. It is also {@code true} if indirect probers were asked and none
+	 * of them supports NACKs, because this node would otherwise wait for a NACK that
+	 * cannot arrive.
 	 * <p>
-	 * If no indirect prober was available, only a refusal makes the result {@code true}.
-	 * Nothing is lost in that case, because there is also no member to gossip to.
+	 * If no member was available as an indirect prober, the result stays {@code false}
+	 * until a refusal arrives. That does no harm, because there is then no member to
+	 * gossip to either.
 	 */
 	boolean isConfirmed() {
 		return !this.nackSenders.isEmpty() || !this.refusalWitnesses.isEmpty()

@@ -89,8 +89,8 @@ public final class InflightProbes {
 	/** Assigns the probe a sequence number that no other probe in flight uses. */
 	int assignSequence(Probe probe) {
 		if (this.lastSequence < 0) {
-			// Start at a random number, so that late ACKs addressed to the process before
-			// a restart do not match new probes
+			// Start at a random number. After a restart, ACKs for the previous process
+			// may still arrive, and they should not match the new probes.
 			this.lastSequence = this.scheduler.random().nextInt(SEQUENCE_RANGE);
 		}
 		boolean isValid = this.addresses.isValid(probe.target());
@@ -137,8 +137,9 @@ public final class InflightProbes {
 	}
 
 	/**
-	 * Closes the probes of a target that has now sent its own member state. These probes
-	 * already had their ACK, and were kept open only to wait for that state.
+	 * Closes the answered probes of a target, because the target has now sent its own
+	 * member state. A probe that the application requested stays open after its ACK until
+	 * that state arrives.
 	 */
 	void closeAnswered(@Nullable MemberUri target) {
 		if (!this.byTimestamp.isEmpty()) {

@@ -160,10 +160,11 @@ public final class LifelineMonitor {
 	}
 
 	/**
-	 * Returns another member that has a lifeline to the given member, to serve as an
-	 * indirect prober. A member on a different host than the given member is preferred.
-	 * Each node starts the search at its own position in the list, so that different
-	 * nodes pick different probers.
+	 * Selects an indirect prober for a member whose lifeline broke. The candidates are
+	 * the other members that have a lifeline to that member. A candidate is preferred if
+	 * it does not run on that member's host. Each node starts the search at its own
+	 * position among the candidates, so that different nodes pick different probers.
+	 * Returns {@code null} if there is no candidate.
 	 */
 	private @Nullable MemberUri otherWatcher(MemberUri member) {
 		List<MemberUri> watchers = new ArrayList<>(watchersOf(member));

@@ -43,8 +43,9 @@ public final class PingHandler {
 	private static final int MAX_TRACKED_SENDERS = 4096;
 
 	/**
-	 * The number of members whose last PING is remembered, in order to recognize a retry.
-	 * Fewer members than this ping this node between a PING and its retry.
+	 * The number of members whose last PING is remembered, so that this node can
+	 * recognize a retry. The number is large enough because a retry follows quickly, and
+	 * few other members ping this node in between.
 	 */
 	private static final int MAX_RECENT_PROBERS = 64;
 
@@ -156,13 +157,13 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Acts as an indirect prober for a target that has probably crashed. This method
-	 * checks whether the target's port is closed first, and forwards the PING afterward,
-	 * which reverses the usual order.
+	 * Acts as an indirect prober for a target that has probably crashed. An indirect
+	 * prober normally forwards the PING first and checks the target's port later. This
+	 * method checks the port first, which confirms a crash sooner.
 	 * <p>
-	 * The crash is then confirmed sooner. The order also matters because hosts rate-limit
-	 * ICMP errors: the forwarded PING would use up one error, and the unconnected socket
-	 * that sends it cannot see that error.
+	 * The order also matters because the target's host rate-limits its ICMP errors. The
+	 * forwarded PING could use up the last error that the limit allows. This node would
+	 * not see that error, because it forwards PINGs from an unconnected socket.
 	 */
 	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();
@@ -180,9 +181,9 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Answers a PING in the full format. If the same PING arrives twice, the first ACK
-	 * was lost, and packets from this node's main port may not reach the prober. The ACK
-	 * is then also sent from a second port.
+	 * Answers a PING in the full format. If the same PING arrives twice, the prober did
+	 * not get the first ACK in time. The network may be dropping packets from this node's
+	 * main port, so this node then also sends the ACK from a second port.
 	 */
 	private void answer(ProbeData ping, MemberUri sender) {
 		Long digest = this.capabilities.recordSource(ping);
@@ -249,11 +250,13 @@ public final class PingHandler {
 
 	/**
 	 * Schedules a NACK, which is sent unless the target answers. The NACK shows the
-	 * prober that its own network works (Lifeguard §IV.A).
+	 * prober that its own network works (Lifeguard §IV.A). If the target does not answer
+	 * quickly, this node also checks the target's port, and sends the NACK at once if the
+	 * port is closed.
 	 * <p>
 	 * Unlike other timeouts, the delay is not multiplied by this node's local health
-	 * multiplier. The prober would count a late NACK as missed, and wrongly conclude that
-	 * it is unhealthy itself.
+	 * multiplier. A longer delay would make the NACK late. The prober would count it as
+	 * missed and wrongly worsen its own local health score.
 	 */
 	private void scheduleNack(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();

@@ -295,9 +295,10 @@ public final class Probe {
 	 * target broke. An exiting process closes its sockets one by one, so its UDP port may
 	 * still be open at the first check.
 	 * <p>
-	 * Indirect probing starts together with the second check. The target's host may have
-	 * exhausted its ICMP rate limit for this node, but can still send errors to members
-	 * on other hosts.
+	 * Indirect probing starts together with the second check, because this node may get
+	 * no ICMP error at all. The target's host rate-limits these errors for each remote
+	 * host separately. Indirect probers on other hosts can therefore get an error even if
+	 * this node's limit is used up.
 	 */
 	private void probeRefusalTwice() {
 		if (!probeRefusal(Duration.ZERO)) {
@@ -331,12 +332,12 @@ public final class Probe {
 	}
 
 	/**
-	 * Starts indirect probing. The target also gets a full PING now, unless it has
-	 * already had one or its port was found closed.
+	 * Starts indirect probing. This method also sends the target a full PING, unless the
+	 * target has already been sent one or its port was found closed.
 	 * <p>
-	 * The full PING covers the case in which a Tarantool node has taken over the target's
-	 * address, because Tarantool ignores short PINGs. The refusal probe is a full PING
-	 * too, but it uses another source port, which a firewall may have blocked.
+	 * The full PING is needed because the target may have been replaced by a Tarantool
+	 * node, which ignores short PINGs. The refusal probe is also a full PING, but it is
+	 * not sufficient: it uses another source port, which a firewall may block.
 	 */
 	private void startIndirectProbe() {
 		if (isCompleted() || !isDirect()) {
@@ -372,10 +373,15 @@ public final class Probe {
 	}
 
 	/**
-	 * Handles a NACK from an indirect prober. If this process was paused after it asked
-	 * the prober, the NACK may be outdated, and the target's ACK may be waiting in the
-	 * receive buffer. Such a NACK is recorded, but does not start a suspicion before the
-	 * probe times out.
+	 * Handles a NACK from an indirect prober. The NACK is always recorded. It normally
+	 * lets the listener suspect the target before the probe times out, with two
+	 * exceptions:
+	 * <ul>
+	 * <li>The prober was asked more than a protocol period ago. This process was then
+	 * probably paused, and the target's ACK may be waiting in the receive buffer.</li>
+	 * <li>TCP connections to the target may still be opening, and no member has found the
+	 * target's port closed.</li>
+	 * </ul>
 	 */
 	void onNack(MemberUri prober, boolean wasRefused) {
 		this.indirect.recordNack(prober, wasRefused);
@@ -386,9 +392,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Returns whether TCP connections to the target may still be opening. A NACK is not
-	 * conclusive during that time, because indirect probers give up before a distant
-	 * target can answer over a new connection.
+	 * Returns whether TCP connections to the target may still be opening. A NACK proves
+	 * little during that time. A distant target needs several round trips to answer over
+	 * a new connection, and an indirect prober sends its NACK sooner than that.
 	 */
 	private boolean mayBeConnecting() {
 		return !this.connectionDelay.isZero()
@@ -398,7 +404,8 @@ public final class Probe {
 	// Completion
 
 	/**
-	 * Ends a periodic probe, after an extra delay if TCP connections had to be opened.
+	 * Ends a periodic probe because its protocol period is over. If the PING needed new
+	 * TCP connections, the probe ends later by the time allowed for opening them.
 	 */
 	void onPeriodEnd() {
 		if (this.connectionDelay.isZero()) {

@@ -130,15 +130,16 @@ public final class ProbeRouting {
 
 	/**
 	 * Returns how long to wait for the answer to the last ping before a member is
-	 * declared dead. The timeout is at least twice the member's round-trip time.
+	 * declared dead. The timeout allows for two round trips.
 	 * <p>
-	 * In a large cluster, this node has never measured most members. The timeout is
-	 * therefore also at least twice the second-slowest recent round trip to any member.
-	 * The slowest one is ignored, because it is usually the first answer of a process
-	 * that has just started.
-	 * @param shortTimeout whether the timeout may be shorter than the ack timeout. This
-	 * is ignored while this node reaches members by TCP, because the ping may lose time
-	 * by trying UDP first
+	 * In a large cluster, this node has never measured the round-trip time of most
+	 * members. This method therefore also considers the recent round trips to all
+	 * members, and uses the second-slowest if it exceeds the member's own time. The
+	 * slowest is ignored, because it is usually the first answer of a process that has
+	 * just started.
+	 * @param shortTimeout whether the timeout may be shorter than the ack timeout. The
+	 * parameter has no effect while this node reaches members by TCP, because the ping
+	 * may first spend time on an attempt by UDP.
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean shortTimeout) {
 		Duration minimum = (shortTimeout && this.transport.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
@@ -162,9 +163,10 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns the time that a probe may spend on opening TCP connections. The time is
-	 * capped at a few round trips to this particular member, so that distant members do
-	 * not slow down failure detection for nearby ones.
+	 * Returns the time that a probe may spend on opening TCP connections. The transport's
+	 * estimate also covers distant members, so it can be far too long for a nearby
+	 * member. The result is therefore capped at a few round trips to this member, if its
+	 * round-trip time is known.
 	 */
 	Duration connectionDelay(MemberUri member) {
 		Duration delay = this.transport.connectionDelay(member);
@@ -212,11 +214,12 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns whether refusal probes may be sent to a member. They are also sent to dead
-	 * members, because each refusal probe uses a new source port. This helps when a
-	 * process behind NAT has been replaced: the NAT may still route packets from this
-	 * node's main port to the old process, while packets from a new port reach the new
-	 * process.
+	 * Returns whether refusal probes may be sent to a member.
+	 * <p>
+	 * Dead members get refusal probes too, because a refusal probe can reach a member
+	 * that restarted behind NAT. The NAT may still route packets from this node's main
+	 * port to the old process. A refusal probe uses a new source port, so the NAT routes
+	 * it to the new process.
 	 */
 	boolean canProbeRefusal(MemberUri member) {
 		Rumor known = this.table.get(member);
@@ -244,16 +247,17 @@ public final class ProbeRouting {
 	 * <li>the given watcher, or otherwise the member that last relayed an ACK</li>
 	 * <li>a member that supports NACKs</li>
 	 * <li>random members (SWIM §4.1)</li>
-	 * <li>members on the target's host, which may have failed with the target</li>
+	 * <li>in a small cluster, the members on the target's host. They come last because
+	 * they may have failed with the target.</li>
 	 * </ol>
 	 * <p>
-	 * Members on the target's host are put last only in a small cluster. In a large
-	 * cluster, one paused host may run hundreds of members. Probers on other hosts would
-	 * confirm the suspicion of every one of them.
+	 * In a large cluster, members on the target's host are treated like any other member.
+	 * One host may run hundreds of members there. If that host paused briefly and all
+	 * probers ran on other hosts, their NACKs would confirm hundreds of false suspicions.
 	 * @param watcher a member that had a lifeline (idle TCP connection for crash
 	 * detection) to the target, or {@code null}
-	 * @param needsWitness whether a crash is likely, so that it should be confirmed from
-	 * an independent host
+	 * @param needsWitness whether the target has probably crashed. A member on a third
+	 * host should then confirm the crash.
 	 */
 	Supplier<@Nullable MemberUri> indirectProbers(MemberUri target, @Nullable MemberUri watcher, boolean needsWitness) {
 		MemberUri preferred = (watcher != null) ? watcher : lastRelay(target);

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * them detects a healed network partition.
  * <p>
  * If all nodes choose randomly, some members get several probes in a period and others
- * get none. With any protocol extension enabled, the round therefore only decides whether
- * a live or a dead member is probed next. A live target is then taken from the {@code
- * MemberRing}, which gives each live member exactly one prober per period. This works
- * only if the members' clocks differ by less than a period. With larger differences, the
- * targets are effectively random again.
+ * get none. To avoid this, a node with any protocol extension enabled replaces each live
+ * member of the round with a target from the {@code MemberRing}. The ring uses the wall
+ * clock to assign each live member exactly one prober per period. This works only if the
+ * members' clocks differ by less than a period. With larger differences, the targets are
+ * effectively random again.
  * <p>
  * If the reaping of dead members is enabled, no more than one probe in five goes to a
- * dead member. Many dead members therefore do not delay failure detection.
+ * dead member. Failure detection therefore stays fast even if many members are dead.
  */
 public final class ProbeSchedule {
 
@@ -41,8 +41,9 @@ public final class ProbeSchedule {
 	private static final int PROBES_PER_DEAD = 5;
 
 	/**
-	 * A dead member may be probed less often the longer it has been dead. After this many
-	 * protocol periods, the frequency stops decreasing.
+	 * The limit of the backoff for dead members, in protocol periods. Some dead members
+	 * are probed less often the longer they have been dead (see {@link #shouldSkip}).
+	 * Once a member has been dead for this long, its probe rate stays constant.
 	 */
 	private static final int MAX_BACKOFF_PERIODS = 120;
 
@@ -115,9 +116,9 @@ public final class ProbeSchedule {
 	}
 
 	/**
-	 * Starts a round. The round includes dead members only if no postponed probes of dead
-	 * members remain. Because of their rate limit, probing every dead member once can
-	 * take many rounds.
+	 * Starts a round. Probes of dead members are rate-limited, so some of them may still
+	 * be postponed from an earlier round. In that case, the new round contains no dead
+	 * members, and the postponed probes are completed first.
 	 */
 	private void startRound() {
 		boolean withDead = this.postponed.isEmpty();

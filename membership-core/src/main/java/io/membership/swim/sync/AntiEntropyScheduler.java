@@ -37,18 +37,18 @@ import org.jspecify.annotations.Nullable;
  * support digests.</li>
  * </ul>
  * <p>
- * After an exchange that changed something, the delay until the next exchange is one
- * protocol period. Otherwise the delay doubles, up to the anti-entropy period. A
- * difference that never goes away therefore costs no more traffic than in Tarantool,
- * which always waits the full anti-entropy period. Each kind of exchange has its own
- * backoff, so that neither starves the other.
+ * If an exchange changed a member list, the next exchange may start after one protocol
+ * period. Otherwise the delay doubles, up to the anti-entropy period. So if exchanges
+ * cannot repair a difference, they slow down to one per anti-entropy period, which is the
+ * rate that Tarantool always uses. Each kind of exchange has its own backoff, so that
+ * neither starves the other.
  */
 public final class AntiEntropyScheduler {
 
 	/**
 	 * The number of random members to examine when looking for a peer without digest
-	 * support. Without this limit, every node would find the same few such peers in a
-	 * large cluster, and overload them with requests.
+	 * support. A large cluster may contain only a few such peers. If every node searched
+	 * its whole member list, all nodes would select these few peers and overload them.
 	 */
 	private static final int MAX_CANDIDATES = 4;
 
@@ -98,8 +98,8 @@ public final class AntiEntropyScheduler {
 	private boolean neverCompared = true;
 
 	/**
-	 * The last digest received from a peer if it matched this node's, otherwise
-	 * {@code null}.
+	 * The last digest that this node received from a peer, or {@code null} if that digest
+	 * differed from this node's own digest.
 	 */
 	private @Nullable Long agreedDigest;
 
@@ -315,11 +315,16 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Returns whether a range exchange should start now. Most differences disappear on
-	 * their own, because gossip is still spreading an update. An exchange therefore waits
-	 * until this node's member list has been unchanged for one protocol period, or until
-	 * the difference has lasted for two periods. No exchange starts while this node is
-	 * broadcasting reports of crashed members.
+	 * Returns whether a range exchange should start now. No exchange starts before the
+	 * backoff has elapsed, or while this node is broadcasting reports of crashed members.
+	 * <p>
+	 * Most differences disappear without an exchange, because gossip is still spreading
+	 * an update. An exchange therefore also requires one of these conditions:
+	 * <ul>
+	 * <li>The previous exchange changed a member list.</li>
+	 * <li>This node's member list has been unchanged for one protocol period.</li>
+	 * <li>The difference has lasted for two protocol periods.</li>
+	 * </ul>
 	 */
 	private boolean isDue(long now, long differingNanos) {
 		long period = period().toNanos();
@@ -344,9 +349,10 @@ public final class AntiEntropyScheduler {
 		long before = this.table.digest();
 		this.divergence.receive(range);
 		for (Rumor entry : range.entries()) {
-			// Treat a missing payload in the entry about this node as an empty payload.
-			// If this node's real payload is not empty, it then refutes the entry, and
-			// the peer learns the real payload.
+			// If the entry about this node has no payload, the peer may not know the
+			// payload. Treat the entry as if its payload were empty. If the real payload
+			// is not empty, this node then refutes the entry, and the refutation carries
+			// the real payload to the peer.
 			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
 			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}

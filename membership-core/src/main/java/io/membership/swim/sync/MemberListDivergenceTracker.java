@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * (hash) of their list with their PINGs and ACKs, and this class records each mismatch
  * with this node's digest.
  * <p>
- * While gossip is spreading an update, the lists differ for a short time. A mismatch is
- * therefore ignored if it occurs within a grace period before or after a change of this
- * node's list.
+ * While gossip is spreading an update, the lists differ for a short time. This class
+ * therefore ignores a mismatch that occurs shortly before or after a change of this
+ * node's list. That time span is called the grace period.
  * <p>
  * An operator can also request a <em>comparison</em>, which lists the exact differences
- * from one member. This node applies the member states in the response as usual, so a
- * comparison also repairs most of the differences that it reports. The lists are reported
- * as equal only if the member answers with the same digest, never merely because it sent
- * no differences.
+ * between this node's list and one member's list. This node applies the member states in
+ * the response, so a comparison also repairs most of the differences that it reports. A
+ * missing response does not show that the lists are equal, because packets can be lost.
+ * The lists count as equal only if the member sends a matching digest.
  */
 public final class MemberListDivergenceTracker {
 
@@ -92,10 +92,10 @@ public final class MemberListDivergenceTracker {
 		long now = this.scheduler.nanoTime();
 		if (this.table.digest() != this.lastDigest) {
 			this.lastDigest = this.table.digest();
-			// This node's list has changed. Mismatches seen just before the change were
-			// probably caused by the same update, so clear them. Skip the scan if the
-			// previous change was also recent: no mismatch can have been recorded since
-			// then.
+			// This node's list has changed. The same update probably caused the
+			// mismatches seen just before the change, so clear them. If the list also
+			// changed within the last grace period, there is nothing to clear, because no
+			// mismatch is recorded during a grace period.
 			if (now - this.lastListChangeNanos >= gracePeriodNanos()) {
 				this.table.membersWithFlags((flags) -> flags.divergedSinceNanos() != null && agrees(flags, now))
 					.forEach(this::clearMismatch);
@@ -229,9 +229,9 @@ public final class MemberListDivergenceTracker {
 		}
 
 		/**
-		 * Sends the comparison request, unless it has already been sent. Does nothing
-		 * while it is unknown whether the member supports digests. This method is called
-		 * again after the probe, whose ACK provides that information.
+		 * Sends the comparison request once, as soon as the member is known to support
+		 * digests. If that is not known at the first call, the method does nothing. The
+		 * ACK of the probe then provides the information, and the method is called again.
 		 */
 		void send() {
 			if (!this.isSent && supportsDigests(this.peer)) {

@@ -27,14 +27,14 @@ public final class PacedSender {
 	static final int MAX_RECIPIENTS = 32;
 
 	/**
-	 * The maximum number of queued packets per recipient. This is twice as many as a list
-	 * of 10,000 members needs.
+	 * The maximum number of queued packets per recipient. A list of 10,000 members needs
+	 * about half this many packets.
 	 */
 	static final int MAX_QUEUE_LENGTH = 1024;
 
 	/**
-	 * The maximum number of queued packets for all recipients together, which take about
-	 * 12 MB. Further packets are dropped.
+	 * The maximum number of queued packets for all recipients together. This many packets
+	 * take about 12 MB. Further packets are dropped.
 	 */
 	static final int MAX_QUEUED = 8192;
 

@@ -25,15 +25,15 @@ import io.membership.swim.state.Scheduler;
  * <li>After a short pause, suspects get more time to refute.</li>
  * <li>After a pause longer than a protocol period, this node stops gossiping its
  * suspicions and pings the suspects.</li>
- * <li>After a pause longer than the retention time of dead members, all member states
- * count as stale.</li>
+ * <li>After a <em>long pause</em>, all member states count as stale. A pause is long if
+ * it exceeds the time for which dead members stay in the member list.</li>
  * </ul>
  * <p>
- * During such a long pause, the cluster may have reaped members that this node still
- * lists as alive. Gossip from this node could revive them. This node therefore gossips
- * about a member only after the member has answered a ping, or another node has gossiped
- * about it. It pings all members, and marks those that do not answer as dead, without
- * gossiping their deaths.
+ * During a long pause, a member may have died and been removed from all other member
+ * lists. This node still lists that member as alive, so its gossip could add the member
+ * again. This node therefore does not gossip about a member until the member answers a
+ * ping or another node gossips about it. This node pings all members. It marks the silent
+ * ones as dead in its own list, and does not gossip these deaths.
  * <p>
  * A forward jump of the wall clock looks like a pause. The recovery is harmless in that
  * case.

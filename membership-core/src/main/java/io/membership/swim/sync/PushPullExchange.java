@@ -53,15 +53,16 @@ import org.jspecify.annotations.Nullable;
 public final class PushPullExchange {
 
 	/**
-	 * The rate limit for building responses, each of which scans the member list. This
-	 * node scans up to 200,000 members per second. The response that crosses the limit is
-	 * still completed.
+	 * The rate limit for building responses: 200,000 scanned members per second. Each
+	 * response requires a scan of the member list. A scan that has started always
+	 * finishes, even if it exceeds the limit.
 	 */
 	private static final RateLimit SCAN_LIMIT = new RateLimit(5_000, 1_000_005_000);
 
 	/**
-	 * The maximum number of packets with recent updates that follow the first packet of a
-	 * full-state exchange. The remaining updates wait for the next exchange.
+	 * The maximum number of extra packets in a full-state exchange. These packets follow
+	 * the first packet and carry recently changed member states. States that do not fit
+	 * wait for the next exchange.
 	 */
 	private static final int MAX_RESPONSE_PACKETS = 256;
 
@@ -132,9 +133,10 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Runs a task that builds and sends a response. Such a task is expensive, because it
-	 * scans the whole member list. It runs only after the sender's address has answered a
-	 * ping, and is dropped if the rate limit is exceeded.
+	 * Runs a task that builds and sends a response. The task is expensive, because it
+	 * scans the whole member list. If the sender's address has never answered a ping, the
+	 * task waits until it does. If the rate limit for scans is exceeded, the task is
+	 * dropped.
 	 */
 	void respondWithinLimits(MemberUri sender, Message request, Runnable response) {
 		this.addresses.whenValid(sender, request, () -> {
@@ -174,11 +176,12 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Returns the recently changed member states in random order. A peer without digest
-	 * support would otherwise receive an update only if it happened to be in a random
-	 * sample.
-	 * @param requester the peer that sent the request, if any. A peer whose own state
-	 * changed recently may have just started, so it gets all members
+	 * Returns the recently changed member states in random order. A full-state exchange
+	 * sends these states in addition to its random sample, because the sample alone would
+	 * often miss a change.
+	 * @param requester the peer that sent the request, or {@code null}. If the
+	 * requester's own state changed recently, the requester may have just started. This
+	 * method then returns the states of all members.
 	 */
 	private Queue<Rumor> recentUpdates(@Nullable MemberUri requester, Predicate<Rumor> wanted) {
 		Set<MemberUri> members = this.capabilities.has(Capability.VIEW_DIGEST) ? this.recentUpdates.members()
@@ -334,9 +337,9 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Adds the first entry of a packet, and omits the entry's payload if it does not fit.
-	 * This can happen if the payload came from a member with a larger maximum packet
-	 * size.
+	 * Adds the first entry to an empty packet. If the entry is too large, it is added
+	 * without its payload. An entry can be too large if it came from a member with a
+	 * larger maximum packet size.
 	 */
 	private static void addFirstEntry(PacketBuilder<Rumor> packet, Rumor first) {
 		if (!packet.add(first)) {
