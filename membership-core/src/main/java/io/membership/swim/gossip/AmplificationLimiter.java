@@ -33,17 +33,20 @@ import org.jspecify.annotations.Nullable;
  * forged members. All outgoing messages pass through this class.
  * <p>
  * An unvalidated address has a <em>credit</em>: the number of bytes that may be sent to
- * it. As in QUIC (RFC 9000 §8), each packet that claims to come from the address adds
- * three times its size. A member that is reported alive also gets a small initial credit.
+ * it. As in QUIC (RFC 9000 §8), each packet that claims to come from the address raises
+ * the credit by three times the packet's size. A member that is reported alive also gets
+ * a small initial credit.
  * <p>
- * Messages that exceed the credit are queued while the address is pinged. PINGs and ACKs
- * are never delayed, but the rumors (gossiped member states) that they carry can be.
+ * If a message exceeds the credit, this class queues the message and pings the address. A
+ * PING or an ACK is always sent immediately. If it exceeds the credit, the rumors
+ * (gossiped member states) that it carries are split off and queued.
  * <p>
  * Addresses that the application supplies need no validation. In Tarantool mode (all
- * protocol extensions off), no address does, because Tarantool has no such limit.
+ * protocol extensions off), validation is disabled, because Tarantool has no such limit.
  * <p>
- * The {@link TarantoolDeathRumorFilter} runs when a message is actually sent rather than
- * when it is queued, so that it uses the latest knowledge about the recipient.
+ * This class also applies the {@link TarantoolDeathRumorFilter}. A queued message is
+ * filtered when it is finally sent, so that the filter uses the latest knowledge about
+ * the recipient.
  */
 public final class AmplificationLimiter {
 
@@ -65,8 +68,9 @@ public final class AmplificationLimiter {
 	private static final int PING_RESERVE = 100;
 
 	/**
-	 * The number of validation pings per protocol period. Messages stay queued for one
-	 * period, so this is also the number of attempts.
+	 * The number of validation pings that one address gets per protocol period. Queued
+	 * messages are dropped after one period, so this is also the total number of
+	 * attempts.
 	 */
 	private static final int PINGS_PER_PERIOD = 4;
 
@@ -130,8 +134,9 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Returns whether an address has enough credit for a message. {@link #send} never
-	 * holds back a PING, so a caller that sends an optional PING checks the credit first.
+	 * Returns whether an address has enough credit for a message. {@link #send} sends a
+	 * PING even if the credit is used up. A caller whose PING is optional should
+	 * therefore call this method first.
 	 */
 	public boolean hasCreditFor(MemberUri to, Message message) {
 		return isValid(to) || sizeOf(message) <= creditOf(to);
@@ -155,8 +160,9 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Grants an alive member its initial credit. A new member keeps the credit that it
-	 * earned as a non-member.
+	 * Updates the credit of a member whose state has changed. If the member is new, its
+	 * credit as a non-member is carried over. If the member is alive, its credit is
+	 * raised to at least {@link #INITIAL_CREDIT}.
 	 */
 	public void onMemberUpdated(Rumor known) {
 		Short before = this.nonMemberCredits.remove(known.uri());
@@ -239,11 +245,11 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Removes rumors from the end of a PING or an ACK until the credit covers the
-	 * message. If the first rumor reports the recipient as not alive, it is always kept,
-	 * so that the recipient can refute it.
-	 * @return the truncated message, or {@code null} if the message is not urgent and can
-	 * be queued whole
+	 * Removes rumors from the end of a PING, ACK or NACK until the credit covers the
+	 * message. If the first rumor reports the recipient as not alive, that rumor is
+	 * always kept, so that the recipient can refute it.
+	 * @return the truncated message, or {@code null} for any other type of message, which
+	 * the caller queues whole
 	 */
 	private @Nullable Message truncate(MemberUri to, Message message) {
 		List<Rumor> rumors = message.rumors();
@@ -258,14 +264,16 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Queues the rumors that were removed from a message, to be sent after validation.
-	 * There are two special cases:
+	 * Queues the rumors that {@link #truncate} removed from a message. After validation,
+	 * they are sent in a message that contains only rumors. There are two special cases:
 	 * <ul>
-	 * <li>A full ACK from this node is queued whole. It identifies this node's cluster,
-	 * which a message with only rumors cannot do.</li>
-	 * <li>The rumors of a short (compact) ACK are not queued if periodic gossip will
-	 * deliver them. A short ACK may answer the peer's own validation ping, so queuing
-	 * would let each validation ping trigger another.</li>
+	 * <li>If the message is this node's own regular ACK, the whole ACK is queued again.
+	 * The recipient needs the ACK to identify this node's cluster, because a message with
+	 * only rumors does not name the cluster.</li>
+	 * <li>If the message is a {@code ShortAck} and periodic gossip is enabled, nothing is
+	 * queued, because gossip delivers the rumors later. The ACK may be the answer to the
+	 * peer's validation ping. Queuing would send a validation ping back, and the two
+	 * nodes could keep pinging each other.</li>
 	 * </ul>
 	 */
 	private void queueRemainder(MemberUri to, Message message, List<Rumor> rumors) {
@@ -282,7 +290,11 @@ public final class AmplificationLimiter {
 		}
 	}
 
-	/** Runs the response to a request once the sender's address is validated. */
+	/**
+	 * Runs the action that responds to a request. If the sender's address is not
+	 * validated yet, the action is queued until the address answers a ping. The action is
+	 * dropped if validation fails.
+	 */
 	public void whenValid(MemberUri sender, Message request, Runnable response) {
 		if (isValid(sender)) {
 			response.run();
@@ -356,8 +368,9 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Disables validation and sends all queued messages. A node that is leaving cannot
-	 * wait for responses.
+	 * Disables validation and sends all queued messages. This method is called when this
+	 * node leaves the cluster, because a leaving node cannot wait for answers to
+	 * validation pings.
 	 */
 	public void trustAll() {
 		this.trustsAll = true;

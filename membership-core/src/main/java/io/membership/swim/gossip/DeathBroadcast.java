@@ -27,13 +27,14 @@ import io.membership.swim.state.Scheduler;
  * the members that found its port closed.
  * <p>
  * Speed matters because applications are waiting for the failover, and because one host
- * failure can end many members at once. A crashed member also needs no time to refute.
+ * failure can kill many members at once. There is also no reason to wait for a
+ * refutation, because a crashed member cannot send one.
  * <p>
- * Each node forwards a report once to three members. The first is the next member in the
- * hash order of the {@code MemberRing}, which guarantees that every member is reached.
- * The other two are random, which keeps the number of hops low. Random forwarding alone
- * would need several times as many packets. When no more reports arrive, normal gossip
- * takes over and makes up for lost packets.
+ * Each node forwards a report once to three members. The first recipient is the node's
+ * successor on the {@code MemberRing}, so the report travels around the ring and reaches
+ * every member. The other two recipients are random, which keeps the number of hops low.
+ * Random forwarding alone would need several times as many packets. When no more reports
+ * arrive, normal gossip takes over and makes up for lost packets.
  */
 public final class DeathBroadcast {
 
@@ -72,8 +73,9 @@ public final class DeathBroadcast {
 	private final Map<MemberUri, Long> unverified = new HashMap<>(0);
 
 	/**
-	 * For each recipient, how many entries of {@link #deaths} it has been sent. If a
-	 * recipient dies, its replacement starts at zero and gets all deaths.
+	 * For each recipient, the number of entries of {@link #deaths} that were already sent
+	 * to it. If a recipient dies, this node chooses a new recipient. The new recipient's
+	 * count starts at zero, so it gets all deaths.
 	 */
 	private final Map<MemberUri, Integer> recipients = new LinkedHashMap<>(0);
 
@@ -111,9 +113,10 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Broadcasts a death that this node has not verified yet. A later successful
-	 * verification does not broadcast the death again. The death goes on to normal gossip
-	 * only if it has been verified when the broadcast ends.
+	 * Broadcasts a reported death while this node is still checking that the member is
+	 * really unreachable. If the check confirms the death, the death is not broadcast a
+	 * second time. If the death is still unconfirmed when the broadcast ends, it is not
+	 * passed on to normal gossip.
 	 */
 	void offerUnverified(Rumor rumor) {
 		if (!Objects.equals(this.unverified.get(rumor.uri()), rumor.incarnation()) && add(rumor)) {
@@ -144,12 +147,12 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Sends the new deaths to the recipients, and schedules the end of the broadcast,
-	 * after which normal gossip takes over.
+	 * Sends the new deaths to the recipients, and schedules the end of the broadcast.
 	 * <p>
-	 * Gossip sends many more packets than the broadcast, and could delay members that are
-	 * still forwarding or verifying the reports. The broadcast takes more hops in a
-	 * larger cluster, so gossip starts later there.
+	 * Normal gossip about these deaths starts only when the broadcast ends. Gossip sends
+	 * many more packets, and would slow down members that are still forwarding or
+	 * verifying the reports. A larger cluster needs more hops, so the end is scheduled
+	 * later in a larger cluster.
 	 */
 	private void runRound() {
 		long periods = Math.max(this.deaths.size(), Math.round(Math.log10(this.table.aliveCount() + 1.0)));
@@ -191,9 +194,10 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Ends the broadcast and queues a random sample of the deaths for normal gossip. A
-	 * recipient without {@link Capability#LIFELINES} does not forward broadcasts, so some
-	 * members may have been missed. If there is such a recipient, all deaths are queued.
+	 * Ends the broadcast and passes the deaths on to normal gossip. If all recipients
+	 * have {@link Capability#LIFELINES}, they have forwarded the broadcast, so gossiping
+	 * a random sample of the deaths is enough. Otherwise the broadcast may have missed
+	 * some members, so all deaths are gossiped.
 	 */
 	private void finish() {
 		this.unverified.clear();
@@ -209,8 +213,9 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Returns whether a death should still be sent. The member may have refuted it or
-	 * been removed, or the state may be stale after a long pause of this node.
+	 * Returns whether a death should still be sent. The result is false if the member has
+	 * refuted the death or was removed without a tombstone. It is also false if the
+	 * member's state is unconfirmed after a long pause of this node.
 	 */
 	private boolean isCurrent(Rumor death) {
 		Rumor known = this.table.stateToReportTo(death.uri());

@@ -29,19 +29,21 @@ import org.jspecify.annotations.Nullable;
  * The check is either one direct ping (the <em>final ping</em>) or a full probe,
  * depending on the evidence:
  * <ul>
- * <li>If members on independent hosts report a crash, a final ping with a short timeout
- * is enough. The full ack timeout applies if this node's own network may be faulty. The
- * rumor is forwarded during the check, so that all members verify it at the same
- * time.</li>
- * <li>If the member is suspect and has had time to refute, a final ping with the full ack
- * timeout is enough.</li>
+ * <li>If members on independent hosts found the member's port closed (a <em>crash
+ * report</em>), this node sends a final ping with a short timeout. If this node's own
+ * network may be faulty, the ping gets the full ack timeout. This node forwards the
+ * report during the check, so that all members verify it at the same time.</li>
+ * <li>If the member is suspect and has had time to refute, this node sends a final ping
+ * with the full ack timeout.</li>
  * <li>In every other case the member gets a full probe, with indirect probers. If that
- * probe fails, a suspect is declared dead, and an alive member only becomes suspect.</li>
+ * probe fails, a member that was already suspect is declared dead. A member that was
+ * alive becomes suspect.</li>
  * </ul>
  * <p>
- * A reported crash also needs the full probe if this node has reason to doubt it: the
- * member has answered since the report, its lifeline (idle TCP connection for crash
- * detection) is still open, or this node reaches it only indirectly.
+ * A crash report does not shorten the check if this node has reason to doubt the report.
+ * The reasons are that the member has answered since the report, that its lifeline (idle
+ * TCP connection for crash detection) is still open, or that this node reaches the member
+ * only indirectly.
  * <p>
  * Each ping carries the rumor, so that a running member can refute it. In Tarantool mode
  * (all protocol extensions off), nothing is verified.
@@ -80,9 +82,10 @@ public final class DeathVerifier {
 	private final Set<MemberUri> repeated = new HashSet<>(0);
 
 	/**
-	 * The members that answered a ping after they were reported dead, with the reported
-	 * incarnation. This node does not broadcast such a report again. Otherwise the report
-	 * would circulate indefinitely if the member is unable to refute it.
+	 * The members that answered a ping after they were reported dead, each with the
+	 * incarnation in the disproved report. This node does not broadcast a disproved
+	 * report again. A member may be unable to refute the report, and repeated broadcasts
+	 * would then keep the report circulating indefinitely.
 	 */
 	private final Map<MemberUri, Long> disproved = new BoundedMap<>(MAX_DISPROVED);
 
@@ -145,9 +148,9 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Returns whether a crash report that is at least as new as this rumor is already
-	 * waiting for the final ping. The earlier report is kept, because it may be based on
-	 * this node's own observation.
+	 * Returns whether a crash report about the same member is already waiting for the
+	 * final ping, and is at least as new as this rumor. In that case the caller keeps the
+	 * waiting report, because that report may be based on this node's own observation.
 	 */
 	private boolean isPending(Rumor rumor) {
 		Report pending = this.awaitingPing.get(rumor.uri());
@@ -168,9 +171,9 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Reevaluates a pending report after this node's lifeline to the member broke. If the
-	 * report arrived while the lifeline still seemed open, a full probe was required. Now
-	 * a final ping may be enough.
+	 * Reevaluates a pending death report after this node's lifeline to the member broke.
+	 * While the lifeline was open, it contradicted the report, so the report needed a
+	 * full probe. Now that the lifeline is broken, the faster final ping may be enough.
 	 */
 	public void onLifelineBroken(MemberUri member) {
 		Report report = this.awaitingProbe.getOrDefault(member, this.queuedForProbe.get(member));
@@ -180,8 +183,9 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Discards the death report that is waiting for the member's final ping. An ACK to
-	 * any ping shows that the member is running.
+	 * Handles an ACK from a member. If a death report is waiting for the member's final
+	 * ping, the report is discarded. The ACK may answer any ping, because every ACK shows
+	 * that the member is running.
 	 */
 	public void onAck(MemberUri member) {
 		Report report = release(this.awaitingPing, member);
@@ -225,8 +229,8 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Starts queued probes up to the concurrency limit. The limit matters because there
-	 * may be a rumor about every member.
+	 * Starts queued probes up to the concurrency limit. Without the limit, rumors that
+	 * declare every member dead would start a probe of every member at once.
 	 */
 	private void startProbes() {
 		if (this.startingProbes) {

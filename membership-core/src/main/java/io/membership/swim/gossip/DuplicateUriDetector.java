@@ -21,21 +21,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects another running process that uses this node's URI, for example because a
- * configuration was copied. Processes are told apart by their <em>boot id</em>, a random
- * number chosen at startup.
+ * configuration was copied. Processes are distinguished by their <em>boot id</em>, a
+ * random number chosen at startup.
  * <p>
  * One gossip message with this URI and another boot id proves nothing, because it may
- * describe this node before a restart. A running duplicate, however, keeps sending
- * packets, and raises its incarnation each time this node refutes it. The two processes
- * would raise their incarnations indefinitely, so this node refutes a known duplicate
- * only with exponential backoff.
+ * describe this node before a restart. This class therefore counts how often it observes
+ * the other boot id. A running duplicate is observed repeatedly: it keeps sending
+ * packets, and raises its incarnation after each refutation by this node.
+ * <p>
+ * The two processes would refute each other indefinitely. Once a duplicate is detected,
+ * this node therefore spaces its refutations with exponential backoff.
  */
 public final class DuplicateUriDetector {
 
 	/**
-	 * How often the same foreign boot id must be observed to prove a duplicate. A process
-	 * that has already ended stays below this number: it is observed only once for each
-	 * of its incarnations that is still being gossiped.
+	 * The number of times that another boot id must be observed before it counts as a
+	 * running duplicate. A process that has already ended does not reach this number.
+	 * Such a process sends nothing new, and leftover gossip about it is counted only once
+	 * per incarnation.
 	 */
 	static final int REQUIRED_OBSERVATIONS = 5;
 
@@ -108,10 +111,13 @@ public final class DuplicateUriDetector {
 
 	/**
 	 * Returns whether a message may be a replay of a packet that this node sent to itself
-	 * before it restarted. Other senders prove that they are running by answering a ping
-	 * (see {@code EventReplayProtection}), but a ping to this URI may reach this node
-	 * itself. The message therefore counts as recent only if it has a higher incarnation,
-	 * or a timestamp after this process started.
+	 * before it restarted.
+	 * <p>
+	 * For other senders, this node rules out a replay by pinging the sender (see {@code
+	 * EventReplayProtection}). That check cannot work for this node's own URI, because
+	 * this node might answer the ping itself. Instead, a message is known to be recent if
+	 * its incarnation is higher than this node's, or if it is a PING that was sent after
+	 * this process started. Every other authenticated message may be a replay.
 	 */
 	private boolean mayBeReplayed(Message message, Rumor aboutSelf) {
 		return this.transport.format().isAuthenticated() && aboutSelf.incarnation() <= this.table.self().incarnation()
@@ -119,10 +125,12 @@ public final class DuplicateUriDetector {
 	}
 
 	/**
-	 * Handles a rumor (gossiped member state) that reports this node alive in an
-	 * incarnation that this process never announced.
-	 * @return whether to refute the rumor now. Skipping the refutation is safe, because
-	 * the rumor will arrive again
+	 * Decides whether to refute a rumor (gossiped member state) that reports this node
+	 * alive in a state that this process never announced. A rumor with the boot id of
+	 * another process also counts as an observation of that process.
+	 * @return {@code true} to refute now, or {@code false} while the backoff for a known
+	 * duplicate is running. Skipping the refutation is safe, because the rumor will
+	 * arrive again
 	 */
 	boolean mayRefute(Rumor rumor, @Nullable MemberUri reporter) {
 		if (hasDuplicate()) {

@@ -30,16 +30,16 @@ import org.jspecify.annotations.Nullable;
  * <em>cluster tag</em>, which is derived from the cluster name and sent in PINGs and
  * ACKs. This class drops messages with the tag of another cluster.
  * <p>
- * A member without protocol extensions, such as a Tarantool node, ignores the tag. It can
- * therefore belong to several clusters, and gossip the members of each cluster to the
- * others. If only such a member reports a new node, this node pings the new node before
- * adding it. Only nodes of this cluster answer the ping. The same check applies to a new
- * node that announces itself in a message without a tag. Reports from members with
- * extensions are trusted, because those members apply this check too.
+ * A member without protocol extensions, such as a Tarantool node, ignores the tag. Such a
+ * member can belong to several clusters, and gossip the members of each cluster to the
+ * others. This node therefore does not trust it to report a new node. Instead, this node
+ * pings the new node, which answers only if it belongs to this cluster. A new node that
+ * announces itself in a message without a tag is pinged too. Reports from members with
+ * extensions are trusted, because those members have already made this check.
  * <p>
- * A cluster with the default name starts these checks only after it has encountered
- * another cluster. Authenticated packets always identify their cluster, so they need no
- * extra pings.
+ * If the cluster has the default name, this node starts sending these pings after it has
+ * encountered another cluster. Authenticated packets always identify their cluster, so
+ * they need no extra pings.
  */
 public final class ForeignClusterFilter {
 
@@ -147,15 +147,16 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Handles a URI that has sent the tag of another cluster. There are two cases if the
-	 * URI is in the member list:
+	 * Records that a node of another cluster has used a URI. If the URI is in the member
+	 * list, there are two cases:
 	 * <ul>
-	 * <li>The member is known to have extensions, so it did belong to this cluster, and
-	 * the foreign node may merely use the same URI. The member's capabilities are
-	 * cleared, so that it gets full PINGs, which carry the tag. It then either answers as
-	 * a member of this cluster or is declared dead.</li>
-	 * <li>Otherwise, the URI was added only through gossip from a member that belongs to
-	 * both clusters. It is removed.</li>
+	 * <li>The member is known to have protocol extensions. It has therefore belonged to
+	 * this cluster, and the foreign node may merely share its URI. The member stays in
+	 * the list, but its capabilities are cleared. As a result, this node sends it regular
+	 * PINGs, which carry the tag, instead of compact PINGs. The member then either
+	 * answers as a member of this cluster or is declared dead.</li>
+	 * <li>The member is not known to have extensions. It was therefore added through
+	 * gossip from a node that belongs to both clusters. The member is removed.</li>
 	 * </ul>
 	 */
 	private void markForeign(MemberUri foreignUri) {

@@ -33,9 +33,10 @@ public final class GossipHandler {
 	private static final Duration LEAVE_REPEAT_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * The queue size at which this node stops forwarding rumors about members outside the
-	 * allow list. Those members are not stored, so the size limit of the member table
-	 * does not bound their rumors.
+	 * The limit for forwarding rumors about members outside the allow list. Such a rumor
+	 * is queued only while the gossip queue is shorter than this. A separate limit is
+	 * needed because those members are not stored, so the member table's size limit does
+	 * not apply to them.
 	 */
 	private static final int MAX_UNLISTED = 32;
 
@@ -56,9 +57,9 @@ public final class GossipHandler {
 	private final PauseAwareClock.Timer leaveRepeatTimer;
 
 	/**
-	 * The start of the period whose graceful leaves must be gossiped again, because
-	 * members that were unreachable have returned and may have missed them. This is
-	 * {@code null} if there is nothing to repeat.
+	 * Graceful leaves since this time must be gossiped again, because a member that was
+	 * unreachable has returned and may have missed them. The value is {@code null} if
+	 * there is nothing to repeat.
 	 */
 	private @Nullable Long leavesMissedSinceNanos;
 
@@ -133,10 +134,13 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Turns a plain DEAD rumor into a crash report, by adding the members that suspected
-	 * the dead member or found its port closed. This is done only if this node has its
-	 * own proof of the crash: the port is known to be closed, and this node's lifeline
-	 * (idle TCP connection for crash detection) to the member broke.
+	 * Adds witnesses to a DEAD rumor that has none. Witnesses are the members that
+	 * suspected the dead member or found its port closed. They let other members verify
+	 * the death faster.
+	 * <p>
+	 * The witnesses are added if this node has its own proof of the crash: the port is
+	 * known to be closed, and this node's lifeline (idle TCP connection for crash
+	 * detection) to the member broke. Otherwise the rumor is returned unchanged.
 	 */
 	private Rumor withWitnesses(Rumor rumor) {
 		boolean isWitness = rumor.status() == MemberStatus.DEAD && !DeathBroadcast.isCrashReport(rumor)
@@ -147,10 +151,10 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Returns whether a rumor names the witnesses of a crash, while the queued rumor
-	 * about the same death names none. The new rumor is then gossiped although the state
-	 * is unchanged. Without witnesses, other members would need a full probe to verify
-	 * the death.
+	 * Returns whether a rumor adds witnesses to a death that is queued for gossip without
+	 * any. Witnesses are members that found the dead member's port closed. The caller
+	 * gossips such a rumor although the member's state is unchanged, because the
+	 * witnesses let other members verify the death without a full probe.
 	 */
 	private boolean addsWitnesses(Rumor rumor) {
 		RumorDisseminator.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
@@ -218,8 +222,9 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Removes a member and any queued rumor about it. If the rumor stayed queued, this
-	 * node would piggyback it on its next ping to itself, and so add the member again.
+	 * Removes a member and any queued rumor about it. The rumor must be removed because
+	 * this node also pings itself. Such a ping would carry the rumor, and this node would
+	 * add the member again on receiving it.
 	 */
 	public void removeMember(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);
@@ -239,9 +244,9 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Sets the allow list, and drops the queued rumors about the members that this
-	 * removes. In Tarantool mode (all protocol extensions off), all queued rumors are
-	 * dropped.
+	 * Sets the allow list, which removes all members that are not on the list. Queued
+	 * rumors about the removed members are dropped. In Tarantool mode (all protocol
+	 * extensions off), all queued rumors are dropped.
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.table.setAllowedMembers(uris);

@@ -42,10 +42,11 @@ import org.slf4j.LoggerFactory;
 public final class LocalMemberAnnouncer {
 
 	/**
-	 * The largest plausible increase of an incarnation. Incarnations can be based on the
-	 * time in seconds, and this value equals 34,000 years. Without the limit, one forged
-	 * rumor could push this node to the maximum incarnation, after which it could never
-	 * refute again.
+	 * The largest plausible increase of an incarnation. A restart can cause a large
+	 * increase, because the first incarnation can be the wall-clock time in seconds. This
+	 * limit equals 34,000 years, so a real restart never exceeds it. Without the limit,
+	 * one forged rumor could push this node to the maximum incarnation, after which it
+	 * could never refute again.
 	 */
 	private static final long MAX_INCARNATION_JUMP = 1L << 40;
 
@@ -95,8 +96,9 @@ public final class LocalMemberAnnouncer {
 	 * Announces this node as alive, at startup or under a new URI.
 	 * <p>
 	 * In Tarantool mode (all protocol extensions off), a node with a payload starts at
-	 * incarnation 2. A member that added this node by URI has already stored incarnation
-	 * 1 without a payload, and would ignore a second version of incarnation 1.
+	 * incarnation 2 instead of 1. Another member may already have added this node by URI,
+	 * and stored it as incarnation 1 without a payload. That member would ignore a
+	 * payload that arrives with incarnation 1.
 	 * @param minIncarnation the lowest incarnation that other members are expected to
 	 * accept
 	 */
@@ -143,8 +145,8 @@ public final class LocalMemberAnnouncer {
 		double timeToLive = (evidence.cause() == Cause.REFUTED) ? members
 				: RumorDisseminator.initialTimeToLive(members);
 		if (members == 0 && incarnation == 1 && this.table.isTarantoolMode()) {
-			// Match Tarantool, which computes this TTL from the logarithm of a member
-			// count of 0
+			// Match Tarantool: its first time to live is computed from log(0 members),
+			// which is negative infinity
 			timeToLive = Double.NEGATIVE_INFINITY;
 		}
 		Rumor rumor = new Rumor(this.table.selfUri(), status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload,
@@ -225,12 +227,14 @@ public final class LocalMemberAnnouncer {
 	}
 
 	/**
-	 * Returns whether to drop a rumor because its incarnation is implausibly far ahead.
+	 * Returns whether to drop a rumor because its incarnation is implausibly far ahead of
+	 * the known incarnation.
 	 * <p>
-	 * The check covers only rumors about this node and about members that announce a boot
+	 * The check applies to rumors about this node, and about members that announce a boot
 	 * id (a random process identifier). Those members run the same check, so they never
-	 * reach such an incarnation. Any other member may have refuted a forged rumor, and
-	 * then really has that incarnation.
+	 * adopt such an incarnation. Members without a boot id are exempt, because they do
+	 * not run the check. Such a member refutes a forged rumor with an even higher
+	 * incarnation, and this node must accept that refutation.
 	 */
 	boolean rejectsAsImplausible(Rumor rumor) {
 		Rumor known = (rumor.incarnation() > MAX_INCARNATION_JUMP && this.capabilities.usesBootIds())

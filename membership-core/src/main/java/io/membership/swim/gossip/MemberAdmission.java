@@ -55,8 +55,8 @@ public final class MemberAdmission {
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Admission");
 
 	/**
-	 * Defines when a full table has room again: one eighth of its slots must be free.
-	 * This hysteresis prevents flapping while the table stays nearly full.
+	 * A full table counts as having room again once one eighth of its slots is free. This
+	 * hysteresis prevents flapping while the table stays nearly full.
 	 */
 	private static final int FREE_FRACTION_DIVISOR = 8;
 
@@ -67,8 +67,8 @@ public final class MemberAdmission {
 	static final int MAX_REJECTED = 64;
 
 	/**
-	 * The number of rejected members that are pinged during one trial period, see
-	 * {@link #trialBackoff}.
+	 * The number of rejected members that are pinged during one trial period.
+	 * {@link #trialBackoff} explains the trial period.
 	 */
 	private static final int PINGS_PER_TRIAL = 4;
 
@@ -108,15 +108,17 @@ public final class MemberAdmission {
 	private long lastRejectedNanos;
 
 	/**
-	 * The length of the trial period, which tests whether a nearly full table is still
-	 * missing live members. If no live member is rejected for this long, the member list
-	 * counts as complete again.
+	 * Provides the length of the <em>trial period</em>. A trial period starts when the
+	 * full table rejects a live member. During the period, this node pings rejected
+	 * members to see whether they are still alive. If a whole period passes without
+	 * another rejection, the member list counts as complete again.
 	 */
 	private final Backoff trialBackoff;
 
 	/**
-	 * The timer of the trial period. It stays scheduled for as long as this node rejects
-	 * live members, so it also serves as the flag for that state.
+	 * The timer for the next ping of the trial period. The timer stays scheduled until
+	 * the member list counts as complete again. A scheduled timer therefore also means
+	 * that this node is rejecting live members.
 	 */
 	private final PauseAwareClock.Timer trialTimer;
 
@@ -181,10 +183,10 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Removes a rumor's payload (metadata) if the memory reserved for oversized payloads
-	 * is used up. A payload is oversized if it exceeds this node's maximum packet size;
-	 * smaller payloads are always accepted. A removed payload can still be accepted
-	 * later, when it arrives again.
+	 * Limits the memory that large payloads (member metadata) use. A payload that fits
+	 * into this node's maximum packet size is always accepted. Larger payloads share a
+	 * memory budget. If that budget is used up, this method returns the rumor without its
+	 * payload. The payload can still be accepted later, when it arrives again.
 	 */
 	Rumor limitPayload(Rumor rumor) {
 		int maxPacketSize = this.options.get().maxPacketSize();
@@ -270,9 +272,10 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Ends the trial period if no live member was rejected during it. The table may still
-	 * be full, but it evidently contains all live members. Otherwise pings one rejected
-	 * member to see whether it is still alive.
+	 * Continues or ends the trial period. If a live member was rejected within the last
+	 * trial period, this method pings one rejected member to see whether that member is
+	 * still alive. Otherwise the trial ends, and this node compares member list digests
+	 * again. The table may still be full, but no live member seems to be missing.
 	 */
 	private void continueTrial() {
 		if (this.scheduler.nanoTime() - this.lastRejectedNanos < this.trialBackoff.currentDelay().toNanos()) {
@@ -308,7 +311,8 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Pings rejected members. Each member that responds is admitted or rejected again.
+	 * Pings up to the given number of rejected members. A member that responds announces
+	 * itself, and so passes through {@link #admits} again.
 	 */
 	private void pingRejectedMembers(int count) {
 		for (MemberUri uri : this.rejected.stream().limit(count).toList()) {

@@ -13,9 +13,9 @@ import io.membership.swim.state.Transport;
  * Collects the items of one packet until the packet is full. Callers add the most
  * important items first.
  * <p>
- * A packet is full when another item would cause IP fragmentation. The first item and
- * items added with {@link #forceAdd} are exempt from that limit, and may fill the packet
- * up to the configured maximum size.
+ * There are two size limits. Most items must fit without causing IP fragmentation. The
+ * first item, and any item added with {@link #forceAdd}, only has to fit into the
+ * configured maximum packet size.
  *
  * @param <T> the type of the items, which form one array in the message
  */

@@ -143,8 +143,11 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Adds the state of the recipient. A queued rumor about the recipient is used if
-	 * there is one, unless the member table has a newer state.
+	 * Adds the state of the recipient. This method prefers a queued rumor about the
+	 * recipient. If there is no such rumor, or the rumor is outdated, the state comes
+	 * from the member table.
+	 * @param always whether to add the table's state even if that state is ALIVE, which
+	 * needs no refutation
 	 */
 	private void addRecipientState(OutgoingPacket packet, boolean always) {
 		Rumor known = this.table.stateToReportTo(packet.to());

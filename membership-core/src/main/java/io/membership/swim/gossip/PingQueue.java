@@ -13,13 +13,13 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
 
 /**
- * Pings queued addresses at a limited rate, in order to find members that are missing
- * from the member list or not alive. A member that responds announces itself, or refutes
- * its death. An address is skipped if its member has appeared while the address was
- * queued.
+ * Pings queued addresses at a limited rate. The pings find members that are missing from
+ * the member list, or that are listed as not alive. A member that responds announces
+ * itself, or refutes its death. An address is skipped if its member is no longer missing
+ * when the ping is due.
  * <p>
- * Each caller has its own queue. Pings that forged gossip triggers therefore cannot delay
- * the pings to seed nodes.
+ * Each component that sends such pings has its own queue. Forged gossip can therefore
+ * fill one queue without delaying the pings to seed nodes, which use another queue.
  */
 public final class PingQueue {
 
@@ -126,8 +126,8 @@ public final class PingQueue {
 	public enum Pace {
 
 		/**
-		 * Pings several addresses at once. Use this if every address has to answer for
-		 * itself.
+		 * Pings several addresses at once. Use this if a response is needed from every
+		 * address.
 		 */
 		BATCHED,
 
@@ -139,7 +139,8 @@ public final class PingQueue {
 
 		/**
 		 * Pings one random address per protocol period. Use this if all members ping the
-		 * same addresses, which a higher rate would overload.
+		 * same addresses, because a higher rate would overload the nodes at those
+		 * addresses.
 		 */
 		ONE_PER_PERIOD
 

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * with each transmission. Each rumor is sent at least once, oldest first. With this
  * policy alone, a rumor misses a quarter of a large cluster.</li>
  * <li>With {@link MembershipExtension#GOSSIP}, each node sends each rumor a fixed number
- * of times, regardless of the received TTL. The least-sent rumors go first, and the
- * newest among equals (SWIM §4.1).</li>
+ * of times, regardless of the received TTL. The rumor with the fewest transmissions goes
+ * first (SWIM §4.1). If there is a tie, the newest rumor goes first.</li>
  * </ul>
  * If the policy changes at runtime, queued rumors keep their position and expire by the
  * new policy.
@@ -54,8 +54,9 @@ import org.jspecify.annotations.Nullable;
  * GossipInterval}).
  * <p>
  * Most rumors wait for the next round, but two kinds are sent immediately. One is the
- * first rumor after an idle period. The other is a rumor that changes a status that is
- * still being gossiped, because a refutation has to spread faster than the suspicion.
+ * first rumor after an idle period. The other is a rumor that replaces a queued rumor
+ * with a different status. For example, a refutation has to overtake the suspicion that
+ * this node has been spreading.
  */
 public final class RumorDisseminator {
 
@@ -66,13 +67,15 @@ public final class RumorDisseminator {
 	private static final int LAMBDA = 3;
 
 	/**
-	 * The retransmission multiplier for rumors that arrive with an expired TTL. These are
-	 * not recent updates: they come from push-pull, or were added to fill spare room in a
-	 * packet. Other members nearly always know them already. With the normal multiplier,
-	 * a node that joins 1,000 members would send each of their states 30 times.
+	 * The retransmission multiplier for rumors that arrive with an expired TTL. Such
+	 * rumors are not recent updates: they come from push-pull, or were added to fill
+	 * spare room in a packet. Other members nearly always know them already, so the
+	 * multiplier is low. With the normal multiplier, a node that joins a cluster of 1,000
+	 * members would send each member's state 30 times.
 	 * <p>
-	 * Such a state can still be new to others, as when two clusters merge. A recipient to
-	 * which the state is new gossips it with the normal multiplier.
+	 * The multiplier is not zero, because the state can still be new to other members,
+	 * for example when two clusters merge. This node sends the state with a valid TTL, so
+	 * a recipient that did not know the state gossips it with the normal multiplier.
 	 * <p>
 	 * In measurements, two clusters of 50 members merged in 1 s with this multiplier or a
 	 * higher one. With a fixed limit of 3 transmissions, they took up to 6 s.
@@ -88,8 +91,8 @@ public final class RumorDisseminator {
 	static final int FANOUT = 3;
 
 	/**
-	 * The number of rumors that may fail to fit into a packet before the packet counts as
-	 * full.
+	 * A packet counts as full once this many rumors have been skipped because they did
+	 * not fit.
 	 */
 	private static final int MAX_SKIPPED = 4;
 
@@ -215,12 +218,13 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Resets the TTL of a rumor in which a member that was declared dead reports itself
-	 * alive.
+	 * Resets the TTL of a rumor in which a member refutes its own death.
 	 * <p>
-	 * After a pause, such a member answers all queued pings at once. The first few ACKs
-	 * use up the rumor's transmissions, so most recipients get the member's state with an
-	 * expired TTL. They would retransmit it less often, and some members would miss it.
+	 * The received TTL has often expired already. When the member resumes after a pause,
+	 * it answers all waiting pings at once, and its first few ACKs use up the rumor's
+	 * transmissions. The remaining ACKs carry the member's state with an expired TTL.
+	 * Without the reset, their recipients would treat the refutation as an old state and
+	 * retransmit it less often, so some members would miss it.
 	 */
 	Rumor withFreshTimeToLive(Rumor rumor) {
 		return isGossipEnabled() ? rumor.withTimeToLive(initialTimeToLive(this.table.size())) : rumor;
@@ -272,11 +276,13 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. With the
-	 * gossip extension, this node ignores TTLs, but Tarantool members obey them. The TTL
-	 * is therefore kept between 1 and the usual initial TTL. A higher TTL would make
-	 * those members resend the rumor for minutes, and a TTL of 0 would mark the rumor as
-	 * an old state rather than an update.
+	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. The copy's TTL
+	 * is decremented.
+	 * <p>
+	 * With the gossip extension, the TTL is also clamped between 1 and the usual initial
+	 * TTL. This node does not count down TTLs in that mode, but Tarantool members do. A
+	 * higher TTL would make those members resend the rumor for minutes. A TTL of 0 would
+	 * mark the rumor as an old state rather than an update.
 	 */
 	Rumor piggybackCopyOf(Rumor pending) {
 		double left = pending.timeToLive() - 1;
@@ -313,12 +319,13 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Counts one transmission of each queued ALIVE rumor, without sending it. Call this
-	 * when a peer's member list digest (hash) equals this node's digest, because that
-	 * peer already knows these rumors.
+	 * Counts one transmission of each queued ALIVE rumor, without sending anything. Call
+	 * this when a peer's member list digest (hash) equals this node's digest. The peer
+	 * then already knows these rumors, just as if this node had sent them.
 	 * <p>
-	 * This mainly expires large rumors. Few of them fit into a packet, so they would stay
-	 * queued long after anti-entropy has delivered them.
+	 * This matters mainly for large rumors. Few of them fit into a packet, so they reach
+	 * their transmission limit slowly. Without this method, they would stay queued long
+	 * after anti-entropy has delivered them.
 	 */
 	public void onMatchingDigest() {
 		if (isGossipEnabled() && !this.queue.isEmpty()) {
@@ -352,7 +359,10 @@ public final class RumorDisseminator {
 		scheduleRound();
 	}
 
-	/** Makes the next round due immediately, at most once per gossip period. */
+	/**
+	 * Makes the next round due immediately. Does nothing if a round was already expedited
+	 * within the last gossip period.
+	 */
 	private void expediteRound() {
 		long now = this.scheduler.nanoTime();
 		if (now - this.nextExpediteNanos >= 0) {
@@ -392,8 +402,9 @@ public final class RumorDisseminator {
 	/**
 	 * Selects random recipients.
 	 * @param preferValidated whether to prefer members whose addresses have already
-	 * answered a ping. A message to any other member may have to wait for such an answer,
-	 * which matters if the message is urgent or members are overloaded
+	 * answered a ping. The {@link AmplificationLimiter} may hold back a message to any
+	 * other member until that member answers a ping. Pass {@code true} if the message is
+	 * urgent, or if members are overloaded and answer slowly
 	 */
 	List<Rumor> selectRecipients(int count, boolean preferValidated, Predicate<Rumor> condition) {
 		List<Rumor> valid = preferValidated
@@ -435,8 +446,9 @@ public final class RumorDisseminator {
 
 	/**
 	 * Starts a packet that carries only rumors. A member that does not understand GOSSIP
-	 * messages, such as a Tarantool node, gets a LEAVE message instead. Such members
-	 * apply all rumors in a LEAVE, whichever member they are about.
+	 * messages, such as a Tarantool node, gets a LEAVE message instead. This works
+	 * because such a member applies every rumor in a LEAVE message, and does not conclude
+	 * that the sender is leaving.
 	 */
 	OutgoingPacket newPacket(MemberUri to) {
 		MemberUri self = this.table.selfUri();
@@ -488,9 +500,10 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Returns whether a packet is addressed to this node itself and should not count as a
-	 * transmission. Without the gossip extension, such a packet does count, as in
-	 * Tarantool.
+	 * Returns whether a packet goes to this node itself while the gossip extension is
+	 * enabled. Such a packet informs no other member, so it does not count as a
+	 * transmission. Without the extension, the result is always false, because Tarantool
+	 * counts these packets too.
 	 */
 	private boolean isLoopback(OutgoingPacket packet) {
 		return this.table.isSelf(packet.to) && isGossipEnabled();
@@ -552,8 +565,8 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * A queued rumor. The fields that define its order may change only while it is
-	 * outside the sorted set.
+	 * A rumor in the gossip queue. The queue is a sorted set, so remove the rumor from
+	 * the set before changing a field that affects the order.
 	 */
 	public static final class QueuedRumor implements Comparable<QueuedRumor> {
 

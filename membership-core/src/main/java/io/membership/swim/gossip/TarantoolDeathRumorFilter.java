@@ -13,22 +13,23 @@ import io.membership.swim.state.MemberTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this node from declaring one Tarantool member dead to another. A <em>verdict</em>
- * is a rumor (gossiped member state) with the status dead or non-decryptable. If an
- * outgoing verdict is about a Tarantool member and goes to a Tarantool member, this
- * filter downgrades it to a suspicion.
+ * Keeps this node from telling a Tarantool member that another Tarantool member is dead.
+ * A <em>verdict</em> is a rumor (gossiped member state) with the status DEAD or
+ * NON_DECRYPTABLE (the member's packets cannot be decrypted). If an outgoing verdict is
+ * about a Tarantool member and goes to a Tarantool member, this filter downgrades the
+ * verdict to a suspicion.
  * <p>
  * A Tarantool node accepts a verdict immediately, and Tarantool's cluster manager
  * (Cartridge) then fails over. This node's suspect timeout would thus override the
- * timeout that the database's operator chose. A suspicion only starts the recipient's own
- * timeout. The suspicion is worth sending, because in a large cluster the recipient
- * rarely probes the failed member itself.
+ * timeout that the database's operator chose. A suspicion leaves the decision to the
+ * recipient, which waits for its own timeout. The suspicion is still worth sending,
+ * because in a large cluster the recipient rarely probes the failed member itself.
  * <p>
  * If this node {@linkplain CapabilityNegotiator#usesBootIds can distinguish Java members
  * from Tarantool nodes}, it withholds the suspicion until the
  * {@link TarantoolSuspicionVerifier} has ruled out a partition. A verdict about a member
- * that died long ago is not sent at all. The recipient may have reaped that member, and a
- * suspicion would add it again.
+ * that died long ago is dropped. The recipient may have reaped that member, and a
+ * suspicion would add the member again.
  * <p>
  * Every member counts as a Tarantool member unless it is
  * {@linkplain CapabilityNegotiator#hasExtensions known to have protocol extensions}. The
@@ -75,9 +76,9 @@ public final class TarantoolDeathRumorFilter {
 	}
 
 	/**
-	 * Returns whether a recipient may receive verdicts unfiltered, which requires an
-	 * alive Java member with extensions. If the member is not alive, a Tarantool node may
-	 * have taken over its address.
+	 * Returns whether a recipient may receive verdicts unfiltered. The recipient must be
+	 * a Java member with protocol extensions. It must also be alive, because a Tarantool
+	 * node may have taken over the address of a member that is not alive.
 	 */
 	private boolean receivesVerdicts(MemberUri to) {
 		return this.table.hasStatus(to, MemberStatus.ALIVE) && this.capabilities.hasExtensions(to);
@@ -85,9 +86,9 @@ public final class TarantoolDeathRumorFilter {
 
 	/**
 	 * Filters a list of rumors, and copies the list only if a rumor changes.
-	 * @param isRefutable whether the recipient would refute a rumor about itself in this
-	 * list. This is false for push-pull entries, which a Tarantool node accepts and
-	 * gossips even if they declare it dead
+	 * @param isRefutable whether the recipient refutes wrong rumors about itself in this
+	 * list. Pass {@code false} for push-pull entries: a Tarantool node accepts and
+	 * gossips those entries even if one of them reports its own death
 	 */
 	@SuppressWarnings("ReferenceEquality") // The filter returns the same rumor instance
 											// if it changes nothing

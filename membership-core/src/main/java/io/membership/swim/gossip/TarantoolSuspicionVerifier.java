@@ -16,17 +16,18 @@ import io.membership.swim.state.PauseAwareClock;
  * Confirms that a suspected member is really unreachable, before this node reports the
  * suspicion to a Tarantool node. {@link TarantoolDeathRumorFilter} requests the checks.
  * <p>
- * A node that returns from a partition suspects healthy members. Tarantool nodes spread a
- * refutation only by piggybacking it on their probes. With about ten nodes or more, that
- * takes longer than their default suspect timeout, so they would declare the healthy
- * members dead.
+ * The checks are needed because a node that returns from a partition suspects healthy
+ * members. Those members refute the suspicion, but Tarantool nodes spread a refutation
+ * slowly, by piggybacking it on their probes. In a cluster of about ten nodes or more,
+ * the default suspect timeout expires before the refutation has spread. The Tarantool
+ * nodes would then declare the healthy members dead.
  * <p>
  * A check involves the suspected member (the <em>subject</em>) and the Tarantool node
  * (the <em>recipient</em>). It pings the recipient, then the subject, then the recipient
- * again. The subject is unreachable if only the recipient answers. The two pings to the
- * recipient show that this node was not cut off just before or just after it pinged the
- * subject. The ping to the subject carries the suspicion, so a healthy subject refutes
- * it.
+ * again. The subject counts as unreachable if it stays silent while the recipient answers
+ * both pings. Those two answers show that this node was not cut off just before or just
+ * after it pinged the subject. The ping to the subject carries the suspicion, so a
+ * healthy subject refutes it.
  */
 public final class TarantoolSuspicionVerifier {
 
@@ -42,7 +43,10 @@ public final class TarantoolSuspicionVerifier {
 	 */
 	public static final int CHECK_PERIODS = 2;
 
-	/** The size of the result cache. An evicted result only costs another check. */
+	/**
+	 * The maximum number of cached check results. Eviction is harmless, because the
+	 * member is simply checked again.
+	 */
 	private static final int MAX_RESULTS = 4096;
 
 	private final Supplier<MembershipOptions> options;

@@ -44,8 +44,9 @@ public interface AddressResolver {
 	}
 
 	/**
-	 * Confirms that a member's current address is correct. Call this while processing the
-	 * member's response to the last message that was sent to it.
+	 * Confirms that a member's current address is correct. Call this method when the
+	 * member answers the most recent message from this node, while that answer is being
+	 * processed.
 	 * @param member the member
 	 */
 	default void confirmAddress(MemberUri member) {
@@ -96,10 +97,11 @@ public interface AddressResolver {
 	}
 
 	/**
-	 * Returns the addresses for a UDP broadcast.
+	 * Returns the addresses for a UDP broadcast, one for each network of this host. A
+	 * network without a broadcast address is represented by this host's own address in
+	 * that network.
 	 * @param port the UDP port
-	 * @return the broadcast address of every network, or this host's own address for a
-	 * network without one
+	 * @return the addresses
 	 */
 	List<MemberUri> broadcastAddresses(int port);
 

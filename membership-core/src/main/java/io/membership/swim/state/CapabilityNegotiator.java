@@ -69,10 +69,11 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Returns whether this node has enabled a capability. Comparing member list digests
-	 * (hashes) is disabled while an allow list is set or the member list is full. This
-	 * node's list is then incomplete, so its digest would never match another member's
-	 * digest.
+	 * Returns whether this node has enabled a capability.
+	 * <p>
+	 * The capability to compare member list digests (hashes) is disabled while an allow
+	 * list is set, and while a full member list rejects live members. In both cases this
+	 * node's list is incomplete, so its digest would never match another member's digest.
 	 */
 	public boolean has(Capability capability) {
 		return capability.isAllowedBy(this.options.get()) && switch (capability) {
@@ -151,19 +152,19 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Returns whether the current incarnation of a member is known to be a Java member
-	 * with protocol extensions.
+	 * Returns whether a member is known to run this Java library with protocol
+	 * extensions, in the member's current incarnation.
 	 * <p>
-	 * Gossiped capabilities do not prove this, because members keep relaying them after a
-	 * Tarantool node has taken over the URI. The result therefore depends on what is
-	 * known:
+	 * Gossiped capabilities are not proof. A Tarantool node may have taken over the URI,
+	 * while other members still relay the capabilities of the previous process. This
+	 * method therefore uses the boot id (the random id of a process):
 	 * <ul>
-	 * <li>If the member has a boot id, that boot id must have arrived with the current
-	 * incarnation.</li>
-	 * <li>If the member has no boot id, its last direct PING or ACK must have announced
-	 * capabilities.</li>
-	 * <li>If this node does not use boot ids, it has to rely on the gossiped
-	 * capabilities.</li>
+	 * <li>If the member has a boot id, the result is true if that boot id arrived with
+	 * the current incarnation.</li>
+	 * <li>If the member has no boot id, the result is true if its last direct PING or ACK
+	 * announced capabilities.</li>
+	 * <li>If this node does not use boot ids, it falls back to any known capabilities,
+	 * including gossiped ones.</li>
 	 * </ul>
 	 */
 	public boolean hasExtensions(MemberUri member) {
@@ -199,16 +200,18 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Returns whether this node's PINGs carry the tag that identifies its cluster. If a
-	 * cluster name is configured, they always do, even if this node has no capabilities.
+	 * Returns whether this node's PINGs carry the tag that identifies its cluster. They
+	 * carry the tag if this node has at least one capability, or if a cluster name is
+	 * configured.
 	 */
 	public boolean sendsClusterTag() {
 		return ownCapabilities() != 0 || this.transport.cluster() != 0;
 	}
 
 	/**
-	 * Returns the data of the ACK for a PING. The ACK announces this node's capabilities
-	 * only if the PING announced the capabilities of its source.
+	 * Returns the data for the ACK that answers a PING. If the PING announced the
+	 * capabilities of the probing member, the ACK announces this node's capabilities in
+	 * return.
 	 */
 	public ProbeData ackDataFor(ProbeData ping) {
 		ProbeData ack = ping.withAnsweredAt(this.scheduler.nowMicros());
@@ -222,9 +225,9 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Records the capabilities of the source of a PING.
-	 * @return the digest of the source's member list, or {@code null} if the PING has
-	 * none
+	 * Records the capabilities that the probing member announced in a PING.
+	 * @return the digest of the probing member's list, or {@code null} if the PING has no
+	 * digest
 	 */
 	public @Nullable Long recordSource(ProbeData ping) {
 		CapabilityAnnouncement introduction = CapabilityAnnouncement.ofSource(ping);
@@ -232,10 +235,12 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Records the capabilities of the member that answered a probe of this node. If the
-	 * PING announced this node's capabilities and the ACK announces none in return, the
-	 * member has no capabilities.
-	 * @return the digest of the target's member list, or {@code null} if the ACK has none
+	 * Records the capabilities of a member that answered this node's probe. A member with
+	 * capabilities announces them in its ACK whenever the PING announced this node's
+	 * capabilities. If the ACK for such a PING has no announcement, the member is
+	 * therefore recorded as having no capabilities.
+	 * @return the digest of the answering member's list, or {@code null} if the ACK has
+	 * no digest
 	 */
 	public @Nullable Long recordTarget(ProbeData ack) {
 		MemberUri target = ack.extra().containsKey(ProbeData.SOURCE_ANNOUNCEMENT) ? ack.target() : null;
@@ -252,12 +257,14 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Returns the stored capabilities with which a member's direct PING or ACK is
-	 * compared. The directly reported capabilities are stored only if they differ, which
-	 * saves memory.
+	 * Returns the capabilities that are already stored for a member. The caller compares
+	 * them with the capabilities in a direct PING or ACK. To save memory, the caller
+	 * stores the new value only if the two differ.
 	 * <p>
-	 * Gossiped capabilities normally count as stored. For a member without a boot id they
-	 * do not, because {@link #hasExtensions} then needs the directly reported value.
+	 * This method normally falls back to the gossiped capabilities. It does not fall back
+	 * if this node uses boot ids and the member has none. For such a member,
+	 * {@link #hasExtensions} trusts only a directly reported value, so the caller must
+	 * store that value.
 	 */
 	private int recordedCapabilities(MemberUri member) {
 		Rumor known = this.table.get(member);

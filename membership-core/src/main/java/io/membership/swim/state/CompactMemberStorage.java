@@ -61,7 +61,7 @@ public final class CompactMemberStorage {
 	}
 
 	/**
-	 * Returns the total number of bytes by which payloads exceed the default packet size.
+	 * Returns the sum of {@link #excessPayloadBytesOf} over all members.
 	 */
 	long excessPayloadBytes() {
 		return this.excessPayloadBytes;
@@ -122,8 +122,9 @@ public final class CompactMemberStorage {
 	}
 
 	/**
-	 * Returns how many more bytes may be sent to the member in a slot before its address
-	 * must answer a ping, see {@code AmplificationLimiter}.
+	 * Returns the credit of the member in a slot. The credit is the number of bytes that
+	 * this node may still send to the member while the member has not yet answered a
+	 * ping. See {@code AmplificationLimiter}.
 	 */
 	public short credit(int slot) {
 		return this.credits[slot];

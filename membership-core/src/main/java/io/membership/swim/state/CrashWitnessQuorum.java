@@ -8,13 +8,14 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 
 /**
- * Decides whether enough independent members (<em>witnesses</em>) have failed to reach a
- * target to conclude that its port is closed.
+ * Decides whether there is enough evidence that the port of a target member is closed.
+ * The evidence comes from <em>witnesses</em>, which are members that have failed to reach
+ * the target.
  * <p>
  * The main evidence is a <em>refusal</em>, which is an ICMP port unreachable error. Java
  * cannot see which host sent the error, so a firewall that rejects packets looks like a
- * closed port. Members on one host share their firewall and their routes, and therefore
- * count as one witness.
+ * closed port. Independent witnesses are therefore needed. Members on one host are not
+ * independent, because they share a firewall and routes.
  */
 public final class CrashWitnessQuorum {
 
@@ -35,9 +36,14 @@ public final class CrashWitnessQuorum {
 	 * members must have failed to reach the target, and at least one of them must have
 	 * received a refusal.
 	 * <p>
-	 * The witnesses must also run on different hosts, with two exceptions. Witnesses on
-	 * the target's own host are enough, because no firewall lies in between. Witnesses on
-	 * any single host are enough if the cluster has no third host to ask.
+	 * In addition, one of these conditions must hold:
+	 * <ul>
+	 * <li>The witnesses run on different hosts.</li>
+	 * <li>The witnesses run on the target's host, so no firewall separates them from the
+	 * target.</li>
+	 * <li>The witnesses share one host, and the cluster has no third host that could
+	 * provide another witness.</li>
+	 * </ul>
 	 * @param suspectingMembers the members that got no response
 	 * @param refused the members that received a refusal
 	 */
@@ -67,12 +73,13 @@ public final class CrashWitnessQuorum {
 	}
 
 	/**
-	 * Returns whether a member could serve as another independent witness. It must
-	 * support NACKs, and run neither on the given witness's host nor on the target's
-	 * host.
+	 * Returns whether a member could serve as another independent witness. The member
+	 * must support NACKs (negative acknowledgments). Its host must differ from both the
+	 * given witness's host and the target's host.
 	 * <p>
-	 * Suspect members qualify too. Otherwise a witness with a faulty network, which
-	 * suspects all other hosts, would conclude that there is no third host to ask.
+	 * Suspect members qualify too, because a witness with a faulty network suspects the
+	 * members on all other hosts. If suspect members were excluded, that witness would
+	 * wrongly conclude that the cluster has no third host.
 	 */
 	public boolean isOnThirdHost(Rumor member, MemberUri witness, MemberUri target) {
 		return !member.isGone() && !this.resolver.isSameHost(member.uri(), witness)

@@ -13,25 +13,28 @@ import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks departed members (dead, non-decryptable or left) and the time of their
- * departure. After a member is reaped, this class keeps its tombstone.
+ * Tracks departed members and the time of their departure. A member has departed if its
+ * status is DEAD, LEFT or NON_DECRYPTABLE (this node cannot decrypt its packets). After a
+ * retention time, the member is reaped (removed from the member list), and this class
+ * keeps a tombstone for it.
  * <p>
- * A member that had already departed when this node learned of it is reaped sooner.
- * Otherwise each new node would keep the member for the full retention time, and pass it
- * on to the next new node. A cluster with daily joins would then never reap any member.
+ * The retention time is shorter for a member that had already departed when this node
+ * learned of it. Otherwise each new node would keep the member for the full retention
+ * time, and pass the member on to the next new node. A cluster with daily joins would
+ * then never reap any member.
  * <p>
- * A tombstone rejects rumors (gossiped member states) that are not newer than the
- * tombstone, so that outdated gossip cannot revive the member. Each rejected rumor
- * extends the tombstone's lifetime. This is needed because nodes that never reap, such as
- * Tarantool nodes, gossip about departed members indefinitely.
+ * A tombstone prevents outdated gossip from reviving the member. It rejects every rumor
+ * (gossiped member state) that is not newer than the member's last state. Each rejected
+ * rumor extends the tombstone's lifetime, because Tarantool nodes and other nodes that
+ * never reap keep gossiping about departed members indefinitely.
  */
 public final class DepartedMembers {
 
 	static final int MAX_TOMBSTONES = 10_000;
 
 	/**
-	 * The factor by which the retention time is shorter for a member that had already
-	 * departed when this node learned of it.
+	 * The retention time is divided by this number if a member had already departed when
+	 * this node learned of it.
 	 */
 	private static final int SECONDHAND_RETENTION_DIVISOR = 8;
 
@@ -51,8 +54,8 @@ public final class DepartedMembers {
 	private final Map<MemberUri, DepartureRecord> tombstones = new BoundedMap<>(MAX_TOMBSTONES);
 
 	/**
-	 * For each member that recently joined or returned, the preceding period in which it
-	 * was unknown or departed.
+	 * The most recent absence of each member that recently joined or returned. An absence
+	 * is a period in which the member was unknown or departed.
 	 */
 	private final Map<MemberUri, Absence> absences = new BoundedMap<>(MAX_ABSENCES);
 
@@ -61,7 +64,9 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * Records a member's new state, whether or not the member has departed.
+	 * Updates the records after a member's state has changed. A departed member gets a
+	 * departure record. A member that has just joined or returned gets a record of its
+	 * absence.
 	 * @param wasKnown whether the member was already in the member list
 	 */
 	void onMemberUpdated(Rumor known, boolean wasKnown) {
@@ -102,8 +107,9 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * Returns whether a member may have departed at least the given time ago. This is
-	 * always true of a member that had already departed when this node learned of it.
+	 * Returns whether a member may have been departed for at least the given time. If the
+	 * member had already departed when this node learned of it, the time of departure is
+	 * unknown, so the result is always true.
 	 */
 	boolean mayBeDepartedFor(MemberUri uri, Duration time) {
 		Absence absence = absence(uri);
@@ -152,13 +158,19 @@ public final class DepartedMembers {
 		addTombstone(last, false);
 	}
 
-	/** Creates a tombstone that records whether the member had extensions. */
+	/**
+	 * Creates a tombstone that also records whether the member supported protocol
+	 * extensions.
+	 */
 	public void addTombstone(Rumor last, boolean hadExtensions) {
 		this.tombstones.put(last.uri(),
 				new DepartureRecord(last.as(last.status()), this.nanoTime.getAsLong(), false, hadExtensions));
 	}
 
-	/** Returns whether a tombstone belongs to a Java member with extensions. */
+	/**
+	 * Returns whether a member has a tombstone, and was a Java member with protocol
+	 * extensions.
+	 */
 	boolean hadExtensions(MemberUri uri) {
 		DepartureRecord tombstone = this.tombstones.get(uri);
 		return tombstone != null && tombstone.hadExtensions();
@@ -174,8 +186,8 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * Returns whether a tombstone rejects a rumor as outdated, and if so renews the
-	 * tombstone.
+	 * Returns whether a rumor is outdated according to the member's tombstone. If the
+	 * rumor is outdated, this method also restarts the tombstone's lifetime.
 	 */
 	public boolean rejects(Rumor rumor) {
 		Rumor last = tombstoneOf(rumor.uri());
@@ -211,8 +223,9 @@ public final class DepartedMembers {
 	/**
 	 * The record of a departed member.
 	 *
-	 * @param last the last status and incarnation. The payload is omitted, because the
-	 * member table's memory limit would not account for it here
+	 * @param last the last status and incarnation. The payload (metadata) is omitted,
+	 * because a copy in this record would bypass the member table's memory limit for
+	 * payloads
 	 * @param nanos the start of the retention time
 	 * @param restarted whether the retention time was restarted, in which case the member
 	 * departed before {@code nanos}

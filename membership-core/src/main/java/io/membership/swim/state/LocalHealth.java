@@ -57,10 +57,10 @@ public final class LocalHealth {
 	 * Returns whether this node may gossip a member state. The states SUSPECT and DEAD
 	 * are withheld if this node has received no packet for two protocol periods.
 	 * <p>
-	 * Such a node is probably isolated, and declares healthy members dead one after
-	 * another. If it gossiped those states, each of those members would have to refute
-	 * them. If the members really failed, the gossip resumes with the next packet from
-	 * any surviving member.
+	 * A node that receives nothing is probably isolated, so it wrongly declares healthy
+	 * members dead. If it gossiped those states, each of those members would have to
+	 * refute its death. Real failures are still reported, because the gossip resumes as
+	 * soon as any surviving member sends a packet.
 	 */
 	public boolean mayGossip(Rumor rumor) {
 		boolean reportsFailure = rumor.status() == MemberStatus.SUSPECT || rumor.status() == MemberStatus.DEAD;
@@ -75,7 +75,8 @@ public final class LocalHealth {
 	}
 
 	/**
-	 * Raises the score after a missed response, a refutation by this node, or a pause.
+	 * Raises the score by one. This happens when this node was paused, or has to refute a
+	 * report that it is not alive.
 	 */
 	public void degrade() {
 		adjust(1);

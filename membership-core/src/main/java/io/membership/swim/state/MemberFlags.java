@@ -7,10 +7,10 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds per-member state that few members have at any one time. The {@link MemberTable}
- * stores an instance only while at least one field is set, which saves memory in a large
- * cluster. The instance is removed together with its member, so other classes need no
- * cleanup. Modify an instance only through {@link MemberTable#updateFlags}.
+ * Holds the rarely set fields of one member. The {@link MemberTable} stores an instance
+ * only while at least one field is set, which saves memory in a large cluster. The
+ * instance is removed together with its member, so other classes need no cleanup. Modify
+ * an instance only through {@link MemberTable#updateFlags}.
  */
 public final class MemberFlags {
 
@@ -30,8 +30,8 @@ public final class MemberFlags {
 	private boolean bootIdOutdated;
 
 	/**
-	 * Whether the member's state has not been confirmed since a long pause of this node,
-	 * see {@code PauseRecovery}.
+	 * Whether the member's state may be outdated because this node was paused for a long
+	 * time. The flag is cleared when the state is confirmed. See {@code PauseRecovery}.
 	 */
 	private boolean stale;
 
@@ -47,7 +47,9 @@ public final class MemberFlags {
 	 */
 	private boolean lifelineBroken;
 
-	/** When the last non-decryptable packet from the member arrived. */
+	/**
+	 * The time at which the member last sent a packet that this node could not decrypt.
+	 */
 	private @Nullable Long nonDecryptableNanos;
 
 	/**
@@ -57,8 +59,8 @@ public final class MemberFlags {
 	private @Nullable MemberUri via;
 
 	/**
-	 * The time since which the member's list has differed from this node's member list,
-	 * see {@code MemberListDivergenceTracker}.
+	 * The time at which this node first noticed that it and the member have different
+	 * member lists. See {@code MemberListDivergenceTracker}.
 	 */
 	private @Nullable Long divergedSinceNanos;
 
@@ -137,8 +139,8 @@ public final class MemberFlags {
 	}
 
 	/**
-	 * Returns whether a non-decryptable packet from the member arrived within the given
-	 * time.
+	 * Returns whether the member sent a packet within the given time that this node could
+	 * not decrypt.
 	 */
 	public boolean isNonDecryptable(long nowNanos, Duration within) {
 		return this.nonDecryptableNanos != null && nowNanos - this.nonDecryptableNanos <= within.toNanos();

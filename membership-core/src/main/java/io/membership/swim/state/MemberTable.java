@@ -40,24 +40,26 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A rumor about a new incarnation can lack the member's payload (its metadata) or boot id
  * (the random id of its process). For example, the sender may have had no room in the
- * packet, or may not support boot ids. Rumors that report a suspicion or add a member by
- * URI lack them too.
+ * packet, or may not support boot ids. Both values are also missing from a rumor that
+ * reports a suspicion, or that adds a member by URI.
  * <p>
- * The application then keeps seeing the values of the previous incarnation, but this node
- * does not gossip those values as part of the new incarnation. The missing values are
- * filled in when a later rumor provides them.
+ * If a value is missing, the table keeps the value of the previous incarnation and flags
+ * it as outdated. The application still sees the outdated value, but this node does not
+ * gossip it. The table replaces the value when a later rumor provides the current one.
  */
 public final class MemberTable {
 
 	/**
-	 * The memory limit for the stored {@link Evidence} of all members. Above the limit,
-	 * evidence is stored without the list of suspecting members.
+	 * The memory limit for the {@link Evidence} (the reason for the last status change)
+	 * of all members together. Once the limit is reached, new evidence keeps only its
+	 * cause and its reporter, and loses details such as the list of suspecting members.
 	 */
 	private static final int MAX_EVIDENCE_BYTES = 2 << 20;
 
 	/**
-	 * The memory limit for oversized payloads, for all members together. Only the bytes
-	 * above the default packet size count against it.
+	 * The memory limit for large payloads, for all members together. If a payload is
+	 * larger than the default packet size, the difference counts against this limit.
+	 * Smaller payloads do not count.
 	 */
 	private static final int MAX_EXCESS_PAYLOAD_BYTES = 4 << 20;
 
@@ -86,7 +88,10 @@ public final class MemberTable {
 
 	private final Listener listener;
 
-	/** The allow list. An empty set allows all members. */
+	/**
+	 * The allow list: the URIs that the application accepts as members. An empty set
+	 * allows all members.
+	 */
 	private Set<MemberUri> allowed = Set.of();
 
 	private MemberUri self;
@@ -107,8 +112,10 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether all extensions are disabled, so that this node must behave exactly
-	 * like Tarantool. Every rule that deviates from Tarantool has to check this method.
+	 * Returns whether all protocol extensions are disabled. In that mode, this node must
+	 * behave exactly like Tarantool's {@code membership} module, which this library
+	 * ports. All code that deviates from Tarantool's behavior must check this method
+	 * first.
 	 */
 	public boolean isTarantoolMode() {
 		return TarantoolMode.isEnabled(this.options.get());
@@ -198,7 +205,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns the members that are dead, non-decryptable or left, and the tombstones.
+	 * Returns the registry of departed members, which are members with the status DEAD,
+	 * LEFT or NON_DECRYPTABLE. The registry also holds the tombstones of removed members.
 	 */
 	public DepartedMembers departed() {
 		return this.departed;
@@ -253,8 +261,9 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Clears a member's stale flag, because the member responded or another node gossiped
-	 * about it. A long pause of this process sets the flag.
+	 * Marks a member's state as confirmed, so that this node may gossip it again. A long
+	 * pause of this process marks member states as stale. Call this method when the
+	 * member responds, or when another node gossips about the member.
 	 */
 	public void clearStale(MemberUri uri) {
 		if (!mayGossipAbout(uri)) {
@@ -263,16 +272,19 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether this node may gossip about a member. After a long pause of this
-	 * process, it may not until the member's state has been confirmed.
+	 * Returns whether this node may gossip about a member. The result is false while the
+	 * member's state is stale. A state becomes stale when this process is paused for a
+	 * long time, and stays stale until {@link #clearStale} is called.
 	 */
 	public boolean mayGossipAbout(MemberUri uri) {
 		return !flags(uri).isStale();
 	}
 
 	/**
-	 * Returns the state to send to a member about itself, so that the member can refute
-	 * it. A member with a tombstone is reported as dead.
+	 * Returns the state that this node reports to a member about the member itself, so
+	 * that the member can refute a wrong state. A removed member that still has a
+	 * tombstone is reported as dead. Returns {@code null} if there is neither a state nor
+	 * a tombstone.
 	 */
 	public @Nullable Rumor stateToReportTo(MemberUri uri) {
 		Rumor known = get(uri);
@@ -296,8 +308,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns a member's state for gossip, without a payload or boot id that belongs to
-	 * an earlier incarnation.
+	 * Returns the copy of a member's state that this node gossips. The copy omits the
+	 * payload and the boot id if they belong to an earlier incarnation.
 	 */
 	public Rumor forGossip(Rumor known) {
 		MemberFlags flags = isTarantoolMode() ? MemberFlags.EMPTY : flags(known.uri());
@@ -323,8 +335,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether a rumor's payload fits into the memory budget for oversized
-	 * payloads.
+	 * Returns whether a rumor's payload can be stored without exceeding
+	 * {@link #MAX_EXCESS_PAYLOAD_BYTES}.
 	 */
 	public boolean hasRoomForPayload(Rumor rumor) {
 		int more = CompactMemberStorage.excessPayloadBytesOf(rumor)
@@ -333,7 +345,10 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Applies a rumor if it supersedes the known state of the member.
+	 * Applies a rumor if it supersedes the known state of the member. Any other rumor
+	 * about the current incarnation can still supply a missing payload or boot id. If the
+	 * allow list does not {@linkplain #permits permit} the new state, the member is
+	 * removed instead.
 	 * @return whether the rumor should be gossiped
 	 */
 	public boolean apply(Rumor rumor, Evidence evidence) {
@@ -373,8 +388,10 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Copies a payload or boot id from a rumor about the current incarnation, if this
-	 * node lacks that value. The value is copied even if the rumor's status is outdated.
+	 * Copies the payload or the boot id from a rumor, if the stored value is missing or
+	 * outdated. The rumor must describe the current incarnation. The rumor's status is
+	 * ignored, so an ALIVE rumor can supply the payload of a member that is already
+	 * suspect.
 	 * @return whether the rumor should be gossiped
 	 */
 	private boolean fillMissingFields(Rumor before, Rumor rumor, Evidence evidence) {
@@ -399,12 +416,14 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Discards the capabilities (supported protocol extensions) that a member reported in
-	 * a direct PING or ACK, if this rumor announces newer ones.
+	 * Lets the capabilities (supported protocol extensions) in a rumor take effect.
+	 * Capabilities from a direct PING or ACK normally override gossiped ones, so this
+	 * method discards the directly reported value.
 	 * <p>
-	 * If the rumor has no boot id, its capabilities count as newer only if they differ
-	 * from the previously gossiped ones. Unchanged capabilities may be outdated, because
-	 * members keep relaying them after a Tarantool node has taken over the URI.
+	 * The value is discarded if the rumor has a boot id, or if the rumor's capabilities
+	 * differ from the previously gossiped ones. Otherwise the rumor's capabilities may be
+	 * outdated: a Tarantool node may have taken over the URI, while other members still
+	 * relay the capabilities of the previous process.
 	 */
 	private void preferAnnouncedCapabilities(int slot, Rumor rumor, Rumor before) {
 		int announced = rumor.supplement().capabilities();
@@ -416,9 +435,14 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Adds local knowledge to the evidence for a rumor: the suspecting members, and
-	 * whether the rumor is a refutation or a restart. A member that restarts, or returns
-	 * after leaving gracefully, does not count as refuting.
+	 * Completes the evidence for a rumor. This method adds the members that suspected the
+	 * member, and classifies the change:
+	 * <ul>
+	 * <li>The change is a restart if the boot id has changed.</li>
+	 * <li>Otherwise, the change is a refutation if gossip reports a suspect or dead
+	 * member as alive. The return of a member that left gracefully is not a
+	 * refutation.</li>
+	 * </ul>
 	 */
 	private Evidence enrichEvidence(Rumor rumor, @Nullable Rumor before, Evidence evidence) {
 		Evidence fullEvidence = evidence;
@@ -449,9 +473,10 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Records whether the stored payload and boot id belong to an earlier incarnation,
-	 * because the rumor lacks them. Also stores the evidence if the member's status
-	 * changed or the member restarted.
+	 * Updates a member's flags after a rumor was applied. If a new incarnation arrives
+	 * without a payload or boot id, the stored value is flagged as outdated. A new
+	 * incarnation also clears the flag for a broken TCP connection to the member. The
+	 * evidence is stored if the member's status changed or the member restarted.
 	 */
 	private void recordFlags(Rumor rumor, @Nullable Rumor before, Evidence fullEvidence) {
 		boolean isNewIncarnation = before == null || rumor.incarnation() > before.incarnation();
@@ -482,7 +507,10 @@ public final class MemberTable {
 		}
 	}
 
-	/** Removes the extension fields and capabilities of all members. */
+	/**
+	 * Removes all data that protocol extensions have added to the members, such as their
+	 * capabilities.
+	 */
 	public void clearSupplements() {
 		for (int slot = 0; slot < this.members.size(); slot++) {
 			this.members.put(this.events.intern(this.members.at(slot).with(RumorSupplement.NONE)));
@@ -491,7 +519,10 @@ public final class MemberTable {
 		}
 	}
 
-	/** Returns the measurements from direct exchanges with a member. */
+	/**
+	 * Returns what this node has measured in direct PINGs and ACKs with a member, such as
+	 * the round-trip time.
+	 */
 	public PeerMeasurements measurements(MemberUri uri) {
 		int slot = this.members.find(uri);
 		return (slot != CompactMemberStorage.ABSENT) ? this.members.measurements(slot) : PeerMeasurements.NONE;
@@ -594,8 +625,11 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether the allow list permits a state. A member that is not on the list is
-	 * kept only while it is alive or non-decryptable.
+	 * Returns whether the allow list permits storing a rumor. Every rumor about a listed
+	 * member is permitted. A rumor about an unlisted member is permitted if its status is
+	 * ALIVE, or NON_DECRYPTABLE (the member's packets cannot be decrypted). An unlisted
+	 * member can therefore join, but is removed as soon as it is suspected, dies or
+	 * leaves.
 	 */
 	public boolean permits(Rumor rumor) {
 		return isAllowed(rumor.uri()) || rumor.isAlive() || rumor.status() == MemberStatus.NON_DECRYPTABLE;
@@ -623,9 +657,10 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether two payloads differ. Different bytes can encode the same content,
-	 * so the content hashes are compared next. The payloads are decoded only if those
-	 * hashes are equal.
+	 * Returns whether two payloads have different content. The comparison has three
+	 * steps, because different bytes can encode the same content. Equal bytes mean equal
+	 * content. Different content hashes mean different content. If neither step decides,
+	 * the payloads are decoded and compared.
 	 */
 	private static boolean hasDifferentPayload(Rumor before, Rumor after) {
 		return !Objects.equals(before.payload(), after.payload())
@@ -646,8 +681,8 @@ public final class MemberTable {
 		void onRumorApplied(Rumor known);
 
 		/**
-		 * Called after a member was added, updated or removed. An ACK alone is not an
-		 * update.
+		 * Called after a member was added, updated or removed. It is not called if an ACK
+		 * merely refreshes a member's timestamp and measurements.
 		 */
 		void onMemberChanged();
 

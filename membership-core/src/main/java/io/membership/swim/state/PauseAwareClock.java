@@ -40,8 +40,8 @@ public final class PauseAwareClock {
 	private static final long MIN_LOGGED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/**
-	 * The interval after a pause warning during which another pause is logged only if it
-	 * is longer.
+	 * The rate limit for pause warnings. Within this interval after a warning, a new
+	 * pause is logged only if it is longer than the pause in that warning.
 	 */
 	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -55,9 +55,9 @@ public final class PauseAwareClock {
 	private static final long CLOCK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	/**
-	 * The maximum time that one suspension of the machine adds to {@link #nanoTime}.
-	 * Adding more would change nothing, because any state that is this old has already
-	 * expired.
+	 * The maximum time that one suspension of the machine adds to {@link #nanoTime}. A
+	 * longer suspension needs no larger value, because all state that depends on this
+	 * clock expires within this time.
 	 */
 	private static final long MAX_SUSPENSION_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -80,7 +80,8 @@ public final class PauseAwareClock {
 	private long tickMicros;
 
 	/**
-	 * The total time by which the wall clock has advanced beyond the monotonic clock.
+	 * The total time for which the machine was suspended. It is measured as the time by
+	 * which the wall clock has advanced beyond the monotonic clock.
 	 */
 	private long suspendedNanos;
 
@@ -119,9 +120,9 @@ public final class PauseAwareClock {
 	}
 
 	/**
-	 * Creates a timer for awaiting a response from another member. A pause extends the
-	 * timeout once, by the length of the pause or the original delay, whichever is
-	 * shorter.
+	 * Creates a timer for awaiting a response from another member. If this process is
+	 * paused, the timeout is extended by the length of the pause. The extension is
+	 * granted only once, and is never longer than the original delay.
 	 */
 	public Timer deadline() {
 		return new Timer(true);
@@ -151,8 +152,8 @@ public final class PauseAwareClock {
 		List.copyOf(this.pending).forEach(Timer::cancel);
 	}
 
-	// Time for measuring the age of packets and events. An age may be overestimated, but
-	// never underestimated.
+	// Measuring the age of packets and events. These methods may overestimate an age, but
+	// never underestimate it.
 
 	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
 	public long nanoTime() {
@@ -160,8 +161,8 @@ public final class PauseAwareClock {
 	}
 
 	/**
-	 * Returns how many nanoseconds the current packet may have been queued because of a
-	 * pause.
+	 * Returns the maximum time, in nanoseconds, that the packet being processed may have
+	 * waited because this process was paused. Returns 0 if there was no recent pause.
 	 */
 	public long maxQueueDelayNanos() {
 		return (this.scheduler.nanoTime() - this.drainedAtNanos < 0) ? this.queueDelayNanos : 0;
@@ -216,8 +217,9 @@ public final class PauseAwareClock {
 	}
 
 	/**
-	 * Checks how late a timer has fired. A delay of more than half the ack timeout counts
-	 * as a pause.
+	 * Detects a pause from the lateness of a timer. If the timer is late by more than
+	 * half the ack timeout, this method compensates for the pause, for example by
+	 * extending the pending timeouts. A long pause is also logged.
 	 */
 	private void measureLateness(long dueNanos) {
 		long late = this.tickNanos - dueNanos;
@@ -320,9 +322,9 @@ public final class PauseAwareClock {
 		}
 
 		/**
-		 * Replaces the scheduled task. The caller schedules the next task before this
-		 * method cancels the previous one, so that an {@code OutOfMemoryError} cannot
-		 * leave the timer without a task.
+		 * Stores the handle of the next scheduled task, and cancels the previous task.
+		 * The caller has already scheduled the next task. With this order, the previous
+		 * task stays scheduled if scheduling fails with an {@code OutOfMemoryError}.
 		 */
 		private void replace(@Nullable Cancellable next) {
 			Cancellable last = this.scheduled;
@@ -365,7 +367,7 @@ public final class PauseAwareClock {
 	public interface Listener {
 
 		/**
-		 * Called when a timer for a response fired late because of a pause. The listener
+		 * Called when a pause has delayed a timer that awaits a response. The listener
 		 * must not count the paused time against any member's timeout.
 		 */
 		void onPause(Duration pause);

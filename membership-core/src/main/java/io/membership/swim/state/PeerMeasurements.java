@@ -83,10 +83,10 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 	}
 
 	/**
-	 * Returns a copy updated for an ACK that may answer either of two PINGs. The
-	 * round-trip time of such an ACK is unknown, so the mean does not change. The
-	 * deviation is raised, so that the timeout allows an equally slow response next time
-	 * (RFC 6298 §3 and §5.5).
+	 * Returns a copy that accounts for an ambiguous ACK. An ACK is ambiguous if this node
+	 * sent two PINGs and cannot tell which one was answered. The round-trip time is then
+	 * unknown, so the mean does not change. The deviation is raised, so that the timeout
+	 * allows an equally slow response next time (RFC 6298 §3 and §5.5).
 	 * @param elapsed the time since the first PING
 	 */
 	public PeerMeasurements withAmbiguousSample(Duration elapsed) {
@@ -101,8 +101,9 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 
 	/**
 	 * Returns an estimate of the pure network latency: the mean round-trip time minus two
-	 * deviations. The result is zero if the samples vary widely or there is only one,
-	 * such as the slow first answer of a JVM that has just started.
+	 * deviations. The result is zero if the samples vary widely, or if there is only one
+	 * sample. A single sample is unreliable, because a JVM that has just started answers
+	 * its first ping slowly.
 	 */
 	public Duration steadyRoundTrip() {
 		return Duration.ofNanos(Math.max(0, mean() - 2 * (long) this.deviationNanos));

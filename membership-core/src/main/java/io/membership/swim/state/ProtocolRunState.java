@@ -27,7 +27,10 @@ public final class ProtocolRunState {
 		return this.running;
 	}
 
-	/** Returns whether the protocol is running, and if so checks for a pause. */
+	/**
+	 * Returns whether the protocol is running. If it is running, this method also updates
+	 * the clock, which detects and handles any pause of this process.
+	 */
 	public boolean enter() {
 		if (this.running) {
 			this.clock.tick();

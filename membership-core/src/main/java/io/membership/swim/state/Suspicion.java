@@ -59,8 +59,9 @@ public final class Suspicion {
 	private List<MemberUri> refused = List.of();
 
 	/**
-	 * Whether this node's own probe of the suspect has failed. {@link #suspectingMembers}
-	 * cannot tell, because that list may already be full when the probe fails.
+	 * Whether this node's own probe of the suspect has failed. A separate flag is needed
+	 * because {@link #suspectingMembers} has a size limit, and may have no room for this
+	 * node.
 	 */
 	private boolean isSuspectedLocally;
 
@@ -96,10 +97,12 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Adds the suspecting members and refusals from a report. Once the refusals show that
-	 * the port is closed, the short refusal timeout applies. That timeout counts from
-	 * this moment rather than from the start of the suspicion, so that a process that is
-	 * just restarting still has time to refute.
+	 * Adds the suspecting members and refusals from a report.
+	 * <p>
+	 * If the refusals now show that the suspect's port is closed, the suspicion switches
+	 * to a short timeout. The short timeout starts at this moment, not at the start of
+	 * the suspicion. A process that is just restarting therefore still has time to
+	 * refute.
 	 * @return whether a suspecting member or a refusal was added
 	 */
 	public boolean confirm(RumorSupplement report) {
@@ -122,12 +125,13 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Returns the present members plus the offered members, up to a limit. Non-members
-	 * and the suspect itself are skipped.
+	 * Appends the members in {@code offered} to the members in {@code present}, until the
+	 * result has {@code limit} entries. Duplicates, non-members and the suspect itself
+	 * are skipped.
 	 * <p>
-	 * The limit has one exception: if all listed members run on one host, the first
-	 * member from another host is still added. A crash can be proven only by members on
-	 * different hosts.
+	 * The limit has one exception: if all members in the result run on one host, the
+	 * first member from another host is still added. That member is needed because
+	 * proving a crash normally requires members on different hosts.
 	 */
 	private List<MemberUri> merge(List<MemberUri> present, List<MemberUri> offered, int limit) {
 		List<MemberUri> all = present;
@@ -154,7 +158,8 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Extends the suspicion by the length of a pause, but by no more than one timeout.
+	 * Postpones the expiry by the length of a pause of this process. The expiry moves by
+	 * no more than the suspicion timeout.
 	 */
 	public void extend(Duration pause) {
 		this.timeoutStartNanos += Durations.shorter(pause, timeout()).toNanos();
@@ -167,10 +172,11 @@ public final class Suspicion {
 	/**
 	 * Sets the timer for the final ping or for the expiry of the suspicion.
 	 * <p>
-	 * The timer is used only with the extensions for dynamic suspicion or refusal probes.
-	 * Without them, the expiry is checked at the start of each protocol period, as in
-	 * Tarantool. That check is too coarse for these extensions, because the protocol
-	 * periods of an unhealthy node last several seconds.
+	 * The timer is used if {@link MembershipExtension#DYNAMIC_SUSPICION} or
+	 * {@link MembershipExtension#REFUSAL_PROBE} is enabled. Otherwise the timer is
+	 * canceled, and the expiry is checked at the start of each protocol period, as in
+	 * Tarantool. The two extensions need more precise timing than that, because an
+	 * unhealthy node stretches its protocol period to several seconds.
 	 */
 	public void setTimer() {
 		Duration untilFinalPing = untilFinalPing();
@@ -194,7 +200,9 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Checks the remaining time again, because an ACK or a pause may have extended it.
+	 * Expires the suspicion or sends the final ping, whichever is due. An ACK or a pause
+	 * may have extended the timeout since the timer was set. In that case, this method
+	 * just sets the timer again.
 	 */
 	private void onTimer() {
 		if (isExpired()) {
@@ -208,9 +216,10 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Declares the suspect dead if it has not answered this node's final ping. If that
-	 * ping has not been sent yet, sends it instead. If all protocol extensions are off,
-	 * the suspect is declared dead without a final ping, as in Tarantool.
+	 * Handles the end of the timeout. If the final ping has gone unanswered, the suspect
+	 * is declared dead. Otherwise this method sends the final ping, unless that ping is
+	 * already in flight. If all protocol extensions are off, the suspect is declared dead
+	 * without a final ping, as in Tarantool.
 	 */
 	public void expire() {
 		if (isFinalPingUnanswered() || this.table.isTarantoolMode()) {
@@ -251,14 +260,19 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Returns the time that the suspect has to refute. The time is very short if refusals
-	 * show that the suspect's port is closed. It is longer than the configured suspect
-	 * timeout if confirmations are missing although enough members are alive to send
-	 * them.
+	 * Returns the time that the suspect has to refute. There are three cases:
+	 * <ul>
+	 * <li>If refusals show that the suspect's port is closed, the time is very
+	 * short.</li>
+	 * <li>If dynamic suspicion is enabled and enough members are alive to confirm the
+	 * suspicion, the time starts above the configured suspect timeout. Each confirmation
+	 * shortens it.</li>
+	 * <li>Otherwise the configured suspect timeout applies.</li>
+	 * </ul>
 	 * <p>
-	 * The number of alive members includes members that cannot send confirmations, such
-	 * as Tarantool nodes. This does not delay detection: such a member declares the
-	 * suspect dead after its own timeout, and gossips the death to this node.
+	 * Some alive members, such as Tarantool nodes, cannot send confirmations. Their
+	 * missing confirmations do not delay detection: such a member declares the suspect
+	 * dead after its own timeout, and gossips the death to this node.
 	 */
 	Duration timeout() {
 		MembershipOptions current = this.options.get();
@@ -287,9 +301,10 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Returns whether the refusals show that the suspect's port is closed. One refusal is
-	 * enough if a second member got no response at all. The host's ICMP rate limit may
-	 * have suppressed the second member's refusal.
+	 * Returns whether the refusals show that the suspect's port is closed. Two members
+	 * must have failed to reach the suspect, but only one of them needs a refusal. The
+	 * reason is that hosts limit the rate of ICMP errors, so the second refusal may never
+	 * be sent.
 	 */
 	public boolean isRefused() {
 		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)
@@ -339,7 +354,8 @@ public final class Suspicion {
 		boolean mayShortenSuspicion(MemberUri suspect);
 
 		/**
-		 * Called when the suspicion is about to expire, so that the final ping is sent.
+		 * Called when the suspicion is about to expire. The listener must send the final
+		 * ping.
 		 */
 		void onExpiring(MemberUri suspect);
 

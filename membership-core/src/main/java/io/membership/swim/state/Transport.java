@@ -36,7 +36,7 @@ public interface Transport {
 	 * @param to the recipient of the original message
 	 * @param message the message
 	 * @param onRefused called asynchronously, at most once, if the host refuses the
-	 * packet. If it is not called, the port may still be closed
+	 * packet. The absence of a refusal does not prove that the port is open
 	 */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused);
 
