@@ -29,15 +29,16 @@ import org.springframework.context.ApplicationEventPublisher;
  * <p>
  * Inside a transaction, the event is sent to the other instances after the commit, and
  * never after a rollback. {@code publishEvent} throws an exception if the event is too
- * large, or if Jackson would serialize an object that has data as an empty object.
+ * large. It also throws if the event's fields have values but Jackson would serialize
+ * none of them, for example because the class has no getters.
  * <p>
  * A receiving instance deserializes the event with Jackson. It needs a type with the same
  * {@linkplain #value() event name} in a package that Spring Boot scans; the class name
  * may differ. An invalid event name fails the startup.
  * <p>
- * By default, unknown properties are ignored and missing properties are {@code null}. A
- * property that is added during a rolling upgrade must therefore not have a primitive
- * type.
+ * By default, unknown properties are ignored and missing properties are {@code null}.
+ * During a rolling upgrade, events from older instances lack any newly added property. A
+ * new property must therefore have a nullable type, not a primitive type.
  *
  * @see RemoteEvent
  */

@@ -79,10 +79,10 @@ final class AffinityKeyExtractor {
 	}
 
 	/**
-	 * Returns the cookie's value. The raw {@code Cookie} header is parsed first, because
-	 * Spring Cloud's cookie map is unreliable. For blocking clients, the map treats
-	 * several cookies on one header line as a single cookie. For OpenFeign, the map is
-	 * empty.
+	 * Returns the cookie's value. This method reads the raw {@code Cookie} header, and
+	 * uses Spring Cloud's cookie map only as a fallback. The map is unreliable. With
+	 * blocking clients, it treats several cookies on one header line as a single cookie.
+	 * With OpenFeign, it is empty.
 	 */
 	private @Nullable String cookie(RequestData requestData) {
 		if (this.cookie == null || this.cookiePattern == null) {

@@ -12,8 +12,9 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstan
 /**
  * Maps an affinity key, such as a user ID, to a service instance by rendezvous hashing:
  * the instance with the highest hash score for the key is chosen. All calling
- * applications compute the same scores, so they choose the same instance. An
- * {@link Ownership} that is named after the service uses the same hash.
+ * applications compute the same scores, so they choose the same instance. The
+ * {@link Ownership} API, which assigns keys to members, computes the same scores if the
+ * ownership's name is the service ID.
  * <p>
  * If an instance is temporarily removed from load balancing, each of its keys goes to the
  * instance with the next highest score. Immutable.
@@ -27,7 +28,9 @@ final class AffinityKeyRouter {
 	private final int[] weights;
 
 	AffinityKeyRouter(String service, List<WeightedInstance> candidates) {
-		// Callers may use different letter case for the service ID
+		// All calling applications must hash the same text, but they may spell the
+		// service ID in different letter case. Use the registered ID if it is known, and
+		// lower case otherwise.
 		String name = (candidates.get(0).instance() instanceof MembershipServiceInstance memberInstance)
 				? memberInstance.getServiceId() : service.toLowerCase(Locale.ROOT);
 		this.serviceHash = Hash64.of(name);
@@ -60,8 +63,9 @@ final class AffinityKeyRouter {
 		int owner = 0;
 		long highestScore = 0;
 		for (int i = 0; i < this.instanceHashes.length; i++) {
-			// Weight 1 is passed as a literal, so that the JIT compiler can remove the
-			// loop over the weight in score(). That loop costs more than the hash itself.
+			// Both branches compute the same score. The first branch passes the weight as
+			// a constant, so that the JIT compiler can remove the loop in score(). That
+			// loop costs more than the hash itself.
 			long score = (this.weights[i] == 1) ? RendezvousHashing.score(this.instanceHashes[i], 1, hash)
 					: RendezvousHashing.score(this.instanceHashes[i], this.weights[i], hash);
 			if (Long.compareUnsigned(score, highestScore) > 0) {

@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks, per zone, how many instances of this application call each service. These
- * instances are the service's callers. Each instance lists the services that it recently
- * called in its member payload.
+ * Counts the callers of each service in each zone. A caller is an instance of this
+ * application that has recently called the service. Each instance publishes the list of
+ * services that it calls in its member payload.
  * <p>
  * Instances of other applications are not counted, because they call at different rates.
- * They can be ignored: if each application spreads its own calls evenly, the total load
- * is even too. An instance that publishes no list can also be ignored, because it uses
- * round robin. Thread-safe.
+ * Ignoring them is safe: if each application spreads its own calls evenly, the total load
+ * is even too. An instance that publishes no list is not counted either. Such an instance
+ * uses round robin, so its calls are already spread evenly. Thread-safe.
  */
 final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 
@@ -49,7 +49,8 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 		.getLogger("io.membership.spring.boot.autoconfigure.balance.Callers");
 
 	/**
-	 * A service is removed from the payload entry after a whole period without calls.
+	 * The length of one tracking period. A service is removed from the payload entry if
+	 * this instance does not call it for a whole period.
 	 */
 	private static final Duration PERIOD = Duration.ofMinutes(1);
 
@@ -66,8 +67,8 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	private final Map<MemberUri, CallerEntry> otherCallers = new ConcurrentHashMap<>();
 
 	/**
-	 * The hashed IDs of the recently called services, mapped to whether they were called
-	 * in the current period.
+	 * The recently called services. The key is the hashed service ID. The value is {@code
+	 * true} if the service was called in the current period.
 	 */
 	private final Map<Long, Boolean> recentlyCalled = new ConcurrentSkipListMap<>();
 
@@ -93,18 +94,21 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 
 	/**
 	 * Returns a 16-bit hash of a service ID. The hash is short because an API gateway
-	 * must fit many services into its payload. A collision does little harm: an instance
-	 * is counted as a caller of a service that it does not call.
+	 * must fit many services into its payload. A collision does little harm: at worst, an
+	 * instance is wrongly counted as a caller of a service.
 	 */
 	static long serviceHash(String service) {
 		return Hash64.of(service.toLowerCase(Locale.ROOT)) >>> 48;
 	}
 
 	/**
-	 * Counts, by zone, the instances of this application that call a service, including
-	 * this instance. Returns an empty map if the service did not fit in this instance's
-	 * payload. The other instances then do not know about this instance's calls, so this
-	 * instance must spread those calls over all zones.
+	 * Returns the number of callers of a service in each zone. The count includes this
+	 * instance.
+	 * <p>
+	 * Returns an empty map if the service ID did not fit in this instance's payload. An
+	 * empty map turns zone balancing off for the service, so this instance spreads its
+	 * calls over all zones. This is necessary because the other instances cannot account
+	 * for calls that they do not know about.
 	 */
 	Map<String, Integer> countByZone(String service) {
 		Long serviceHash = serviceHash(service);
@@ -163,8 +167,8 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	public void onEvent(MembershipEvent event) {
 		updateCaller(event.member().uri());
 		if (event.member().uri().equals(this.membership.myself().uri())) {
-			// When this node leaves, it forgets the other members without an event for
-			// each one, so check them all
+			// When this node leaves, it clears its member list, but the only event is
+			// about this node. Recheck all known callers, so that they are removed.
 			this.otherCallers.keySet().forEach(this::updateCaller);
 		}
 	}
@@ -175,8 +179,9 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	}
 
 	/**
-	 * Parses a member's payload entry. Suspected members are counted because they are
-	 * usually alive and still calling.
+	 * Parses a member's payload entry. Returns {@code null} if the member does not count
+	 * as another caller from this application. A suspected member still counts, because
+	 * it is usually alive and making calls.
 	 */
 	private @Nullable CallerEntry parseEntry(Member member) {
 		boolean isCounted = (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)

@@ -24,11 +24,14 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Computes the warm-up factor (slow start) that reduces the load on a new instance, and
- * publishes this instance's ready time.
+ * Implements slow start: a new service instance receives only a fraction of its full
+ * load, called the warm-up factor. The factor grows with the instance's age. This class
+ * computes the factors of other instances, and publishes the time at which this instance
+ * became ready.
  * <p>
- * An instance's age counts from its published ready time, or else from the start of its
- * process. An instance that publishes neither gets its full load. Thread-safe.
+ * An instance's age counts from its published ready time. If there is no ready time, the
+ * age counts from the start of its process. If neither time is published, the instance
+ * receives its full load. Thread-safe.
  */
 final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent> {
 
@@ -85,9 +88,9 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	/**
-	 * Returns the fraction of its full load that each instance should receive now. If all
-	 * instances are warming up, no warm instance can take the remaining load, so all
-	 * factors are 1.
+	 * Returns the current warm-up factor of each instance. If all instances are still
+	 * warming up, every factor is 1, because there is no warm instance to which load
+	 * could be shifted.
 	 */
 	double[] factors(List<WeightedInstance> candidates) {
 		double[] factors = candidates.stream().map(WeightedInstance::member).mapToDouble(this::factor).toArray();
@@ -103,8 +106,9 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 			return 1;
 		}
 		double age = ((double) memberTimeMillis(member) - warmUpStart.toEpochMilli()) / this.durationMillis;
-		// A start time far in the future means that the member's clock was set back.
-		// Treat the instance as warm, or it would receive few calls for a long time.
+		// An age of -1 or less means that the start time is far in the future, so the
+		// member's clock was set back. Treat such an instance as warm. Otherwise it would
+		// receive few calls for a long time.
 		return (Math.abs(age) >= 1) ? 1 : Math.max(MIN_FACTOR, age);
 	}
 
@@ -118,10 +122,10 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	/**
-	 * Returns the current time on a member's clock. If the offset between the clocks is
-	 * unknown, this method probes the member to measure the offset. Waiting for the
-	 * regular SWIM probe is not enough: in a large cluster, the warm-up could be over by
-	 * then.
+	 * Returns the current time on a member's clock. If the offset between the two clocks
+	 * is unknown, this method returns the local time and starts a probe that measures the
+	 * offset. The regular SWIM probe would measure it too, but in a large cluster that
+	 * probe may come after the warm-up has ended.
 	 */
 	private long memberTimeMillis(Member member) {
 		Duration clockOffset = member.clockDelta();

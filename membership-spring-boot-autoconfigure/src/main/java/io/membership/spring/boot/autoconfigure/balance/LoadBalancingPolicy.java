@@ -31,9 +31,10 @@ final class LoadBalancingPolicy {
 	private static final long MAX_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/**
-	 * The maximum number of cached distributions. One service can have several instance
-	 * lists, because Spring Cloud filters the list per request by hint, API version or
-	 * previous attempt.
+	 * The maximum number of cached distributions. Each instance list needs its own
+	 * distribution. One service can have several lists, because Spring Cloud may filter
+	 * the instances differently for each request: by hint, by API version, or to skip the
+	 * instance that just failed.
 	 */
 	private static final int MAX_CACHED_DISTRIBUTIONS = 8;
 
@@ -50,8 +51,9 @@ final class LoadBalancingPolicy {
 	private final long refreshIntervalNanos;
 
 	/**
-	 * Counts calls, and thereby selects the next instance. It starts at a random value,
-	 * so that applications that start together do not all call the same instance first.
+	 * The sequence number of the latest call. The number determines which instance
+	 * receives the call. It starts at a random value. Otherwise, applications that start
+	 * together would all call the same instance first.
 	 */
 	private final AtomicLong callCounter = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
@@ -101,8 +103,9 @@ final class LoadBalancingPolicy {
 	}
 
 	/**
-	 * Returns each instance's current share of calls, with the reason. This does not
-	 * count as a call to the service.
+	 * Returns each instance's current share of calls, with the reason for that share.
+	 * Unlike {@link #choose}, this method does not record this application as a caller of
+	 * the service.
 	 */
 	List<LoadBalancerShareReporter.InstanceShare> explain(List<ServiceInstance> instances, boolean withKeys) {
 		if (instances.isEmpty()) {

@@ -20,13 +20,16 @@ import org.springframework.cloud.client.ServiceInstance;
  * @param instance the instance
  * @param member the instance's member, or {@code null} if the instance is from another
  * registry or the member is not known yet
- * @param weight the relative load of the instance after warm-up, at least 1
+ * @param weight the instance's share of the load relative to other instances, at least 1.
+ * It does not include the reduction for a newly started instance.
  */
 record WeightedInstance(ServiceInstance instance, @Nullable Member member, int weight) {
 
 	/**
-	 * Converts an instance list of the load balancer. If Spring Cloud has already applied
-	 * weights, the list repeats each instance, and the number of repeats is the weight.
+	 * Converts the load balancer's instance list to weighted instances. Spring Cloud may
+	 * already have applied weights by repeating instances in the list. In that case, an
+	 * instance's weight is its number of occurrences. Otherwise, the weight comes from
+	 * the instance's metadata.
 	 */
 	static List<WeightedInstance> of(List<ServiceInstance> instances, Membership membership) {
 		Map<ServiceInstance, Integer> counts = new LinkedHashMap<>();
@@ -54,7 +57,10 @@ record WeightedInstance(ServiceInstance instance, @Nullable Member member, int w
 		}
 	}
 
-	/** Returns an identifier for the instance that is the same on all callers. */
+	/**
+	 * Returns an identifier for the instance. All calling applications compute the same
+	 * identifier.
+	 */
 	static String name(ServiceInstance instance) {
 		return (instance instanceof MembershipServiceInstance memberInstance) ? memberInstance.getInstanceId()
 				: instance.getHost() + ":" + instance.getPort();

@@ -21,15 +21,20 @@ final class WeightedTrafficSplit {
 
 	private final double[] shares;
 
-	/** The cumulative share of each instance and all instances before it. */
+	/**
+	 * The running totals of {@link #shares}: element {@code i} is the sum of the shares 0
+	 * to {@code i}.
+	 */
 	private final double[] cumulativeShares;
 
 	/**
 	 * Computes each instance's share of the calls.
 	 * @param candidates the instances, at least one
-	 * @param warmUpFactors each instance's warm-up factor, which scales its weight
-	 * @param zoneRouting takes the share of the total load that each zone should receive,
-	 * and returns the share of this application instance's calls to send to each zone
+	 * @param warmUpFactors a multiplier for each instance's weight, which is below 1 for
+	 * a newly started instance
+	 * @param zoneRouting a function on maps that are keyed by zone. Its input is each
+	 * zone's target share of the calls from all callers. Its output is each zone's share
+	 * of the calls from this caller.
 	 */
 	WeightedTrafficSplit(List<WeightedInstance> candidates, double[] warmUpFactors,
 			UnaryOperator<Map<String, Double>> zoneRouting) {

@@ -1,10 +1,14 @@
 /**
- * Auto-configuration for the load balancing policy. A request with an affinity key
- * ({@code AffinityKeyExtractor}) goes to the instance that owns the key
- * ({@code AffinityKeyRouter}). Other requests are divided ({@code WeightedTrafficSplit})
- * according to each instance's weight and warm-up ({@code InstanceWarmUp}), and stay in
- * the caller's zone as far as an even load allows ({@code
- * ZoneTrafficCalculator}, {@code CallerZoneTracker}).
+ * Auto-configuration for the load balancing policy.
+ * <p>
+ * A request with an affinity key, such as a user ID, goes to the instance that owns the
+ * key. See {@code AffinityKeyExtractor} and {@code AffinityKeyRouter}.
+ * <p>
+ * Other requests are divided among the instances by weight, and a newly started instance
+ * receives fewer requests. See {@code WeightedTrafficSplit} and {@code InstanceWarmUp}.
+ * These requests stay in the caller's zone, except for the share that must go to other
+ * zones to keep the load even. See {@code ZoneTrafficCalculator} and {@code
+ * CallerZoneTracker}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.balance;

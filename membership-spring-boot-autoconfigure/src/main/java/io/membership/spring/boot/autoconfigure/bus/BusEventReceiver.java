@@ -59,9 +59,10 @@ final class BusEventReceiver extends PublishedEventReceiver {
 	}
 
 	/**
-	 * Returns the consumer for received events. Spring Cloud's default consumer stops at
-	 * the first failing listener, so it is replaced with one that calls all listeners. An
-	 * application's own subclass is used as it is.
+	 * Returns the consumer for received events. If the application defines its own
+	 * {@link BusConsumer} subclass, this method returns that bean. Otherwise, it creates
+	 * a consumer that calls all listeners even if one fails. Spring Cloud's default
+	 * consumer would stop at the first failing listener.
 	 */
 	private BusConsumer consumer(ApplicationContext context) {
 		BusConsumer configured = context.getBean(BusConsumer.class);

@@ -21,8 +21,8 @@ import org.springframework.cloud.bus.event.RemoteApplicationEvent;
  * A {@link BusBridge} that sends Spring Cloud Bus events to all cluster members. If the
  * application has no membership node, events stay local.
  * <p>
- * Acknowledgments are sent only when bus tracing is enabled. They are expensive, because
- * each event causes one broadcast from every instance that receives it.
+ * Acknowledgments are expensive, because every instance that receives an event broadcasts
+ * its own acknowledgment. They are therefore sent only if bus tracing is enabled.
  */
 final class MembershipBusBridge implements BusBridge {
 
@@ -44,9 +44,11 @@ final class MembershipBusBridge implements BusBridge {
 	 * @param transportProvider the transport, available only if the application has a
 	 * node
 	 * @param rollingRefresh the coordinator, available only if rolling refresh is enabled
-	 * @param consumer receives this instance's own events, as it would from a broker
+	 * @param consumer the local bus consumer. If bus tracing is enabled, each sent event
+	 * is also passed to this consumer, just as a broker would echo the event to its
+	 * sender.
 	 * @param jsonMapper serializes the events
-	 * @param properties determine whether bus tracing is enabled
+	 * @param properties the bus properties, which specify whether bus tracing is enabled
 	 */
 	MembershipBusBridge(ObjectProvider<ClusterBusTransport> transportProvider,
 			ObjectProvider<RollingRefreshCoordinator> rollingRefresh, ObjectProvider<BusConsumer> consumer,

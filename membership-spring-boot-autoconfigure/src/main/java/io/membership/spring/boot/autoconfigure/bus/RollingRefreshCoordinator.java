@@ -27,15 +27,16 @@ import org.springframework.core.retry.RetryTemplate;
  * Coordinates a rolling configuration refresh: asks the other members to refresh one at a
  * time and stops at the first failure. The calling thread blocks until the refresh ends.
  * <p>
- * Members advertise support for rolling refresh in their payload. Requests and results
- * are broadcast to all members, so each request contains its target member, and each
- * result contains the refresh ID. A broadcast can be lost, so the coordinator repeats the
- * request until it gets a result. Thread-safe.
+ * A member participates if its payload announces support for rolling refresh. Requests
+ * and results are broadcast to all members. A request therefore names its target member,
+ * and a result names the refresh that it belongs to. A broadcast can be lost, so the
+ * coordinator repeats the request until it gets a result or times out. Thread-safe.
  */
 final class RollingRefreshCoordinator extends PublishedEventReceiver {
 
 	/**
-	 * Key of the payload entry, which lists the format version and the bus's event name.
+	 * The key of the payload entry that announces support for rolling refresh. The value
+	 * is a list of the format version and the name under which bus events are published.
 	 */
 	static final String PAYLOAD_KEY = "bus-turns";
 
@@ -46,8 +47,8 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 	static final String REQUEST_EVENT = "membership.bus-turn";
 
 	/**
-	 * Name of the result event, which contains the refresh ID and the reason for the
-	 * failure, or an empty string for success.
+	 * The name of the result event. The event contains the refresh ID and a failure
+	 * reason. The reason is an empty string if the refresh succeeded.
 	 */
 	static final String RESULT_EVENT = "membership.bus-turn-taken";
 
@@ -113,9 +114,10 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 	}
 
 	/**
-	 * Returns the next member to refresh. Members are always refreshed in the same order.
-	 * If a bad configuration breaks one member, a second attempt therefore stops at that
-	 * member and does not break another one.
+	 * Returns the next member to refresh, or {@code null} if no member is left. The order
+	 * is always the same, which limits the damage of a bad configuration. If the
+	 * configuration breaks one member, a second attempt stops at the same member instead
+	 * of breaking another one.
 	 */
 	private @Nullable MemberUri nextMember(Set<MemberUri> refreshed) {
 		MemberUri self = this.transport.node().myself().uri();

@@ -19,9 +19,10 @@ import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * Refreshes this instance's configuration when the member that coordinates a rolling
- * refresh requests it, and reports the result. Each refresh runs once, even if the
- * request is repeated. Used only on the thread that receives Spring Cloud Bus events.
+ * Performs this instance's step of a rolling refresh. When the coordinating member sends
+ * a request, this class refreshes the local configuration and reports the result. A
+ * repeated request does not cause a second refresh. Used only on the thread that receives
+ * Spring Cloud Bus events.
  */
 final class RollingRefreshParticipant {
 
@@ -69,7 +70,10 @@ final class RollingRefreshParticipant {
 		return this.results.containsKey(refresh.getId());
 	}
 
-	/** Passes the refresh event to the bus and publishes the result. */
+	/**
+	 * Passes the refresh event to the bus and publishes the result. If this refresh has
+	 * already run, this method only publishes the stored result again.
+	 */
 	void perform(RemoteApplicationEvent refresh, Consumer<RemoteApplicationEvent> bus) {
 		RollingRefreshCoordinator.tryPublish(this.transport, RollingRefreshCoordinator.RESULT_EVENT, refresh.getId(),
 				this.results.computeIfAbsent(refresh.getId(), (id) -> runRefresh(refresh, bus)));

@@ -67,8 +67,9 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Returns whether this post-processor has proxied a manager. A scoped proxy counts,
-	 * because its target is processed when it is created.
+	 * Returns whether this post-processor has proxied a cache manager. Also returns
+	 * {@code true} for a scoped proxy, because the manager behind it is post-processed as
+	 * soon as Spring creates that manager.
 	 */
 	static boolean isProxied(Object manager) {
 		return manager instanceof ScopedObject
@@ -116,9 +117,10 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Chooses between a subclass proxy and an interface proxy. Spring calls this method
-	 * both during AOT processing and at startup, so the proxy class that AOT generates is
-	 * the class that startup needs.
+	 * Chooses between a subclass proxy and an interface proxy. The choice is made in this
+	 * method because Spring calls it both during AOT processing and at startup. AOT
+	 * processing therefore generates the same proxy class that the application later
+	 * needs.
 	 */
 	@Override
 	protected void customizeProxyFactory(ProxyFactory factory) {
@@ -126,8 +128,9 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 		if (type.isInterface() || Modifier.isFinal(type.getModifiers())) {
 			return;
 		}
-		// A native image contains no generated subclass for a bean that is declared only
-		// as CacheManager
+		// If the bean's declared type is just CacheManager, AOT processing generates no
+		// proxy subclass. A native image cannot generate one at runtime, so use an
+		// interface proxy.
 		if (NativeDetector.inNativeImage()
 				&& !ClassUtils.isPresent(type.getName() + "$$SpringCGLIB$$0", type.getClassLoader())) {
 			factory.setInterfaces(CacheManager.class);
@@ -171,9 +174,9 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Matches {@code getCache} and {@code resetCaches}. The latter must be intercepted
-	 * too, because it clears the caches directly, without calling {@code getCache} on the
-	 * proxy.
+	 * Matches {@code getCache} and {@code resetCaches}. {@code resetCaches} clears the
+	 * undecorated caches directly. Without interception, other instances would not be
+	 * told to clear their caches.
 	 */
 	private static final class CacheAccessPointcut extends StaticMethodMatcherPointcut {
 

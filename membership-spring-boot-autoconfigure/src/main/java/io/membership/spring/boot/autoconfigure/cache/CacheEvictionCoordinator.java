@@ -10,10 +10,10 @@ import org.springframework.cache.Cache;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Decides when local cache changes are broadcast. Inside a transaction, the broadcast
- * waits until the transaction ends and is skipped only after a definite rollback. If the
- * outcome is unknown, the eviction is broadcast, because an unnecessary eviction is
- * harmless.
+ * Decides when local cache changes are broadcast to the other instances. Outside a
+ * transaction, a change is broadcast immediately. Inside a transaction, the change is
+ * broadcast after the commit, and not after a rollback. If the outcome of the transaction
+ * is unknown, the change is broadcast too, because an unnecessary eviction is harmless.
  */
 final class CacheEvictionCoordinator
 		implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>>, DisposableBean {
@@ -36,9 +36,10 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Marks the end of startup when the application starts to accept traffic. By then,
-	 * all application runners and {@code ApplicationReadyEvent} listeners have finished.
-	 * They may preload caches, which must not count as changing data.
+	 * Records that startup is complete when the application starts to accept traffic.
+	 * Before that, application runners and {@code ApplicationReadyEvent} listeners may
+	 * preload caches. Preloading must not be mistaken for a data change, so
+	 * {@link #isCallerWriting} returns {@code false} during startup.
 	 */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
@@ -66,8 +67,10 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Handles a local eviction. In a transaction, the eviction is repeated after the
-	 * commit, because other threads may cache the old value until then.
+	 * Broadcasts an eviction that has just happened locally. Inside a transaction, the
+	 * broadcast waits for the commit, and the local eviction is repeated at that time.
+	 * The repetition is needed because other threads may cache the old value again before
+	 * the commit.
 	 */
 	void onEvicted(Cache cache, EvictionTarget entries) {
 		if (isBroadcastSuppressed()) {
@@ -89,8 +92,9 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Evicts without broadcasting. Uses {@code evict} because {@code evictIfPresent}
-	 * waits for a running load in an asynchronous cache.
+	 * Evicts entries from the local cache without broadcasting. This method calls {@code
+	 * evict} instead of {@code evictIfPresent}. In an asynchronous cache, {@code
+	 * evictIfPresent} would block while the key's value is being loaded.
 	 */
 	void evictLocally(Cache cache, EvictionTarget entries) {
 		this.evictor.evict(entries, (affected) -> {

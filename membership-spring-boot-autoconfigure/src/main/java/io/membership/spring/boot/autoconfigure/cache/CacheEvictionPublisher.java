@@ -33,7 +33,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	 */
 	static final String EVENT = "membership.cache";
 
-	/** How long the first key of a batch waits for more keys. */
+	/** The time to wait for more keys after the first key is added to a batch. */
 	static final Duration BATCH_DELAY = Duration.ofMillis(10);
 
 	/**
@@ -108,9 +108,9 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	/**
-	 * Publishes the pending batch and returns whether there was one. Publishing holds a
-	 * different lock than adding keys, so a thread that evicts a key never waits for a
-	 * batch to be sent.
+	 * Publishes the pending batch. Returns {@code false} if nothing was pending. This
+	 * method sends the batch under a separate lock, which {@link #add} does not take. A
+	 * thread that evicts a key therefore never waits for the send.
 	 */
 	private boolean flush() {
 		synchronized (this.publishLock) {
@@ -153,7 +153,8 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	private void publishKeys(Map<String, List<Object>> keys, List<CapturedTraceContext> causes) {
 		Membership node = this.membership.getObject();
 		try {
-			// Check the size first, so that an oversized batch is not traced as a failure
+			// Check the size before tracing starts. A batch that is too large is handled
+			// below, so it should not appear as a failed span.
 			node.checkPublishable(EVENT, keys);
 			this.tracing.publish(node, EVENT, keys, causes);
 		}

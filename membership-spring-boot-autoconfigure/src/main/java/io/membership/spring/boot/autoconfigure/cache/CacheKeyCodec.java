@@ -22,8 +22,8 @@ import org.springframework.util.ReflectionUtils;
 final class CacheKeyCodec {
 
 	/**
-	 * The field of {@link SimpleKey} that holds the method arguments, which has no
-	 * accessor.
+	 * The private field in which {@link SimpleKey} stores the method arguments. It is
+	 * read by reflection, because {@code SimpleKey} has no getter for it.
 	 */
 	static final Field SIMPLE_KEY_PARAMS = elements();
 

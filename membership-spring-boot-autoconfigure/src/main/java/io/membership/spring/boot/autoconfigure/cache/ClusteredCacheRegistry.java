@@ -40,9 +40,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private final Set<String> names = new CopyOnWriteArraySet<>();
 
 	/**
-	 * The cache managers that cache annotations use and that have not been checked yet.
-	 * The check warns if a manager is not a bean, because evictions from other instances
-	 * only reach beans.
+	 * The cache managers that still await a check. They are used by cache annotations,
+	 * but may not be beans. The check warns about a manager that is not a bean, because
+	 * evictions from other instances are applied only to {@code CacheManager} beans.
 	 */
 	private final Queue<CacheManager> uncheckedManagers = new ConcurrentLinkedQueue<>();
 
@@ -90,9 +90,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	}
 
 	/**
-	 * Wraps a cache from {@code membership.cache.evict} so that it broadcasts its
-	 * evictions. Used for cache annotations, whichever {@code CacheResolver} provided the
-	 * cache.
+	 * Wraps a cache that is listed in {@code membership.cache.evict}, so that the cache
+	 * broadcasts its evictions. The cache interceptor calls this method for annotated
+	 * methods. Caches from a custom {@code CacheResolver} are therefore wrapped too.
 	 */
 	EvictionBroadcastingCache decorate(CacheResolver resolver, Cache cache) {
 		if (!(cache instanceof EvictionBroadcastingCache) && this.isStarted) {
@@ -142,8 +142,8 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 			.sorted()
 			.toList();
 		// Most managers create caches on demand, so a missing name is not always an
-		// error. Do not warn if a manager has no caches yet or creates this cache on
-		// request.
+		// error. Warn only if every manager already has some caches, and no manager
+		// creates this cache when asked for it.
 		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
 				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
 			logger

@@ -19,9 +19,11 @@ import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Supports cache managers whose {@code getCache} returns a specific cache type, as
- * cache2k's manager does. Callers receive a proxy of that type, whose {@link Cache}
- * methods delegate to the {@link EvictionBroadcastingCache}.
+ * Supports cache managers whose {@code getCache} method returns a subtype of
+ * {@link Cache}, as cache2k's manager does. The {@link EvictionBroadcastingCache}
+ * decorator does not have that subtype, so it cannot be returned directly. Callers
+ * instead receive a proxy of the subtype, which delegates the {@code Cache} methods to
+ * the decorator.
  */
 final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut implements MethodInterceptor {
 
@@ -31,8 +33,9 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	private final Map<Cache, Object> proxies = new ConcurrentReferenceHashMap<>();
 
 	/**
-	 * Matches the covariant {@code getCache} but not its bridge method, which callers of
-	 * the {@code CacheManager} interface use.
+	 * Matches a {@code getCache} method that returns a subtype of {@link Cache}. The
+	 * bridge method that returns plain {@code Cache} is not matched, because its callers
+	 * need no proxy.
 	 */
 	@Override
 	public boolean matches(Method method, Class<?> targetClass) {
@@ -77,8 +80,9 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 					: AopUtils.invokeJoinpointUsingReflection(cache.target(), invoked, call.getArguments());
 		});
 		Object proxy = factory.getProxy(type.getClassLoader());
-		// Copy the cache's fields into the proxy. A final method, such as getName in
-		// Spring's caches, cannot be intercepted and reads the proxy's own fields.
+		// A final method, such as getName in Spring's caches, cannot be intercepted. It
+		// runs on the proxy and reads the proxy's own fields, so copy the cache's field
+		// values into the proxy.
 		ReflectionUtils.doWithFields(type, (field) -> field.set(proxy, field.get(cache.target())),
 				(field) -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
 		return proxy;

@@ -26,11 +26,13 @@ import org.springframework.util.ClassUtils;
  * A {@link Cache} decorator that broadcasts evictions and replaced values, so that other
  * instances evict their stale entries.
  * <p>
- * A {@link #put} is broadcast if it replaces a value, but not if it only stores a value
- * that was loaded after a cache miss. With annotations, {@code @CachePut} replaces and
- * {@code @Cacheable} loads. A direct call counts as a replacement if it overwrites a
- * different value. It also counts as one if it runs in a read-write transaction and no
- * cache miss on the key came before it.
+ * A {@link #put} is broadcast only if it is a replacement. Storing a value that was
+ * loaded after a cache miss is not a replacement. A put from {@code @CachePut} is always
+ * a replacement, and a put from {@code @Cacheable} never is.
+ * <p>
+ * A direct call of {@code put} is a replacement in two cases. In the first case, the call
+ * overwrites a different cached value. In the second case, the call runs in a read-write
+ * transaction and does not follow a cache miss on the key.
  */
 final class EvictionBroadcastingCache implements Cache {
 
@@ -38,15 +40,16 @@ final class EvictionBroadcastingCache implements Cache {
 			EvictionBroadcastingCache.class.getClassLoader());
 
 	/**
-	 * The number of stack frames to search for Spring's cache aspect when a value is put.
-	 * The number is enough for this class, a few other cache decorators and their caller.
+	 * The number of stack frames that {@link #isPutOfAnotherAspect} searches for Spring's
+	 * cache aspect. This depth covers the frames of this class, a few other cache
+	 * decorators and the aspect.
 	 */
 	private static final int MAX_STACK_FRAMES = 16;
 
 	/**
-	 * The maximum number of keys for which a cache miss is remembered. A miss is
-	 * forgotten when the key is stored, but an application may look up many keys without
-	 * ever storing them.
+	 * The maximum size of {@link #missedKeys}, the set of keys whose lookup was a cache
+	 * miss. A key normally leaves the set when its value is stored. The limit is needed
+	 * because an application may look up many keys without ever storing them.
 	 */
 	private static final int MAX_REMEMBERED_MISSES = 1000;
 
@@ -86,8 +89,9 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Evicts a key, or all entries if the key is {@code null}, without broadcasting and
-	 * without waiting for a slow load.
+	 * Evicts a key from the local cache, or evicts all entries if the key is {@code
+	 * null}. The eviction is not broadcast. If a slow cache loader blocks the eviction,
+	 * this method returns early and the eviction continues in the background.
 	 */
 	void evictLocally(@Nullable Object key) {
 		this.coordinator.evictLocally(this.target, entries(key));
@@ -153,8 +157,9 @@ final class EvictionBroadcastingCache implements Cache {
 	@Override
 	public void put(Object key, @Nullable Object value) {
 		if (this.operation instanceof CacheableOperation && pendingEviction(key) != null) {
-			// An eviction of this key is still blocked by a slow cache load. Skip the
-			// put: it would block too, and readers would not see the value.
+			// A slow cache loader is still blocking an eviction of this key. Skip the
+			// put, because it would block too. The value would also be useless, because
+			// reads bypass the cache until the eviction finishes.
 			return;
 		}
 		boolean isReplacement = !this.coordinator.isBroadcastSuppressed() && isReplacement(key, value);
@@ -175,11 +180,14 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Returns whether this put comes from a {@code @CachePut} that bypasses
-	 * {@link OperationAwareCacheInterceptor}, for example with AspectJ weaving. The
-	 * annotation is then unknown and must be inferred. {@code @Cacheable} always reads
-	 * the cache before its put, so a put by Spring's cache aspect without an earlier read
-	 * is a {@code @CachePut}.
+	 * Returns whether this put comes from a {@code @CachePut} method that
+	 * {@link OperationAwareCacheInterceptor} did not intercept, as happens with AspectJ
+	 * weaving.
+	 * <p>
+	 * This decorator is then not told which annotation caused the put, so it infers the
+	 * annotation. {@code @Cacheable} always reads the cache before it puts a value. If
+	 * Spring's cache aspect is on the call stack and this decorator was never read, the
+	 * annotation must therefore be {@code @CachePut}.
 	 */
 	private boolean isPutOfAnotherAspect() {
 		return !this.wasRead && StackWalker.getInstance()
@@ -200,10 +208,11 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Returns whether the new value is certainly the same as the cached value. The result
-	 * of {@code equals} is trusted only for simple values and records. Two entities may
-	 * be equal by ID although their data differs, and the application may have modified
-	 * the cached object in place.
+	 * Returns whether the new value certainly has the same data as the cached value.
+	 * {@code equals} proves this only for simple values and records. Other objects, such
+	 * as entities, may be equal by ID although their data differs. A record must also be
+	 * a different object than the cached record, because the application may have
+	 * modified the cached record's contents in place.
 	 */
 	private static boolean isCertainlyUnchanged(@Nullable Object previous, @Nullable Object value) {
 		return Objects.equals(previous, value) && (value == null || ClassUtils.isSimpleValueType(value.getClass())

@@ -114,8 +114,9 @@ public final class MembershipCacheAutoConfiguration {
 	}
 
 	/**
-	 * Matches if {@code membership.cache.evict} is set. A list property has several
-	 * notations, so {@code @ConditionalOnProperty} is not sufficient.
+	 * Matches if {@code membership.cache.evict} is set. {@code @ConditionalOnProperty} is
+	 * not sufficient, because it does not detect a list in indexed notation, such as
+	 * {@code evict[0]}.
 	 */
 	static final class OnEvictedCachesCondition extends OnPropertyListCondition {
 

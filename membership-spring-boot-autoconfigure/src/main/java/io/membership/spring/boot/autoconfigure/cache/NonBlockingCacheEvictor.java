@@ -51,9 +51,9 @@ final class NonBlockingCacheEvictor {
 	private static final Duration SLOW_EVICTION_THRESHOLD = Duration.ofSeconds(5);
 
 	/**
-	 * The maximum number of blocked single-key evictions per cache. The limit exists
-	 * because each one occupies a thread. Further evictions are merged into one eviction
-	 * of the whole cache, which needs only one more thread.
+	 * The maximum number of overdue single-key evictions per cache. The limit exists
+	 * because each overdue eviction occupies a thread. At the limit, further evictions
+	 * are merged into one eviction of the whole cache, which needs only one more thread.
 	 */
 	static final int MAX_OVERDUE = 8;
 
@@ -67,7 +67,10 @@ final class NonBlockingCacheEvictor {
 
 	private final Map<EvictionTarget, Eviction> overdue = new ConcurrentHashMap<>();
 
-	/** The caches whose last eviction failed and has been logged. */
+	/**
+	 * The caches whose most recent eviction failed. Further failures of these caches are
+	 * not logged.
+	 */
 	private final Set<EvictionTarget> failingCaches = ConcurrentHashMap.newKeySet();
 
 	/**
@@ -77,7 +80,8 @@ final class NonBlockingCacheEvictor {
 	NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterEventTracing tracing) {
 		CustomizableThreadFactory factory = new CustomizableThreadFactory("membership-cache-");
 		factory.setDaemon(true);
-		// After shutdown, a committing transaction runs its eviction on its own thread
+		// A transaction may still commit after this executor has shut down. The rejection
+		// handler then runs the eviction on the calling thread.
 		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, SLOW_EVICTION_THRESHOLD.toSeconds(),
 				TimeUnit.SECONDS, new SynchronousQueue<>(), factory, (task, pool) -> task.run());
 		this.delayedExecutor = delayedExecutor;
@@ -85,10 +89,11 @@ final class NonBlockingCacheEvictor {
 	}
 
 	/**
-	 * Evicts entries. Returns when they are removed or, if the removal is blocked, when
-	 * reads of them bypass the cache.
-	 * @param removal removes the entries that are passed to it, which may be all entries
-	 * of the cache
+	 * Evicts entries. This method normally returns after the entries are removed. If the
+	 * removal takes too long, this method marks the eviction as overdue and returns.
+	 * Reads of the entries then bypass the cache until the removal finishes.
+	 * @param removal the action that removes entries. It receives the given entries, or
+	 * the whole cache if too many evictions are overdue.
 	 */
 	void evict(EvictionTarget entries, Consumer<EvictionTarget> removal) {
 		Eviction eviction;
@@ -99,8 +104,9 @@ final class NonBlockingCacheEvictor {
 			isNew = !this.running.containsKey(affected);
 			eviction = this.running.computeIfAbsent(affected, Eviction::new);
 			eviction.pendingRemoval = removal;
-			// A value that is being loaded now may already be stale, so later readers
-			// must start a new load
+			// Readers that bypass the cache share their loader calls. A call that is
+			// already running may return a stale value, so later readers must not share
+			// it.
 			eviction.loads.clear();
 			if (this.overdue.containsKey(affected)) {
 				return;
@@ -146,7 +152,10 @@ final class NonBlockingCacheEvictor {
 		return (wholeCache != null) ? wholeCache : this.overdue.get(entry);
 	}
 
-	/** Logs a failed eviction, only once per cache until an eviction succeeds again. */
+	/**
+	 * Logs a failed eviction. Further failures of the same cache are not logged until an
+	 * eviction from that cache succeeds.
+	 */
 	void reportFailure(EvictionTarget entries, Throwable failure) {
 		this.tracing.recordError(failure);
 		if (this.failingCaches.add(entries.all())) {

@@ -16,10 +16,11 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * A {@link CacheInterceptor} that passes the current cache operation to each
- * {@link EvictionBroadcastingCache}. The cache cannot infer the operation, because
- * {@code @Cacheable} and {@code @CachePut} both call {@code put}, on any thread and any
- * number of times.
+ * A {@link CacheInterceptor} that tells each {@link EvictionBroadcastingCache} which
+ * cache annotation is being executed. The cache must broadcast a put from
+ * {@code @CachePut}, but not a put from {@code @Cacheable}. The cache cannot reliably
+ * distinguish them by itself, because both annotations call {@code put}, on any thread
+ * and any number of times.
  */
 @SuppressWarnings("serial")
 final class OperationAwareCacheInterceptor extends CacheInterceptor {
@@ -56,9 +57,10 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	}
 
 	/**
-	 * Replaces Spring's {@link CacheInterceptor} bean with this subclass. Spring creates
-	 * that bean before most post-processors exist, so this post-processor is
-	 * {@link PriorityOrdered}.
+	 * Replaces Spring's {@link CacheInterceptor} bean with an
+	 * {@link OperationAwareCacheInterceptor}. Spring creates that bean before most
+	 * post-processors exist. This post-processor is {@link PriorityOrdered} so that it is
+	 * registered early enough to see the bean.
 	 */
 	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
 

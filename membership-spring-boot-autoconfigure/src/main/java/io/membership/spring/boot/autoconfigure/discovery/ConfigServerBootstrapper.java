@@ -14,16 +14,17 @@ import org.springframework.util.ClassUtils;
  * spring.cloud.config.discovery.enabled}).
  * <p>
  * If the application also uses another service registry, such as Eureka, that registry
- * should keep locating the server. This class therefore registers its lookup only if no
- * other lookup exists. Other registries register theirs in bootstrap initializers, so
- * this class waits for {@link ApplicationStartingEvent}, which follows all initializers.
+ * should keep locating the server. This class therefore registers its Config Server
+ * lookup only if no other registry has registered one. Other registries do so in
+ * bootstrap initializers. To run after all those initializers, this class waits for
+ * {@link ApplicationStartingEvent}.
  */
 final class ConfigServerBootstrapper implements ApplicationListener<ApplicationStartingEvent> {
 
 	@Override
 	public void onApplicationEvent(ApplicationStartingEvent event) {
-		// Check the Spring Boot version here, because this listener runs before the
-		// startup check that reports an unsupported version
+		// Do nothing on an unsupported Spring Boot version. A startup check reports such
+		// a version, but this listener runs before that check.
 		if (SpringBootVersionVerifier.isSupported() && ClassUtils.isPresent(
 				"org.springframework.cloud.config.client.ConfigServerInstanceProvider", getClass().getClassLoader())) {
 			LocatorRegistrar.register(event);

@@ -13,11 +13,11 @@ import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistry
 
 /**
  * Replaces Spring Cloud's {@code serviceregistry} endpoint when the application is
- * registered both in the cluster and in another registry. A status change goes to both,
- * and a read returns the other registry's status.
+ * registered both in the cluster and in another registry. Setting the status updates both
+ * the cluster and the other registry. Reading the status queries only the other registry.
  * <p>
- * The overriding methods repeat their annotations because Spring Boot does not find
- * inherited ones.
+ * The overriding methods repeat the operation annotations, because Spring Boot does not
+ * find inherited annotations.
  */
 final class DualRegistryEndpoint extends ServiceRegistryEndpoint {
 

@@ -64,9 +64,9 @@ final class LocalServiceDescriber {
 	}
 
 	/**
-	 * Returns a copy of the properties. A copy is needed to undo an invalid refresh,
-	 * because Spring Cloud writes the new values into the original bean even if they are
-	 * invalid.
+	 * Returns a copy of the properties. The caller can use the copy to undo an invalid
+	 * refresh. The original bean is unsuitable for that, because Spring Cloud overwrites
+	 * its values even if the new values are invalid.
 	 */
 	MembershipDiscoveryProperties properties() {
 		MembershipDiscoveryProperties copy = new MembershipDiscoveryProperties();
@@ -119,8 +119,10 @@ final class LocalServiceDescriber {
 	}
 
 	/**
-	 * Returns the zone. The last fallback is the payload entry that the dashboard shows
-	 * as the zone.
+	 * Returns the zone of this application, or {@code null} if it has none. The sources
+	 * are, in order: {@code membership.discovery.zone}, {@code
+	 * spring.cloud.loadbalancer.zone}, and the payload entry from which the dashboard
+	 * reads the zone.
 	 */
 	@Nullable String zone() {
 		String key = this.environment.getProperty(ZONE_KEY, "zone");
@@ -167,8 +169,10 @@ final class LocalServiceDescriber {
 	}
 
 	/**
-	 * Merges all metadata. A configured entry overrides a detected actuator entry,
-	 * whether its key is written with dots or with dashes.
+	 * Merges the configured metadata, the programmatically added metadata and the
+	 * detected actuator metadata. An actuator entry is added only if its key is not set
+	 * yet. The dotted and the dashed spelling of a key, such as {@code health.path} and
+	 * {@code health-path}, count as the same key.
 	 */
 	private Map<String, String> metadata(Map<String, String> actuatorMetadata) {
 		Map<String, String> metadata = new LinkedHashMap<>(this.properties.getMetadata());

@@ -29,17 +29,18 @@ import org.springframework.context.event.SmartApplicationListener;
 /**
  * Registers this application as a service instance and publishes its readiness.
  * Registration happens after the web servers have bound their ports and before the node
- * joins, so other members receive a complete description from the start. If the node's
- * context has no web server, this class uses the server and the readiness of the first
- * child context that has one.
+ * joins. Other members therefore receive a complete service description from the start.
+ * If the node's application context has no web server, this class registers the first
+ * child context that has a web server, and publishes that child's readiness.
  * <p>
  * This class does not extend Spring Cloud's {@code AbstractAutoServiceRegistration},
- * which requires a web server and registers the management port as a second service. It
- * publishes the same events and honors the same properties.
+ * which requires a web server and registers the management port as a second service.
+ * However, both classes publish the same events and honor the same properties.
  * <p>
- * The registration is a payload entry, so it is sent when the node joins and ends when
- * the node leaves. Readiness is a fixed-size number in that entry, so an instance can
- * refuse traffic even if its payload is full.
+ * The registration is an entry in the node's payload. It is sent when the node joins, and
+ * it ends when the node leaves. The entry encodes readiness as a number of fixed size. A
+ * readiness change therefore needs no extra space and succeeds even if the payload is
+ * full.
  */
 final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		implements AutoServiceRegistration, SmartApplicationListener {
@@ -160,8 +161,9 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		this.describer.setServer(server);
 		if (server.context() != this.context) {
-			// A child context publishes its readiness only if SpringApplication started
-			// it, and only on its first start. In all other cases, treat it as ready now.
+			// A child context publishes a readiness event only on its first start, and
+			// only if SpringApplication started it. If such an event will follow, refuse
+			// traffic until then. Otherwise, accept traffic now.
 			boolean publishesReadiness = !isRestart && server.context().containsLocalBean("springApplicationArguments");
 			publishReadiness(publishesReadiness ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
 		}
@@ -178,9 +180,9 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 	}
 
 	/**
-	 * Returns whether an event comes from a context other than the node's context or the
-	 * web server's context. For example, events from the management server's child
-	 * context also reach this listener.
+	 * Returns {@code true} if the event source is an application context that contains
+	 * neither the node nor the registered web server. An example is the management
+	 * server's child context, whose events also reach this listener.
 	 */
 	private boolean isUnrelatedContext(Object source) {
 		return source instanceof ApplicationContext other && other != this.context

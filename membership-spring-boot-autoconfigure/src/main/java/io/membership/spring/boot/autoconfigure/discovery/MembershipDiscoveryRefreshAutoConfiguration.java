@@ -21,9 +21,10 @@ import org.springframework.context.annotation.Import;
 public final class MembershipDiscoveryRefreshAutoConfiguration {
 
 	/**
-	 * Republishes the service description after the node's own properties have been
-	 * refreshed. The order matters because a longer description may only fit once the
-	 * same refresh has raised the maximum packet size.
+	 * Republishes the service description on a refresh. This step runs after the node's
+	 * own properties have been refreshed. The order matters if one refresh both lengthens
+	 * the description and raises the maximum packet size: the longer description may not
+	 * fit in the old size.
 	 */
 	@Bean("membership.discoveryRefresher")
 	PropertyRefreshListener.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {

@@ -34,9 +34,10 @@ import org.springframework.util.StringUtils;
 public final class MembershipLoadBalancerAutoConfiguration {
 
 	/**
-	 * Registers the default load balancer configuration as a bean instead of with
-	 * {@code @LoadBalancerClients}. For that annotation, Spring AOT generates code in a
-	 * Spring Cloud package, and that code can only refer to public classes.
+	 * Registers the default load balancer configuration. {@code @LoadBalancerClients} is
+	 * the usual way to do this, but it has a drawback. Spring AOT generates the code for
+	 * that annotation in a Spring Cloud package, and code in that package cannot access
+	 * this library's non-public classes.
 	 */
 	@Bean("membership.loadBalancerDefaults")
 	static LoadBalancerClientSpecification membershipLoadBalancerDefaults() {
@@ -72,7 +73,11 @@ public final class MembershipLoadBalancerAutoConfiguration {
 		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, cacheEvictor);
 	}
 
-	/** Makes the load balancer prefer the zone that this application registers. */
+	/**
+	 * Tells the load balancer which zone is local. If {@code
+	 * spring.cloud.loadbalancer.zone} is not set, the local zone is the zone in this
+	 * application's service description.
+	 */
 	@Bean("membership.loadBalancerZoneConfig")
 	@ConditionalOnMissingBean
 	LoadBalancerZoneConfig membershipLoadBalancerZoneConfig(MembershipDiscoveryProperties properties,

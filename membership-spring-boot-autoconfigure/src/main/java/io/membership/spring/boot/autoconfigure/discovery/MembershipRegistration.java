@@ -71,8 +71,9 @@ public final class MembershipRegistration implements Registration {
 	}
 
 	/**
-	 * Returns a live view of the metadata. Entries added with {@code put} are published
-	 * by the next registration, such as the automatic one at startup.
+	 * Returns a live view of the metadata. An entry that is added with {@code put} is not
+	 * published immediately. It is published the next time that this application
+	 * registers, for example during the automatic registration at startup.
 	 */
 	@Override
 	public Map<String, String> getMetadata() {

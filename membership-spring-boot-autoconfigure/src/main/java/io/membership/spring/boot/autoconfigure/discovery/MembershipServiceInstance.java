@@ -58,8 +58,8 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	}
 
 	/**
-	 * Returns the URI of an instance's member, or {@code null} for any other instance
-	 * type.
+	 * Returns the URI of the member that an instance represents, or {@code null} if the
+	 * instance is not a {@code MembershipServiceInstance}.
 	 */
 	static @Nullable MemberUri memberOf(ServiceInstance instance) {
 		return (instance instanceof MembershipServiceInstance member) ? member.memberUri : null;
@@ -84,7 +84,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	 * Returns the member that this instance represents.
 	 * @return the URI of the member
 	 */
-	@JsonIgnore // not a JavaBean, and instanceId has the same value
+	@JsonIgnore // MemberUri is not a JavaBean, and the JSON has it as instanceId
 	public MemberUri getMemberUri() {
 		return this.memberUri;
 	}

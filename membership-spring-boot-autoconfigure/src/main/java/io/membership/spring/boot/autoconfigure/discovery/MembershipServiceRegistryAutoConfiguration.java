@@ -73,7 +73,10 @@ public final class MembershipServiceRegistryAutoConfiguration {
 					.toList());
 	}
 
-	/** Excludes callbacks that are declared for another registry's registration type. */
+	/**
+	 * Returns whether a callback accepts a {@link MembershipRegistration}. A callback
+	 * that is declared for another registry's registration type does not.
+	 */
 	private static boolean supportsMembershipRegistration(RegistrationLifecycle<?> lifecycle) {
 		Class<?> type = ResolvableType.forClass(RegistrationLifecycle.class, AopUtils.getTargetClass(lifecycle))
 			.getGeneric()

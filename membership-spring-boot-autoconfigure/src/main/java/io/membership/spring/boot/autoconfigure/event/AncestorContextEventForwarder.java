@@ -19,21 +19,23 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Sends {@code @ClusterEvent} objects to the other instances if they are published in a
- * parent of the application context that contains the membership node.
+ * Sends a {@code @ClusterEvent} to the other instances if the event is published in an
+ * ancestor of the node's application context. The regular sender is in the node's context
+ * and does not see such events.
  * <p>
- * Spring propagates every event up to the root context, so this listener is registered
- * there. It therefore also sees events from the node's own context, which have already
- * been sent. Spring does not reveal where an event was published, so sent events are
- * remembered and skipped. They are kept in static fields, because several nodes can share
- * one root context.
+ * Spring propagates every event up to the root context, so this listener is registered in
+ * the root context. There it also receives events from the node's own context, which the
+ * regular sender has already sent. Spring does not reveal in which context an event was
+ * published. To avoid sending an event twice, this class remembers the sent events. It
+ * stores them in static fields, because several nodes can share one root context.
  */
 final class AncestorContextEventForwarder implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
 
 	/**
 	 * The event objects that this thread has already sent to the cluster. An entry is
-	 * removed when its event reaches the root context. That never happens if a listener
-	 * throws, so the references are weak.
+	 * removed when its event reaches the root context. If a listener throws, the event
+	 * never reaches the root context. The references are weak so that such an entry does
+	 * not leak the event.
 	 */
 	private static final ThreadLocal<List<WeakReference<Object>>> sentPayloads = ThreadLocal
 		.withInitial(ArrayList::new);

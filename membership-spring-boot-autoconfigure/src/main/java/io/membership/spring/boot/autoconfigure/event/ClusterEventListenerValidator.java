@@ -27,8 +27,9 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Warns at startup about event listeners that will never receive events from other
- * instances: listeners for event types that were not scanned, and transactional listeners
- * without fallback execution.
+ * instances. There are two cases: the listener's event type is outside the packages that
+ * Spring Boot scans, or a {@code @TransactionalEventListener} does not set {@code
+ * fallbackExecution}.
  */
 final class ClusterEventListenerValidator implements ApplicationListener<ContextRefreshedEvent> {
 
@@ -57,9 +58,9 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 	}
 
 	/**
-	 * Checks the contexts that have started. Nothing is checked before the node's own
-	 * context is refreshed, because a child context may start before all listeners are
-	 * registered.
+	 * Checks the listeners of each active application context that has not been checked
+	 * yet. The first check waits until the node's own context is refreshed. A child
+	 * context may be refreshed earlier, but some listeners may not be registered by then.
 	 */
 	@Override
 	public synchronized void onApplicationEvent(ContextRefreshedEvent event) {
@@ -111,11 +112,14 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 	}
 
 	/**
-	 * Warns about a transactional listener that Spring skips because events from other
-	 * instances arrive outside a transaction. This library deliberately does not force
-	 * the call: an after-commit action often must run once, not on every instance.
-	 * Listeners for {@code Object} are not reported, because they are not specific to
-	 * cluster events.
+	 * Warns if a transactional listener would miss events from other instances. Those
+	 * events arrive outside a transaction, so Spring skips the listener.
+	 * <p>
+	 * This library could call the listener anyway, but deliberately does not. An
+	 * after-commit action often must run only once, not once on every instance.
+	 * <p>
+	 * A listener that accepts any {@code Object} causes no warning, because it is not
+	 * specific to cluster events.
 	 */
 	private void checkTransactional(ApplicationListenerMethodAdapter listener) {
 		List<String> missed = this.types.all()

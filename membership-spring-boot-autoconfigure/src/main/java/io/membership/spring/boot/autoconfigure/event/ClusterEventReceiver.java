@@ -56,8 +56,8 @@ final class ClusterEventReceiver extends PublishedEventReceiver {
 		if (this.mapper.getIfAvailable() == null || this.types.get(name.name()) == null) {
 			logger.debug("Ignored an event that has no matching @ClusterEvent type: name={} origin={}", event.name(),
 					event.origin());
-			// Use a fixed tag, because remote senders control the names and could create
-			// unlimited meters
+			// Do not use the event name as the meter tag. Other members can send any
+			// name, and each new name would create another meter.
 			count("unknown", "unknown");
 			return false;
 		}

@@ -33,10 +33,11 @@ import org.springframework.util.StringUtils;
 /**
  * Sends each locally published {@link ClusterEvent} to the other instances.
  * <p>
- * This listener runs before all others. If the cluster rejects an event, the exception
- * therefore keeps the event from local listeners too. Spring may create this listener
- * very early, as soon as any event is published, so the {@link Membership} bean is looked
- * up lazily.
+ * This listener runs before all other listeners. If the cluster rejects an event, this
+ * listener throws, so local listeners do not receive the event either.
+ * <p>
+ * Spring may create this listener very early, as soon as any event is published. The
+ * {@link Membership} bean is therefore looked up lazily.
  */
 final class ClusterEventSender implements GenericApplicationListener, InitializingBean, DisposableBean {
 
@@ -128,8 +129,9 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	/**
-	 * Returns whether Jackson omits a field unintentionally: the field is not public, not
-	 * transient, and has no getter or Jackson annotation.
+	 * Returns whether Jackson omits a field although the developer probably expects it to
+	 * be sent. That is the case for a non-public, non-transient instance field that has
+	 * neither a getter nor a Jackson annotation.
 	 */
 	private static boolean isSilentlyOmitted(Field field) {
 		String property = StringUtils.capitalize(field.getName());
@@ -179,8 +181,9 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	/**
-	 * Publishes the event. If the node is not running, as during startup and shutdown,
-	 * the event stays local instead of failing.
+	 * Publishes the event to the cluster. The node may not be running, for example during
+	 * startup or shutdown. In that case, this method does not throw, and only local
+	 * listeners receive the event.
 	 */
 	private void publish(Membership node, ClusterEventName name, Object value) {
 		try {

@@ -52,8 +52,8 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 	private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
 
 	/**
-	 * The event name of each known type. This includes types outside the scanned
-	 * packages, so that the warning about such a type is logged only once.
+	 * The event name of each known type. A type outside the scanned packages is added on
+	 * first use, when a warning about it is logged. The entry prevents a second warning.
 	 */
 	private final Map<Class<?>, ClusterEventName> names = new ConcurrentHashMap<>();
 
@@ -109,8 +109,9 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Returns the event name of an annotated type. Warns once if the type is outside the
-	 * scanned packages, because this instance then cannot receive it.
+	 * Returns the event name of an annotated type. If the type is outside the scanned
+	 * packages, this instance cannot receive events of that type, and this method logs
+	 * one warning.
 	 */
 	ClusterEventName name(Class<?> type, ApplicationContext usingContext) {
 		if (!this.names.containsKey(type)) {
@@ -181,8 +182,9 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Returns whether a class is in a scanned package. The check is needed in AOT tests,
-	 * where all application contexts share one index file of event types.
+	 * Returns whether a class is in one of this application's scanned packages. In AOT
+	 * tests, all application contexts share one index file, so the file may also list the
+	 * event types of other applications.
 	 */
 	private boolean isScanned(String className) {
 		return this.scannedPackages.stream().anyMatch((name) -> className.startsWith(name + "."));

@@ -17,9 +17,10 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
  * set that entry itself. With this entry, a gRPC server needs neither a web server nor
  * {@code membership.discovery.port}.
  * <p>
- * The feature is off by default for two reasons. The entry takes space in the member
- * payload. Also, clients prefer the entry to {@code membership.discovery.port}, which is
- * wrong if that property names an externally mapped port.
+ * The feature is off by default for two reasons. First, the entry takes space in the
+ * member payload. Second, the entry overrides {@code membership.discovery.port} for gRPC
+ * clients. If that property names an externally mapped port, clients would use the
+ * unreachable internal port instead.
  */
 final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEvent> {
 

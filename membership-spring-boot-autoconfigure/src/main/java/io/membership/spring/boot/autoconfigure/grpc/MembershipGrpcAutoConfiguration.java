@@ -38,8 +38,9 @@ public final class MembershipGrpcAutoConfiguration {
 	}
 
 	/**
-	 * Runs first, so that the application's customizers can override the load balancing
-	 * policy.
+	 * Creates the name resolver provider. The provider is also a channel customizer that
+	 * sets the load balancing policy. It runs before the application's customizers, so
+	 * that they can override that policy.
 	 */
 	@Bean("membership.grpcTargets")
 	@Order(Ordered.HIGHEST_PRECEDENCE)

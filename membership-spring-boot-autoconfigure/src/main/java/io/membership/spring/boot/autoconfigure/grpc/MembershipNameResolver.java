@@ -38,7 +38,10 @@ final class MembershipNameResolver extends NameResolver implements MembershipLis
 
 	private final Executor syncContext;
 
-	/** Runs tasks that must not block the channel or the node. */
+	/**
+	 * The executor for work that must run outside the threads of the channel and the
+	 * node, such as blocking DNS lookups.
+	 */
 	private final Executor offloadExecutor;
 
 	private final Map<MemberUri, InetSocketAddress> servers = new TreeMap<>();
@@ -123,8 +126,9 @@ final class MembershipNameResolver extends NameResolver implements MembershipLis
 	}
 
 	/**
-	 * Resolves host names in the background. The result is discarded if the servers
-	 * changed in the meantime.
+	 * Resolves the servers' host names in the background and passes the addresses to the
+	 * channel. The addresses are discarded if the set of servers has changed in the
+	 * meantime.
 	 */
 	@Override
 	public void refresh() {

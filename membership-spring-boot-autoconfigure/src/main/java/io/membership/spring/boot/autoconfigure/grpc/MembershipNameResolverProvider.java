@@ -21,9 +21,12 @@ import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
- * Registers the {@code membership} target scheme with gRPC. All applications in a JVM
- * share gRPC's resolver registry, so this class also tags each channel with the
- * application that owns it.
+ * Registers the {@code membership} target scheme with gRPC.
+ * <p>
+ * All applications in a JVM share gRPC's resolver registry, so gRPC may ask one
+ * application's provider to resolve another application's channel. Each provider
+ * therefore attaches itself to its own application's channels. The resolver then uses the
+ * node of the attached provider.
  *
  * @param <T> the type of the channel builder
  */
@@ -78,7 +81,8 @@ final class MembershipNameResolverProvider<T extends ManagedChannelBuilder<T>> e
 			return null;
 		}
 		if (target.isOpaque()) {
-			// A target such as membership:9090 refers to a host named "membership"
+			// A target without slashes, such as membership:9090, means the host
+			// "membership" and a port. Pass it to gRPC's default resolver.
 			NameResolverRegistry registry = NameResolverRegistry.getDefaultRegistry();
 			return registry.asFactory()
 				.newNameResolver(URI.create(registry.getDefaultScheme() + ":///" + target), args);

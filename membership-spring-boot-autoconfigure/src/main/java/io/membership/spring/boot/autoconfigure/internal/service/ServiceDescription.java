@@ -51,8 +51,9 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	public static final String CONTEXT_PATH_KEY = "context-path";
 
 	/**
-	 * The latest accepted start time, in the year 2106. Clients may fail to display later
-	 * times.
+	 * The latest process start time that is accepted from a member, in epoch seconds. It
+	 * lies in the year 2106. Larger values are ignored, because clients may fail to
+	 * display them.
 	 */
 	private static final long MAX_START_SECONDS = (1L << 32) - 1;
 
@@ -74,8 +75,8 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	}
 
 	/**
-	 * Returns a member's unvalidated zone field, even if the description is otherwise
-	 * invalid.
+	 * Returns the raw zone field of a member's description. Neither the field nor the
+	 * rest of the description is validated.
 	 */
 	public static @Nullable Object zoneOf(Member member) {
 		return field(member, Field.ZONE);
@@ -130,8 +131,9 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	}
 
 	/**
-	 * Returns the value of the payload entry, without absent fields. Every state has the
-	 * same encoded size, so a state change never makes the payload too large.
+	 * Encodes this description as the value of the payload entry. Fields without a value
+	 * are omitted. All {@link ServiceState} values have the same encoded size, so a state
+	 * change never makes the payload too large.
 	 */
 	public Map<String, Object> toPayload() {
 		Map<String, Object> payload = new LinkedHashMap<>();
@@ -209,8 +211,9 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		static final String METADATA = "d";
 
 		/**
-		 * The start time of the process in epoch seconds. It is not part of the
-		 * description, so it does not affect equality.
+		 * The key of the process start time, in epoch seconds. The start time is in the
+		 * payload entry, but is not a component of {@link ServiceDescription}. It
+		 * therefore does not affect the equality of descriptions.
 		 */
 		static final String START_TIME = "b";
 
@@ -236,8 +239,9 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		private static final Set<String> SCHEMES = Set.of("http", "https");
 
 		/**
-		 * Returns the location as an HTTP or HTTPS link, or {@code null} if the parts do
-		 * not form a safe link to the stated host.
+		 * Returns the location as an HTTP or HTTPS link. Returns {@code null} if the
+		 * scheme is unsafe, the port is missing, the URL is malformed, or the URL would
+		 * point to a host other than {@link #host}.
 		 */
 		public @Nullable URI link() {
 			try {

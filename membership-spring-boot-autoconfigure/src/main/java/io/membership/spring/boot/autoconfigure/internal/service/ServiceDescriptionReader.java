@@ -93,8 +93,9 @@ public final class ServiceDescriptionReader {
 	}
 
 	/**
-	 * Compares numerically, because a Tarantool member, whose Lua code has a single
-	 * number type, may send an integer as a double.
+	 * Returns whether a value is a number of any type that equals the expected integer. A
+	 * Tarantool member may send an integer as a double, because Lua has only one number
+	 * type.
 	 */
 	private static boolean equalsNumber(Object value, int expected) {
 		return value instanceof Number number && number.doubleValue() == expected;
@@ -107,8 +108,8 @@ public final class ServiceDescriptionReader {
 	}
 
 	/**
-	 * Reads the state. A missing state means {@code UP}, so simple members need not
-	 * publish one.
+	 * Reads the service state. A missing state means {@code UP}, so a member that is
+	 * always ready can omit the field.
 	 */
 	ServiceState state(String key) {
 		Object value = this.map.get(key);

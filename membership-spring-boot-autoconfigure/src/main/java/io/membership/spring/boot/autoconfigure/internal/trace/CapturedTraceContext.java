@@ -23,9 +23,9 @@ public interface CapturedTraceContext extends Executor {
 	}
 
 	/**
-	 * Merges two lists of trace contexts for one published cluster event. An event can
-	 * carry only a limited number of traces. If there are more, the contexts that are
-	 * sampled for export are kept first.
+	 * Merges two lists of trace contexts that will be attached to the same cluster event.
+	 * An event can carry only a limited number of contexts, so any excess is dropped.
+	 * Contexts that are not sampled for export are dropped first.
 	 */
 	static List<CapturedTraceContext> merge(List<CapturedTraceContext> earlier, List<CapturedTraceContext> later) {
 		return Stream.concat(earlier.stream(), later.stream())

@@ -54,9 +54,10 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Looks up the tracer and the observation registry. This must wait until all
-	 * singletons exist. A registry that is created while bean post-processors are still
-	 * being set up is not post-processed, and so never gets its handlers.
+	 * Looks up the tracer and the observation registry. The lookup waits until all
+	 * singletons exist, because an earlier lookup could create the registry before the
+	 * bean post-processors are ready. The registry would then never get its observation
+	 * handlers, which a post-processor adds.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
@@ -97,10 +98,10 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Publishes an event as {@link Membership#publish} does, on behalf of several traces.
-	 * @param traceContexts the traces that caused the event. A span is created in each
-	 * trace. The contexts are attached to the event in order, as many as fit in the
-	 * packet.
+	 * Publishes an event as {@link Membership#publish} does, and creates a span in each
+	 * of the given traces.
+	 * @param traceContexts the traces that caused the event. They are attached to the
+	 * event in order. Traces that do not fit in the packet are omitted.
 	 */
 	public void publish(Membership node, String name, Object value, List<CapturedTraceContext> traceContexts) {
 		if (!isEnabled()) {
@@ -123,9 +124,10 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 
 	private static @Nullable Object withTraces(Membership node, String name, Object value,
 			List<Map<String, String>> traces) {
-		// Every release of this library tolerates trace headers in the library's own
-		// events. An application's event gets the headers only if all members have
-		// announced that they remove them on receipt
+		// This library's own events can always carry trace headers, because every release
+		// tolerates them there. In an application's event, a header could break
+		// deserialization on an older release. Such an event therefore carries headers
+		// only if all members have announced that they remove them.
 		boolean canAttachTraces = name.startsWith("membership.")
 				|| (value instanceof Map && TraceSupportAnnouncer.isSupportedByAllMembers(node));
 		for (int count = canAttachTraces ? traces.size() : 0; count > 0; count--) {
@@ -144,8 +146,9 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 	/**
 	 * Removes the trace headers from a received event, and calls the receiver within the
 	 * publisher's trace.
-	 * @param event the event. Its name becomes a Micrometer tag, so the caller must pass
-	 * only events with known names, to limit the number of tag values.
+	 * @param event the event. Its name becomes a Micrometer tag value. The caller must
+	 * filter out events with unknown names, or the number of tag values would be
+	 * unbounded.
 	 */
 	public void process(PublishedEvent event, Consumer<PublishedEvent> receiver) {
 		TracedEventValue received = TracedEventValue.decode(event.value());
@@ -219,7 +222,8 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 
 	/**
 	 * Runs a task in the scope of the first observation, because a thread can be in only
-	 * one trace at a time. Then stops all observations, and records a failure on each.
+	 * one trace at a time. Then stops all observations. If the task failed, the failure
+	 * is recorded on every observation.
 	 */
 	private static void runObserved(List<Observation> started, Runnable task) {
 		Observation first = started.get(0);

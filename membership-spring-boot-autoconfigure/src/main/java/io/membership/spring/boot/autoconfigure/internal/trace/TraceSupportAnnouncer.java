@@ -16,10 +16,11 @@ import org.springframework.context.event.EventListener;
 
 /**
  * Announces in this node's metadata (payload) that the node understands trace headers in
- * published events, and checks whether all other members have announced this too. An
- * older release of this library does not remove the headers from a received event. They
- * would look like an unknown JSON property, and a strict JSON mapper would reject the
- * event.
+ * published events. Also checks whether all other members have announced the same.
+ * <p>
+ * The check protects older releases of this library, which do not remove the headers from
+ * a received event. To such a release, the headers look like an unknown JSON property,
+ * and a strict JSON mapper would reject the event.
  * <p>
  * A node with a tracer makes the announcement at startup. A node without a tracer makes
  * it only after it has seen a member with a tracer. In a cluster without tracing, the
@@ -93,9 +94,10 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Returns whether a member receives published events. Tarantool members do not. They
-	 * are recognized because they report no boot id (a number that identifies one start
-	 * of a process).
+	 * Returns whether a member receives published events. The member must be alive or
+	 * suspected, and must not be a Tarantool member. A Tarantool member is recognized by
+	 * its missing boot ID. (A boot ID is a number that identifies one start of a
+	 * process.)
 	 */
 	private static boolean receivesEvents(Member member) {
 		return member.bootId() != null

@@ -30,8 +30,9 @@ record TracedEventValue(@Nullable Object value, List<Map<String, String>> traces
 	private static final String KEY = "membership.trace";
 
 	/**
-	 * The JSON property that carries the traces. Spring Cloud Bus ignores it even with a
-	 * strict mapper.
+	 * The name of the JSON property that carries the traces in a Spring Cloud Bus event.
+	 * The name was chosen because Spring Cloud Bus ignores this property, even if its
+	 * JSON mapper rejects unknown properties.
 	 */
 	private static final String SOURCE = "\"source\"";
 
@@ -40,8 +41,9 @@ record TracedEventValue(@Nullable Object value, List<Map<String, String>> traces
 	private static final Pattern JSON_TRACES = Pattern.compile(Pattern.quote(JSON_PREFIX) + "([^\"]*)\"},");
 
 	/**
-	 * Matches the headers that are propagated. Baggage is excluded, because it can have
-	 * any name and size, and may contain secrets that all members would receive.
+	 * Matches the trace headers that are sent with an event. Baggage headers are excluded
+	 * for two reasons. They can have any name and size. They may also contain secrets,
+	 * and all members receive the event.
 	 */
 	private static final Pattern HEADER = Pattern
 		.compile("(?i)(traceparent|tracestate|b3|x-b3-(?:traceid|spanid|parentspanid|sampled|flags))=(.{1,512})");

@@ -26,9 +26,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Locates the instances of the Spring Cloud Config Server. Before the application context
- * exists, this class queries the seed nodes without joining the cluster. Afterwards, it
- * reads the local {@link ServiceIndex}. Whenever the index has no Config Server, this
- * class returns the instances that it found most recently.
+ * exists, this class queries the seed nodes without joining the cluster. Once the context
+ * exists, this class reads the local {@link ServiceIndex}. If the index contains no
+ * Config Server, this class falls back to the last known instances.
  */
 public final class ConfigServerLocator implements ConfigServerInstanceProvider.Function {
 
@@ -51,8 +51,8 @@ public final class ConfigServerLocator implements ConfigServerInstanceProvider.F
 	}
 
 	/**
-	 * Switches to the service index of the given context. The index is resolved lazily
-	 * because the context has no beans yet.
+	 * Makes later lookups read the service index of the given context. The context has no
+	 * beans yet when this method is called, so the index bean is resolved at each lookup.
 	 */
 	public void useIndexOf(ConfigurableApplicationContext context) {
 		this.index = context.getBeanFactory().getBeanProvider(ServiceIndex.class);

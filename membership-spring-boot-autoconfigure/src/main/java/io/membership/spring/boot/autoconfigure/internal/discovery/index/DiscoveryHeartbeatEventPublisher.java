@@ -19,13 +19,16 @@ import org.springframework.core.Ordered;
 
 /**
  * Publishes Spring Cloud's {@link HeartbeatEvent} when service instances change. Despite
- * its name, that event is not periodic here: it tells listeners, such as Spring Cloud
- * Gateway, to reload the instances.
+ * its name, the event is not periodic here. It tells event listeners, such as Spring
+ * Cloud Gateway, to reload the instances.
  * <p>
- * This class runs after all other {@link ServiceChangeListener}s, which clear the load
- * balancer's caches. A listener of the event therefore never reads stale instances. The
- * event is published on a dedicated thread, so a slow listener delays only the next
- * event. All changes that occur while a listener runs are reported by one further event.
+ * Another {@link ServiceChangeListener} clears the load balancer's caches. This class is
+ * notified last, so the caches are already cleared when the event listeners reload the
+ * instances.
+ * <p>
+ * The event is published on a dedicated thread. A slow event listener therefore delays
+ * the next event, but nothing else. If several changes occur while an event listener
+ * runs, they are merged into one event.
  */
 public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeListener, Ordered, DisposableBean {
 
@@ -40,8 +43,9 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 	private final CoalescingCallbackQueue publishQueue;
 
 	/**
-	 * The task that publishes the event. The queue ignores a task object that it already
-	 * contains, so reusing this object merges several changes into one event.
+	 * The task that publishes the event. The same task object is submitted for every
+	 * change. The queue ignores an object that is already queued, so several changes
+	 * result in one event.
 	 */
 	private final Runnable publishTask = this::publish;
 
@@ -62,8 +66,8 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 
 	/**
 	 * Creates a publisher.
-	 * @param publisher calls the listeners; its {@code toString()} names the running
-	 * listener
+	 * @param publisher calls the event listeners. Its {@code toString()} method returns
+	 * the name of the listener that is currently running.
 	 * @param executorFactory creates a single-threaded executor from a thread factory
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
 	 */
@@ -142,8 +146,9 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 	}
 
 	/**
-	 * Stops the publishing thread without waiting for it. A listener on that thread may
-	 * be the code that closes the context, and it would then wait for itself.
+	 * Stops the publishing thread, but does not wait for the thread to end. Waiting could
+	 * deadlock: if an event listener closes the application context, this method runs on
+	 * the publishing thread.
 	 */
 	@Override
 	public synchronized void destroy() {

@@ -23,7 +23,9 @@ public final class ServiceIndex {
 
 	private final Map<MemberUri, ServiceInstance> instances = new HashMap<>();
 
-	/** The same instances, grouped by service ID and sorted by member URI. */
+	/**
+	 * The values of {@link #instances}, grouped by service ID and sorted by member URI.
+	 */
 	private final Map<String, SortedMap<MemberUri, ServiceInstance>> byService = new HashMap<>();
 
 	/**
@@ -38,8 +40,8 @@ public final class ServiceIndex {
 	}
 
 	/**
-	 * Returns the sorted instances of a service. If no ID matches exactly, the ID is
-	 * matched case-insensitively.
+	 * Returns the instances of a service, sorted by member URI. If no service has exactly
+	 * the given ID, the lookup is repeated ignoring case.
 	 */
 	public List<ServiceInstance> instances(String service) {
 		Snapshot current = this.snapshot;
@@ -96,7 +98,10 @@ public final class ServiceIndex {
 		return this.byService.computeIfAbsent(service, (id) -> new TreeMap<>());
 	}
 
-	/** The instances by service ID, with an exact and a case-insensitive map. */
+	/**
+	 * Two maps from service ID to instances. The first map is case-sensitive, and the
+	 * second map ignores case.
+	 */
 	private record Snapshot(Map<String, List<ServiceInstance>> services,
 			Map<String, List<ServiceInstance>> ignoringCase) {
 

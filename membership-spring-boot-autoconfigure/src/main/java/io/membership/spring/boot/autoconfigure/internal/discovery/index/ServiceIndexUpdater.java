@@ -24,12 +24,14 @@ import org.springframework.cloud.client.ServiceInstance;
 /**
  * Keeps the {@link ServiceIndex} in sync with the member list and notifies the
  * {@link ServiceChangeListener}s. The index is updated before the application's own
- * membership listeners run, so those listeners see the new state and cannot delay the
- * update.
+ * membership listeners run. Those listeners therefore see the updated index and cannot
+ * delay the update.
  * <p>
  * Each update reads the current member list instead of the event's data, so delayed or
- * merged events do no harm. When the node is about to leave, the index is frozen so that
- * requests still in progress can find other services.
+ * merged events do no harm.
+ * <p>
+ * Updates stop just before the node leaves the cluster. The index then keeps its last
+ * contents, so that requests in progress can still find other services during shutdown.
  */
 public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 		implements MembershipListener, InitializingBean, DisposableBean {
@@ -92,8 +94,8 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	@Override
 	public void onEvent(MembershipEvent event) {
 		MemberUri uri = event.member().uri();
-		// When this node leaves or rejoins, its whole member list changes without an
-		// event for each member, so rebuild the index
+		// When this node leaves or rejoins, the whole member list changes, but the only
+		// event is about this node. Such an event therefore rebuilds the whole index.
 		boolean isLocalMember = uri.equals(this.membership.myself().uri());
 		Change change;
 		synchronized (this) {
@@ -135,8 +137,8 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	}
 
 	/**
-	 * Returns the instance to index for a member, or {@code null} if the member must not
-	 * be called.
+	 * Returns the service instance of a member, or {@code null} if the member must not
+	 * receive calls.
 	 */
 	private @Nullable ServiceInstance instance(@Nullable Member member) {
 		return (member != null && isIndexed(member.status())) ? this.instanceFactory.create(member) : null;
@@ -167,7 +169,10 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 		}
 	}
 
-	/** The IDs of the changed services and the version of the change. */
+	/**
+	 * One change of the index: the IDs of the affected services, and the sequence number
+	 * of the change.
+	 */
 	private record Change(Set<String> services, long version) {
 
 	}

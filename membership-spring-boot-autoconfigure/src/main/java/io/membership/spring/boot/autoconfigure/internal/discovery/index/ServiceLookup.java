@@ -20,11 +20,13 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Looks up service instances for the discovery clients. Lookups normally read the
- * {@link ServiceIndex}, which is incomplete during startup. If a lookup finds nothing
- * before the node has started, it queries the seed nodes directly. If it finds nothing
- * shortly after the node has started, it waits for the node to learn about the other
- * members. Thread-safe.
+ * Looks up service instances for the discovery clients. A lookup first reads the
+ * {@link ServiceIndex}. That index is incomplete during startup, so an empty result may
+ * be wrong.
+ * <p>
+ * If the result is empty and the node has not started yet, this class queries the seed
+ * nodes directly. If the result is empty and the node has just started, this class waits
+ * briefly for the index to fill. Thread-safe.
  */
 public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
@@ -32,7 +34,9 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.discovery.ServiceLookup");
 
-	/** How long after the node starts its member list may still be incomplete. */
+	/**
+	 * The time after the node's startup during which the member list may be incomplete.
+	 */
 	private static final Duration JOIN_GRACE_PERIOD = Duration.ofSeconds(2);
 
 	private final ServiceIndex index;
@@ -42,14 +46,15 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	private final Supplier<BootstrapMemberLookup> seedLookupFactory;
 
 	/**
-	 * The instances that the seed nodes reported. This object is also the lock that
-	 * allows only one query at a time.
+	 * The service instances that the seed nodes reported. Threads also synchronize on
+	 * this object, so that only one thread at a time queries the seed nodes.
 	 */
 	private final ServiceIndex seedResults = new ServiceIndex();
 
 	/**
-	 * The time left for queries to the seed nodes. All lookups share this budget, so the
-	 * startup delay does not grow with the number of missing services.
+	 * The remaining time budget for queries to the seed nodes. All lookups share this
+	 * budget. Otherwise, each lookup of a missing service would delay the startup
+	 * further.
 	 */
 	private Duration remainingSeedTime = Duration.ofSeconds(3);
 
@@ -59,9 +64,9 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 
 	/**
 	 * Creates a lookup.
-	 * @param seedLookupFactory creates a client that queries the seeds
-	 * @param isRealPlatform whether the node uses the real network and clock; lookups
-	 * never wait in a simulation
+	 * @param seedLookupFactory creates a client that queries the seed nodes
+	 * @param isRealPlatform {@code true} if the node uses the real network and clock, or
+	 * {@code false} if the node is simulated. Lookups never block in a simulation.
 	 * @param membershipPhase the lifecycle phase of the node
 	 */
 	public ServiceLookup(ServiceIndex index, ServiceInstanceFactory instanceFactory,
@@ -82,7 +87,8 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	}
 
 	/**
-	 * Returns whether a lookup may block. Lookups never block on the node's own threads.
+	 * Returns whether a lookup on the current thread may block. A lookup may block only
+	 * during startup, and never on one of this library's own threads.
 	 */
 	public boolean mayBlock() {
 		return this.startingUp && (!isRunning() || System.nanoTime() - this.joinDeadlineNanos < 0)
@@ -141,7 +147,8 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	}
 
 	/**
-	 * Disables waiting once the application is ready, so incoming requests never block.
+	 * Stops lookups from blocking once the application is ready. A lookup then never
+	 * delays an incoming request.
 	 */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {

@@ -39,9 +39,10 @@ final class ConnectFailureClassifier {
 	}
 
 	/**
-	 * Checks the exception message, for cases where the exception type is not specific
-	 * enough. HTTP clients use one type for both connect and read timeouts, and the JDK
-	 * uses one type for most socket errors.
+	 * Checks the start of an exception message. The exception type alone does not always
+	 * identify a connection failure. HTTP clients throw the same type for connect
+	 * timeouts and read timeouts, and the JDK throws the same type for most socket
+	 * errors.
 	 */
 	private static boolean startsWithIgnoreCase(@Nullable String message, String prefix) {
 		return message != null && message.toLowerCase(Locale.ROOT).startsWith(prefix);

@@ -17,10 +17,12 @@ import org.springframework.cloud.client.ServiceInstance;
  * Tracks the service instances that are temporarily ejected from load balancing because
  * this application could not connect to them.
  * <p>
- * When an ejection expires, one trial call goes to the instance. Each further ejection
- * lasts twice as long, up to a maximum. The backoff is reset when a call succeeds, when
- * the instance changes its service description, or when its member restarts or refutes a
- * suspicion. Thread-safe.
+ * When an ejection expires, the instance receives one trial call. If the trial call
+ * fails, the instance stays ejected for twice as long as before, up to a maximum.
+ * <p>
+ * The ejection ends early, and the backoff is reset, in four cases: a call succeeds, the
+ * instance changes its service description, the instance's member restarts, or that
+ * member refutes a suspicion. Thread-safe.
  */
 public final class EjectedInstanceTracker {
 
@@ -38,8 +40,8 @@ public final class EjectedInstanceTracker {
 
 	/**
 	 * Creates a tracker with no ejected instances.
-	 * @param membership provides each member's incarnation and its boot ID, which changes
-	 * when the member restarts
+	 * @param membership provides the member data from which restarts and refutations are
+	 * detected
 	 * @param memberResolver finds the member of an instance
 	 * @param nanoTime the monotonic clock
 	 */
@@ -98,8 +100,8 @@ public final class EjectedInstanceTracker {
 	}
 
 	/**
-	 * Starts an ejection atomically, so that only one of several concurrent calls starts
-	 * it.
+	 * Starts an ejection and returns its duration. Returns {@code null} if another thread
+	 * has changed the instance's ejection in the meantime.
 	 */
 	private @Nullable Duration tryEject(ServiceInstance instance, @Nullable Ejection previous, Ejection next) {
 		boolean started = (previous != null) ? this.ejections.replace(instance, previous, next)
@@ -113,7 +115,8 @@ public final class EjectedInstanceTracker {
 	}
 
 	/**
-	 * The member attributes that change when a member restarts or refutes a suspicion.
+	 * The member attributes that reveal whether a member has restarted or refuted a
+	 * suspicion. The boot ID is a number that changes with each start of the member.
 	 */
 	private record ProcessIdentity(long incarnation, @Nullable Long bootId, Map<String, @Nullable Object> payload) {
 
@@ -124,11 +127,16 @@ public final class EjectedInstanceTracker {
 		}
 
 		/**
-		 * Returns whether the member has neither restarted nor refuted a suspicion. A
-		 * restart changes the boot ID, and a refutation raises the incarnation. A payload
-		 * change raises the incarnation too, so a new incarnation does not count as a
-		 * refutation if the payload also changed. If the boot ID was not known yet, the
-		 * incarnation and the payload must both be unchanged.
+		 * Returns {@code true} if the member has neither restarted nor refuted a
+		 * suspicion since this identity was recorded.
+		 * <p>
+		 * A new boot ID means a restart. A new incarnation with the same payload means a
+		 * refutation. A new incarnation with a new payload is treated as an ordinary
+		 * payload update, because every payload update raises the incarnation.
+		 * <p>
+		 * If no boot ID was recorded, a payload update cannot be distinguished from a
+		 * restart. Any change of the incarnation or the payload then returns {@code
+		 * false}.
 		 */
 		boolean isSameProcess(ProcessIdentity current) {
 			if (this.bootId == null) {

@@ -14,8 +14,9 @@ public interface InstanceMemberResolver {
 	/**
 	 * Returns the member that an instance represents.
 	 * @param instance an instance from any registry
-	 * @return the member's URI, or {@code null} if the instance comes from another
-	 * registry or is a wrapper
+	 * @return the member's URI, or {@code null} if this library did not create the
+	 * instance object. Examples are an instance from another registry, and a wrapper that
+	 * an HTTP client created.
 	 */
 	@Nullable MemberUri resolve(ServiceInstance instance);
 

@@ -18,18 +18,17 @@ import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
  * Evicts changed services from the caches of Spring Cloud LoadBalancer. Otherwise the
  * load balancer would keep calling removed instances until its cache entries expire.
  * <p>
- * A load balancer may read the instances just before a change and cache them just after
- * the eviction, so each eviction is repeated after a short delay. Disabling the caches
- * would be simpler, but other discovery clients may need them.
+ * Each eviction is repeated after a short delay, to cover a race: a load balancer may
+ * read the old instances just before a change, and cache them just after the eviction.
  * <p>
- * This class would be unnecessary if the load balancer listened to {@code
- * HeartbeatEvent}.
+ * Disabling the caches would be simpler, but other discovery clients may need them. This
+ * class would be unnecessary if the load balancer listened to {@code HeartbeatEvent}.
  */
 public final class LoadBalancerCacheEvictor implements ServiceChangeListener {
 
 	/**
-	 * Delays after which an eviction is repeated. The longer delay covers threads that
-	 * stall between reading and caching.
+	 * The delays after which an eviction is repeated. The longer delay covers a thread
+	 * that reads the old instances, stalls, and caches them late.
 	 */
 	static final List<Duration> REPEAT_DELAYS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
 
@@ -53,10 +52,11 @@ public final class LoadBalancerCacheEvictor implements ServiceChangeListener {
 	}
 
 	/**
-	 * Evicts a service after one of its instances was ejected or restored.
+	 * Evicts a service's cached instance list, because one instance was temporarily
+	 * removed from load balancing (ejected) or was restored.
 	 * @param service the service ID
-	 * @param ejectionTime the duration of the ejection, after which the service is
-	 * evicted again
+	 * @param ejectionTime how long the instance stays ejected. The list is evicted again
+	 * after this time, so that the instance reappears in it.
 	 */
 	void evict(String service, Duration ejectionTime) {
 		evict(Set.of(service),

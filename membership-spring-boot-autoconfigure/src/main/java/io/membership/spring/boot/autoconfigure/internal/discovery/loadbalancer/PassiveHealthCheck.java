@@ -92,10 +92,10 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 	}
 
 	/**
-	 * Returns the cluster's service instances that correspond to the instance that was
-	 * called. The called instance may be a wrapper that an HTTP client created, or may
-	 * come from another registry that lists the same server. It is then matched by host
-	 * and port.
+	 * Returns the cluster's service instances that correspond to the called instance. If
+	 * this library created the called instance, the result is that instance. Otherwise,
+	 * this method searches the index by host and port. The search is needed if an HTTP
+	 * client has wrapped the instance, or if another registry lists the same server.
 	 */
 	private Stream<ServiceInstance> calledInstances(@Nullable Response<ServiceInstance> response) {
 		ServiceInstance called = (response != null) ? response.getServer() : null;

@@ -11,11 +11,11 @@ import io.membership.Membership;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Filters out the service instances that this application probably cannot reach. The
- * first filter removes instances that were ejected after a connection failure. The second
- * removes instances whose members respond only to indirect probes.
+ * Filters out the service instances that this application probably cannot reach, in two
+ * steps. The first step removes instances that were ejected after a connection failure.
+ * The second step removes instances whose members respond only to indirect probes.
  * <p>
- * A filter is skipped if it would remove every instance. Instances from other registries
+ * A step is skipped if it would remove every instance. Instances from other registries
  * are always kept.
  */
 public final class ReachableInstanceFilter {

@@ -17,8 +17,9 @@ final class ServiceIdCaseVariants {
 	private final List<LoadBalancerClientFactory> factories;
 
 	/**
-	 * Resolves the load balancer's factories immediately, because the bean factory may be
-	 * closed by the time they are needed.
+	 * Looks up the {@link LoadBalancerClientFactory} beans immediately. A later lookup
+	 * could fail, because {@link #expand} may be called after the bean factory has been
+	 * closed.
 	 */
 	ServiceIdCaseVariants(ListableBeanFactory beanFactory) {
 		this.factories = beanFactory.getBeanProvider(LoadBalancerClientFactory.class).stream().toList();
@@ -27,7 +28,8 @@ final class ServiceIdCaseVariants {
 	/**
 	 * Adds the known case variants to a set of service IDs.
 	 * @param services the IDs as registered in the cluster
-	 * @return the given IDs and all used IDs that differ from them only in case
+	 * @return the given IDs, plus each other spelling of them that the application has
+	 * used with the load balancer
 	 */
 	Set<String> expand(Set<String> services) {
 		Set<String> ignoringCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);

@@ -39,16 +39,17 @@ public final class PrometheusScrapeTargets implements Supplier<List<TargetDescri
 			.values()
 			.stream()
 			.filter((member) -> member.status() != MemberStatus.LEFT)
-			// Live members come first, because one may have replaced a dead member at the
-			// same address
+			// Sort live members first. If a live member has taken over the address of a
+			// dead member, the live member then becomes the target.
 			.sorted(Comparator.comparing(Member::status).thenComparing(Member::incarnation, Comparator.reverseOrder()))
 			.forEach((member) -> {
 				ServiceDescription description = ServiceDescription.of(member);
 				if (description != null && description.port() != null) {
 					TargetDescriptor target = describe(member, description);
 					String address = target.targets().get(0);
-					// Applications in the same servlet container share an address and
-					// differ only in their paths
+					// Skip a dead member if its address is already listed. Keep a live
+					// member even then, because applications in one servlet container
+					// share an address and differ only in their paths.
 					if (addresses.add(address) || member.status() == MemberStatus.ALIVE
 							|| member.status() == MemberStatus.SUSPECT) {
 						targets.putIfAbsent(address + target.labels().get("__metrics_path__"), target);

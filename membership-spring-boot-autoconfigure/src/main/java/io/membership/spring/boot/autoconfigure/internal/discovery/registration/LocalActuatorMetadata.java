@@ -113,8 +113,8 @@ public final class LocalActuatorMetadata {
 	}
 
 	/**
-	 * A separate management server inherits the web server's SSL settings unless it has
-	 * its own.
+	 * Returns whether the separate management server uses SSL. If that server has no SSL
+	 * settings of its own, it inherits the web server's settings.
 	 */
 	private boolean isManagementServerSecure() {
 		return isSecure(isBound(MANAGEMENT_SSL) ? MANAGEMENT_SSL : SERVER_SSL);
@@ -129,9 +129,13 @@ public final class LocalActuatorMetadata {
 	}
 
 	/**
-	 * Returns the bind address of the separate management server, or {@code null} if
-	 * callers should use the application's host. An explicitly configured host takes
-	 * precedence over the bind address, unless both are loopback addresses.
+	 * Returns the address to publish for the separate management server, or {@code null}
+	 * if callers should use the application's host.
+	 * <p>
+	 * The result is the management server's bind address, if that address is specific and
+	 * differs from the web server's address. Two more rules apply. A loopback address is
+	 * returned only if the application's host is a loopback address too. Any other
+	 * address is returned only if the application's host is not explicitly configured.
 	 */
 	private @Nullable InetAddress address() {
 		InetAddress address = address("management.server.address");

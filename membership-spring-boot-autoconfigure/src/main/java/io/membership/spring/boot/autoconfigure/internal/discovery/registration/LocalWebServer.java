@@ -26,11 +26,11 @@ import org.springframework.web.context.WebApplicationContext;
  * container in which the application is deployed.
  *
  * @param context the context whose requests the server handles
- * @param port the port, or {@code null} if the container does not expose it
- * @param secure whether the container's connector uses TLS, or {@code null} if properties
- * determine this
- * @param contextPath the context path in the container, or {@code null} if properties
- * determine it
+ * @param port the port, or {@code null} if the container does not report it
+ * @param secure whether the container's connector uses TLS, or {@code null} if the answer
+ * must be read from the application's properties
+ * @param contextPath the context path in the container, or {@code null} if the path must
+ * be read from the application's properties
  */
 public record LocalWebServer(ApplicationContext context, @Nullable Integer port, @Nullable Boolean secure,
 		@Nullable String contextPath) {
@@ -49,8 +49,9 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 	}
 
 	/**
-	 * Returns the embedded server whose start the event reports. Returns {@code null} for
-	 * the management server and for other events.
+	 * Returns the embedded web server if the event reports the start of that server.
+	 * Returns {@code null} for any other event, including the start of the management
+	 * server.
 	 */
 	public static @Nullable LocalWebServer fromEvent(ApplicationEvent event) {
 		return EMBEDDED_SERVER_PRESENT ? EmbeddedServerDetector.of(event) : null;
@@ -58,8 +59,8 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 
 	/**
 	 * Returns the servlet container in which a context is deployed, or {@code null} if
-	 * there is none. The two configured values select the connector if the container has
-	 * several.
+	 * there is none. If the container has several connectors, {@code configuredPort} and
+	 * {@code configuredSecure} select one of them.
 	 * @param configuredPort the value of {@code membership.discovery.port}
 	 * @param configuredSecure the value of {@code membership.discovery.secure}
 	 */
@@ -136,8 +137,9 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 			List<LocalWebServer> found = new ArrayList<>();
 			try {
 				MBeanServer jmx = ManagementFactory.getPlatformMBeanServer();
-				// The name has the form "Catalina/localhost", and each engine has its own
-				// connectors
+				// The virtual server name has the form "engine/host", such as
+				// "Catalina/localhost". Extract the Tomcat engine, because each engine
+				// has its own connectors.
 				String engine = servletContext.getVirtualServerName().replaceFirst("/.*", "");
 				for (ObjectName name : jmx.queryNames(new ObjectName(engine + ":type=Connector,*"), null)) {
 					int boundPort = (Integer) jmx.getAttribute(name, "localPort");

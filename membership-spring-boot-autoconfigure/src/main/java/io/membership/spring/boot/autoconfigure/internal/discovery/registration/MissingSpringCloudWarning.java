@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one warning if other members register services while this web application cannot,
- * because it lacks Spring Cloud.
+ * Warns that this web application is not registered as a service because Spring Cloud is
+ * missing. The warning is logged once, when this node first sees a member that is
+ * registered as a service.
  */
 public final class MissingSpringCloudWarning implements MembershipListener {
 

@@ -12,8 +12,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * Finds the local address that the {@code spring.cloud.inetutils} properties select, as
- * other Spring Cloud registries do. The {@code membership.advertise} properties are more
- * specific and take precedence.
+ * other Spring Cloud registries do. Those properties are ignored if {@code
+ * membership.advertise} sets a host, an interface or a network, because that setting is
+ * more specific.
  */
 public final class PreferredAddressResolver {
 
@@ -26,8 +27,9 @@ public final class PreferredAddressResolver {
 	}
 
 	/**
-	 * Returns the address, or {@code null} if no preference applies or no address
-	 * matches.
+	 * Returns the selected address. Returns {@code null} if the {@code
+	 * spring.cloud.inetutils} properties are unset or ignored, or if no address matches
+	 * them.
 	 */
 	public @Nullable String resolve() {
 		InetUtilsProperties preferences = Binder.get(this.environment)

@@ -5,8 +5,9 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown when an operator requests a service status other than {@code UP} or {@code
- * OUT_OF_SERVICE}. The HTTP endpoint responds with 400. If Spring Web is absent, the JVM
- * ignores the annotation.
+ * OUT_OF_SERVICE}. The {@code @ResponseStatus} annotation makes the HTTP endpoint respond
+ * with 400. This class also works without Spring Web, because the JVM ignores an
+ * annotation whose class is missing.
  */
 @ResponseStatus(HttpStatus.BAD_REQUEST)
 public final class UnsupportedServiceStatusException extends IllegalArgumentException {
