@@ -53,11 +53,11 @@ public final class Encryption {
 		EnumSet<MembershipCipher> all = EnumSet.of(cipher);
 		all.addAll(accepted);
 		if (keys.isEmpty() && !all.equals(EnumSet.of(MembershipCipher.NONE))) {
-			throw new IllegalArgumentException("A cipher other than 'none' needs a key");
+			throw new IllegalArgumentException("A cipher other than 'none' needs a key, but no encryption key is set");
 		}
 		if (keys.size() > MOST_KEYS) {
 			throw new IllegalArgumentException(
-					"The key ring has " + keys.size() + " keys, but at most " + MOST_KEYS + " are allowed");
+					"The encryption key ring has " + keys.size() + " keys, but at most " + MOST_KEYS + " are allowed");
 		}
 		this.cipher = cipher;
 		this.keys = List.copyOf(keys);
@@ -160,8 +160,8 @@ public final class Encryption {
 	public Encryption remove(String fingerprint) {
 		EncryptionKey key = requireKey(fingerprint);
 		if (key.equals(this.keys.get(0))) {
-			throw new IllegalArgumentException(
-					"The key " + fingerprint + " is the primary key and cannot be removed: use another one first");
+			throw new IllegalArgumentException("The key " + fingerprint
+					+ " is the primary key and cannot be removed: use another one first (make another encryption key the primary key)");
 		}
 		List<EncryptionKey> newKeys = new ArrayList<>(this.keys);
 		newKeys.remove(key);
@@ -172,7 +172,8 @@ public final class Encryption {
 		return this.keys.stream()
 			.filter((key) -> key.fingerprint().equals(fingerprint))
 			.findFirst()
-			.orElseThrow(() -> new IllegalArgumentException("There is no key with the fingerprint " + fingerprint));
+			.orElseThrow(() -> new IllegalArgumentException(
+					"There is no key with the fingerprint " + fingerprint + " in the encryption key ring"));
 	}
 
 	private static List<EncryptionKey> distinct(List<EncryptionKey> keys) {

@@ -88,11 +88,12 @@ public final class EncryptionKey {
 		}
 		catch (IllegalArgumentException ex) {
 			// Omit the cause, because its message contains a character of the key
-			throw new IllegalArgumentException("The text after '" + BASE64 + "' is not Base64");
+			throw new IllegalArgumentException(
+					"The text after '" + BASE64 + "' is not Base64, so the encryption key cannot be decoded");
 		}
 		if (bytes.length != LENGTH) {
-			throw new IllegalArgumentException(
-					"The text after '" + BASE64 + "' decodes to " + bytes.length + " bytes instead of " + LENGTH);
+			throw new IllegalArgumentException("The text after '" + BASE64 + "' decodes to " + bytes.length
+					+ " bytes instead of " + LENGTH + ", the required length of an encryption key");
 		}
 		return new EncryptionKey(bytes, true);
 	}

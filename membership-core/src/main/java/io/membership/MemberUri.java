@@ -92,7 +92,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 */
 	public static MemberUri of(InetSocketAddress address) {
 		if (address.isUnresolved()) {
-			throw new IllegalArgumentException("The address " + address + " is unresolved");
+			throw new IllegalArgumentException("The address " + address
+					+ " is unresolved (it has no IP address), so it cannot be converted to a member URI");
 		}
 		return (address.getAddress() instanceof Inet4Address ipv4)
 				// The hash code of an Inet4Address is its four bytes in big-endian order
@@ -250,7 +251,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 			return InetAddress.getByAddress(address);
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalStateException("The JVM rejected a valid IPv4 address", ex);
+			throw new IllegalStateException("Internal error: the JVM rejected a valid IPv4 address", ex);
 		}
 	}
 

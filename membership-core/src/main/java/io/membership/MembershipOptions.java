@@ -120,7 +120,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		if (suspectTimeout.compareTo(protocolPeriod) < 0) {
 			throw new InvalidOptionException("suspectTimeout", suspectTimeout,
 					"must not be shorter than the protocol period (" + formatMillis(protocolPeriod)
-							+ "), or a suspect has no time to refute");
+							+ "), or a suspected member has no time to refute the suspicion and is declared dead");
 		}
 		if (indirectProbes < 0) {
 			throw new InvalidOptionException("indirectProbes", indirectProbes, "must not be negative");

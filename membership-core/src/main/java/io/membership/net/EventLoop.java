@@ -102,11 +102,13 @@ final class EventLoop implements AutoCloseable {
 	 */
 	void execute(Task task) {
 		if (this.closed) {
-			throw new RejectedExecutionException("The event loop is closed");
+			throw new RejectedExecutionException(
+					"The event loop is closed, so this membership network thread accepts no more tasks");
 		}
 		this.tasks.add(task);
 		if (this.closed && withdraw(task)) {
-			throw new RejectedExecutionException("The event loop was closed while the task was being submitted");
+			throw new RejectedExecutionException(
+					"The event loop was closed while the task was being submitted, so this membership network thread will not run the task");
 		}
 		this.selector.wakeup();
 	}

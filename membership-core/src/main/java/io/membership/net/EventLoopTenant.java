@@ -120,14 +120,16 @@ final class EventLoopTenant implements ProtocolThread {
 	public void execute(Runnable action) {
 		EventLoop.Task task = new EventLoop.Task(this, action);
 		if (this.closed) {
-			throw new RejectedExecutionException("This node is closed");
+			throw new RejectedExecutionException(
+					"This node is closed, so its network thread accepts no more tasks for it");
 		}
 		if (queueIfNotStarted(task)) {
 			return;
 		}
 		this.loop.execute(task);
 		if (this.closed && this.loop.withdraw(task)) {
-			throw new RejectedExecutionException("This node was closed while the task was being submitted");
+			throw new RejectedExecutionException(
+					"This node was closed while the task was being submitted, so the task will not run");
 		}
 	}
 

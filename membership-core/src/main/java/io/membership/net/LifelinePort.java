@@ -37,7 +37,8 @@ public interface LifelinePort extends AutoCloseable {
 	 */
 	default Cancellable invite(InetSocketAddress localAddress, long secret, IntConsumer onListening,
 			LifelineListener listener) {
-		throw new UnsupportedOperationException("This platform does not support lifelines");
+		throw new UnsupportedOperationException(
+				"This platform does not support lifelines (TCP connections for crash detection)");
 	}
 
 	/**
@@ -53,7 +54,8 @@ public interface LifelinePort extends AutoCloseable {
 	 */
 	default Cancellable connect(InetSocketAddress localAddress, InetSocketAddress to, long secret,
 			LifelineListener listener) {
-		throw new UnsupportedOperationException("This platform does not support lifelines");
+		throw new UnsupportedOperationException(
+				"This platform does not support lifelines (TCP connections for crash detection)");
 	}
 
 	/**

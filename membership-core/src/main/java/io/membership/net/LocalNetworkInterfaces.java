@@ -153,7 +153,8 @@ public final class LocalNetworkInterfaces {
 			return InetAddress.getByAddress(address.getAddress());
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalArgumentException("The IP address has an invalid length", ex);
+			throw new IllegalArgumentException(
+					"The IP address has an invalid length: expected 4 bytes (IPv4) or 16 bytes (IPv6)", ex);
 		}
 	}
 

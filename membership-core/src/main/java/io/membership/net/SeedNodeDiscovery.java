@@ -167,7 +167,10 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 					source.name, failure.getMessage());
 		}
 		else {
-			logger.warn("No seeds from {} because the lookup threw an exception. Still retrying", source.name, failure);
+			logger.warn(
+					"No seeds from {} because the lookup threw an exception. This node may be unable to join the cluster until the"
+							+ " lookup succeeds; see the stack trace for the cause. Still retrying",
+					source.name, failure);
 		}
 	}
 

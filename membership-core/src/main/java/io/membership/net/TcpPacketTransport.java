@@ -186,7 +186,7 @@ final class TcpPacketTransport implements StreamPort {
 	private static void write(SocketChannel channel, ByteBuffer content) throws IOException {
 		channel.write(content.flip());
 		if (content.hasRemaining()) {
-			throw new IOException("The send buffer is full because the peer is not reading");
+			throw new IOException("The send buffer is full because the peer is not reading from its TCP connection");
 		}
 	}
 
@@ -346,7 +346,8 @@ final class TcpPacketTransport implements StreamPort {
 				this.invalidFrames = 0;
 			}
 			else if (++this.invalidFrames == MAX_INVALID_FRAMES) {
-				throw new IOException("The peer sent too many invalid frames");
+				throw new IOException(
+						"The peer sent too many invalid frames (messages that this node cannot accept) over TCP, so the connection is closed");
 			}
 		}
 

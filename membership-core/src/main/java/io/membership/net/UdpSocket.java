@@ -175,10 +175,11 @@ public final class UdpSocket implements DatagramPort {
 		catch (UnsupportedAddressTypeException | UnresolvedAddressException ex) {
 			// On a host without IPv6, sockets reject IPv6 addresses with an unchecked
 			// exception
-			throw new IOException("This socket cannot reach " + to, ex);
+			throw new IOException("This socket cannot reach " + to
+					+ ": the address is unresolved, or the UDP socket does not support its IP version", ex);
 		}
 		if (content.hasRemaining()) {
-			throw new IOException("The send buffer is full");
+			throw new IOException("The send buffer is full, so a UDP packet to " + to + " was not sent");
 		}
 	}
 

@@ -602,7 +602,7 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private static EventRejectedException notRunning() {
-		return new EventRejectedException("This node is not running");
+		return new EventRejectedException("This node is not running, so it cannot publish the event");
 	}
 
 	@Override

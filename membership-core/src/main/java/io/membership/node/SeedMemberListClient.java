@@ -122,7 +122,10 @@ public final class SeedMemberListClient implements AutoCloseable {
 		}
 		try {
 			this.loop = Platform.REAL.createProtocolThread("membership-lookup", () -> {
-			}, (error) -> logger.warn("Failed to handle a packet while querying the seeds before joining", error));
+			}, (error) -> logger
+				.warn("Failed to handle a packet while querying the seeds before joining. The member list fetched at"
+						+ " startup may be incomplete until this node has joined; see the stack trace for the cause",
+						error));
 		}
 		catch (RuntimeException ex) {
 			socket.close();

@@ -146,7 +146,7 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 */
 	public void publish(Payload content) {
 		if (!this.cluster.enter()) {
-			throw new EventRejectedException("This node is not running");
+			throw new EventRejectedException("This node is not running, so it cannot publish the event");
 		}
 		try {
 			checkFits(content, this.cluster.self().uri(), this.environment.format(), this.cluster.settings());
@@ -181,9 +181,9 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 		}
 		if (!this.rateLimiter.tryAcquireLocal(this.cluster.aliveCount(),
 				content.toMap().containsKey(CACHE_EVICTION_EVENT))) {
-			throw new EventRejectedException(
-					"Too many events: the whole cluster may publish " + EventRateLimiter.PER_SECOND
-							+ " events per second, in bursts of up to " + EventRateLimiter.MAX_BURST);
+			throw new EventRejectedException("Too many events: the whole cluster may publish "
+					+ EventRateLimiter.PER_SECOND + " events per second, in bursts of up to "
+					+ EventRateLimiter.MAX_BURST + ". This event was not published");
 		}
 	}
 

@@ -88,7 +88,7 @@ record MessageTypeCodec<M extends Message>(String name, Class<M> type, BiConsume
 	static MessageTypeCodec<?> of(Message message) {
 		MessageTypeCodec<?> codec = BY_TYPE.get(message.getClass());
 		if (codec == null) {
-			throw new IllegalArgumentException("A message of unknown type cannot be sent");
+			throw new IllegalArgumentException("Internal error: a protocol message of unknown type cannot be sent");
 		}
 		return codec;
 	}

@@ -37,7 +37,7 @@ final class MessageWriter {
 	void message(Message message) {
 		MemberUri sender = message.sender();
 		if (sender == null) {
-			throw new IllegalArgumentException("A message without a sender cannot be sent");
+			throw new IllegalArgumentException("Internal error: a protocol message without a sender cannot be sent");
 		}
 		this.out.arrayHeader(4);
 		this.out.uri(sender);

@@ -142,7 +142,7 @@ final class SimulationContext {
 	SimulatedMember requireMember(int member) {
 		SimulatedMember running = member(member);
 		if (running == null) {
-			throw new IllegalStateException("Member " + member + " is not running");
+			throw new IllegalStateException("Member " + member + " is not running in the simulated cluster");
 		}
 		return running;
 	}

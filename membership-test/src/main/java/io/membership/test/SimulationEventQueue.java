@@ -57,7 +57,8 @@ final class SimulationEventQueue {
 	Runnable remove() {
 		Runnable first = this.events[0];
 		if (first == null) {
-			throw new IllegalStateException("The event queue is empty");
+			throw new IllegalStateException(
+					"Internal error: the simulation cannot run its next event because no event is scheduled");
 		}
 		this.size--;
 		Runnable last = this.events[this.size];

@@ -104,7 +104,8 @@ public final class Views {
 	private SimulatedMemberList memberList(int observer) {
 		SimulatedMember member = this.world.member(observer);
 		if (member == null) {
-			throw new IllegalArgumentException("Member " + observer + " is not running");
+			throw new IllegalArgumentException(
+					"Member " + observer + " is not running in the simulated cluster, so it has no member list");
 		}
 		return member.memberList();
 	}

@@ -27,7 +27,7 @@ final class VirtualListenerExecutor extends AbstractExecutorService {
 	@Override
 	public void execute(Runnable call) {
 		if (this.stopped) {
-			throw new RejectedExecutionException("The node has stopped");
+			throw new RejectedExecutionException("The simulated node has stopped, so it cannot call its listeners");
 		}
 		this.network.locked(() -> {
 			this.network.after(0, this::callAll);

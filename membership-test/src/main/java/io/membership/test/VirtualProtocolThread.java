@@ -65,7 +65,7 @@ final class VirtualProtocolThread implements ProtocolThread {
 	@Override
 	public void execute(Runnable task) {
 		if (this.stopped) {
-			throw new RejectedExecutionException("The node has stopped");
+			throw new RejectedExecutionException("The simulated node has stopped, so it accepts no more tasks");
 		}
 		this.network.locked(() -> {
 			if (this.network.current() != null) {

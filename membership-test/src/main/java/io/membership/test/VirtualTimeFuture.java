@@ -62,7 +62,8 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 	public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
 		advanceTime(Duration.of(timeout, unit.toChronoUnit()));
 		if (!isDone() && !this.isCompleting.get()) {
-			throw new TimeoutException("The timeout expired in virtual time");
+			throw new TimeoutException(
+					"The operation did not complete within " + timeout + " " + unit + " of simulated time");
 		}
 		return super.get(timeout, unit);
 	}

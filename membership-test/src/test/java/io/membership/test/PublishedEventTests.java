@@ -130,7 +130,7 @@ class PublishedEventTests {
 	void stoppedNodeRejectsEvents() {
 		this.a.leave();
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> this.a.publish("prices", null))
-			.withMessage("This node is not running");
+			.withMessage("This node is not running, so it cannot publish the event");
 	}
 
 	@Test

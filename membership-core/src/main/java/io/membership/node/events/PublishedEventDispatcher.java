@@ -170,7 +170,8 @@ public final class PublishedEventDispatcher {
 				this.isDropping = true;
 				logger.warn(
 						"Dropping published events because the listener queue is full: thread={} waiting={} bytes={}."
-								+ " They are counted as refused. Move long-running work to an executor.",
+								+ " An event listener on this node is too slow and will not receive the dropped events"
+								+ " (metrics count them as refused). Move long-running work to an executor.",
 						(this.name != null) ? this.name : "published", size(), this.bytes);
 			}
 		}

@@ -68,8 +68,10 @@ public final class SnapshotFile {
 			return snapshot;
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.warn("Starting without the snapshot, which cannot be read: file={} reason=\"{}\"", this.file,
-					reason(ex));
+			logger.warn(
+					"Starting without the snapshot, which cannot be read: file={} reason=\"{}\". The file lists the members known before the restart, so this node must now find the"
+							+ " cluster through its seeds. If this recurs, check membership.snapshot-file",
+					this.file, reason(ex));
 			return null;
 		}
 	}
@@ -113,20 +115,20 @@ public final class SnapshotFile {
 	 */
 	private String text() throws IOException {
 		if (!Files.isRegularFile(this.file)) {
-			throw new IOException("not a regular file");
+			throw new IOException("the member snapshot path is not a regular file");
 		}
 		byte[] bytes;
 		try (InputStream input = Files.newInputStream(this.file)) {
 			bytes = input.readNBytes(SnapshotFormat.MAX_BYTES + 1);
 		}
 		if (bytes.length > SnapshotFormat.MAX_BYTES) {
-			throw new IOException("larger than " + SnapshotFormat.MAX_BYTES + " bytes");
+			throw new IOException("the member snapshot file is larger than " + SnapshotFormat.MAX_BYTES + " bytes");
 		}
 		try {
 			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
 		}
 		catch (CharacterCodingException ex) {
-			throw new IOException("not valid UTF-8", ex);
+			throw new IOException("the member snapshot file is not valid UTF-8", ex);
 		}
 	}
 
@@ -158,7 +160,8 @@ public final class SnapshotFile {
 		// Let the operating system follow the link before this code does. In a shared
 		// directory such as /tmp, it refuses a link that another user planted.
 		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
-			throw new IOException("the symbolic link does not point to a regular file");
+			throw new IOException(
+					"the symbolic link does not point to a regular file, so the member snapshot cannot be written through it");
 		}
 		Path target = this.file;
 		for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(target); i++) {

@@ -56,22 +56,24 @@ final class SnapshotFormat {
 	static NodeSnapshot parse(String text) {
 		String[] lines = text.split("\n", NodeSnapshot.MAX_MEMBERS + 4);
 		if (!lines[0].equals(VERSION)) {
-			throw new IllegalArgumentException("the first line is not '" + VERSION + "'");
+			throw new IllegalArgumentException("the first line is not '" + VERSION
+					+ "', so the file is not a member snapshot in a supported format");
 		}
 		int end = lines.length - 2;
 		if (end < 2 || !lines[end + 1].isEmpty()) {
-			throw new IllegalArgumentException("the file is truncated or has too many members");
+			throw new IllegalArgumentException("the member snapshot file is truncated or has too many members");
 		}
 		String[] self = value(lines, 1, SELF).split(" ", -1);
 		MemberUri uri = MemberUri.tryParse(self[0]);
 		long incarnation = (self.length == 2) ? number(self[1], MAX_INCARNATION - 1) : 0;
 		if (uri == null || incarnation < 1) {
-			throw new IllegalArgumentException("line 2 must contain the URI of this node and its incarnation number");
+			throw new IllegalArgumentException(
+					"the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number");
 		}
 		Set<MemberUri> members = members(lines, end);
 		if (number(value(lines, end, END), NodeSnapshot.MAX_MEMBERS) != members.size()) {
-			throw new IllegalArgumentException(
-					"the number in the last line differs from the number of members that the file lists");
+			throw new IllegalArgumentException("the member snapshot file is incomplete or damaged: it lists "
+					+ members.size() + " members, but its last line declares a different count");
 		}
 		return new NodeSnapshot(uri, incarnation, members);
 	}
@@ -81,7 +83,8 @@ final class SnapshotFormat {
 		for (int i = 2; i < end; i++) {
 			MemberUri member = MemberUri.tryParse(value(lines, i, MEMBER));
 			if (member == null || !members.add(member)) {
-				throw new IllegalArgumentException("line " + (i + 1) + " has an invalid or duplicate URI");
+				throw new IllegalArgumentException(
+						"the member snapshot file is damaged: line " + (i + 1) + " has an invalid or duplicate URI");
 			}
 		}
 		return members;
@@ -89,7 +92,8 @@ final class SnapshotFormat {
 
 	private static String value(String[] lines, int index, String keyword) {
 		if (!lines[index].startsWith(keyword)) {
-			throw new IllegalArgumentException("line " + (index + 1) + " does not begin with '" + keyword + "'");
+			throw new IllegalArgumentException("the member snapshot file is damaged: line " + (index + 1)
+					+ " does not begin with '" + keyword + "'");
 		}
 		return lines[index].substring(keyword.length());
 	}

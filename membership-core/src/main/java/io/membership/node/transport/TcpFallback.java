@@ -226,7 +226,8 @@ public final class TcpFallback {
 
 	private void sendByUdp(byte[] packet, InetSocketAddress to) throws IOException {
 		if (isTcpOnly()) {
-			throw new IOException("No connection to " + to);
+			throw new IOException("Cannot send a packet to " + to
+					+ ": no TCP connection is open, and membership.transport=tcp forbids UDP");
 		}
 		this.socket.get().send(packet, to);
 	}

@@ -123,7 +123,7 @@ public final class LocalMemberAnnouncer {
 			checkFits(after);
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
-						"Cannot change the payload because this node has reached the maximum incarnation");
+						"Cannot change the payload because this node has reached the maximum incarnation number (the version counter of its member state), which every payload change must increase");
 			}
 			announce(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
 		}

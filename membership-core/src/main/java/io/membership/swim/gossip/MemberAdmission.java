@@ -198,7 +198,8 @@ public final class MemberAdmission {
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
 			logger.warn("Dropped a payload because the memory for oversized payloads is exhausted: member={} bytes={}"
-					+ " maxPacketSize={}. Set membership.max-packet-size to the same value on all members."
+					+ " maxPacketSize={}. That member's payload (its metadata) exceeds this node's packet"
+					+ " size limit, so this node does not see its current content. Set membership.max-packet-size to the same value on all members."
 					+ " This warning is logged once", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
 		}
 		return rumor.withoutPayload();

@@ -77,7 +77,8 @@ public final class IsolationDetector {
 	public void recordResponse() {
 		long now = this.scheduler.nanoTime();
 		if (this.isolated) {
-			logger.info("This node is receiving responses again after {} s without any", secondsSinceResponse(now));
+			logger.info("This node is receiving responses again after {} s without any from other members or seeds",
+					secondsSinceResponse(now));
 		}
 		this.isolated = false;
 		this.consecutiveFailures = 0;

@@ -64,7 +64,7 @@ public final class SelfReachabilityCheck {
 
 	private void warn(MemberUri self) {
 		String consequence = this.table.isTarantoolMode()
-				? "With extensions off, it therefore reports itself as suspect and then dead."
+				? "With extensions off (Tarantool-compatible mode), it therefore reports itself as suspect and then dead."
 				: "It stays alive, but other members can join it only if they reach that address.";
 		logger.warn("This node cannot reach its own advertised address {}. {} Likely causes are a wrong address, a"
 				+ " firewall, or NAT without hairpinning. Check that membership.advertise.host and"

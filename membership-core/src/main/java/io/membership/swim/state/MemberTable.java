@@ -125,7 +125,7 @@ public final class MemberTable {
 	public Rumor self() {
 		Rumor known = get(this.self);
 		if (known == null) {
-			throw new IllegalStateException("The local member is missing from the member table");
+			throw new IllegalStateException("Internal error: this node's own entry is missing from its member list");
 		}
 		return known;
 	}

@@ -171,20 +171,22 @@ class SnapshotFileTests {
 	@Test
 	void anEmptyFileIsIgnored() throws IOException {
 		Files.createFile(this.path);
-		assertIgnored("the first line is not 'membership-snapshot 1'");
+		assertIgnored(
+				"the first line is not 'membership-snapshot 1', so the file is not a member snapshot in a supported format");
 	}
 
 	@Test
 	void aTruncatedFileIsIgnored() throws IOException {
 		String text = SnapshotFormat.print(OLD);
 		Files.writeString(this.path, text.substring(0, text.length() - 1));
-		assertIgnored("the file is truncated or has too many members");
+		assertIgnored("the member snapshot file is truncated or has too many members");
 	}
 
 	@Test
 	void aFileOfAnotherVersionIsIgnored() throws IOException {
 		Files.writeString(this.path, SnapshotFormat.print(OLD).replace("snapshot 1", "snapshot 2"));
-		assertIgnored("the first line is not 'membership-snapshot 1'");
+		assertIgnored(
+				"the first line is not 'membership-snapshot 1', so the file is not a member snapshot in a supported format");
 	}
 
 	@Test
@@ -192,7 +194,7 @@ class SnapshotFileTests {
 		byte[] bytes = new byte[5000];
 		new Random(1).nextBytes(bytes);
 		Files.write(this.path, bytes);
-		assertIgnored("not valid UTF-8");
+		assertIgnored("the member snapshot file is not valid UTF-8");
 	}
 
 	@Test
@@ -214,13 +216,13 @@ class SnapshotFileTests {
 		try (RandomAccessFile huge = new RandomAccessFile(this.path.toFile(), "rw")) {
 			huge.setLength(1L << 36);
 		}
-		assertIgnored("larger than 1048576 bytes");
+		assertIgnored("the member snapshot file is larger than 1048576 bytes");
 	}
 
 	@Test
 	void aDirectoryIsIgnored() throws IOException {
 		Files.createDirectory(this.path);
-		assertIgnored("not a regular file");
+		assertIgnored("the member snapshot path is not a regular file");
 	}
 
 	@Test
@@ -228,7 +230,7 @@ class SnapshotFileTests {
 		Path device = Path.of("/dev/zero");
 		assumeThat(device).exists();
 		Files.createSymbolicLink(this.path, device);
-		assertIgnored("not a regular file");
+		assertIgnored("the member snapshot path is not a regular file");
 	}
 
 	@Test
@@ -330,8 +332,10 @@ class SnapshotFileTests {
 
 	private void assertIgnored(String reason) {
 		assertThat(this.file.read()).isNull();
-		assertThat(warnings()).containsExactly("Starting without the snapshot, which cannot be read: file=" + this.path
-				+ " reason=\"" + reason + "\"");
+		assertThat(warnings())
+			.containsExactly("Starting without the snapshot, which cannot be read: file=" + this.path + " reason=\""
+					+ reason + "\". The file lists the members known before the restart, so this node must now"
+					+ " find the cluster through its seeds. If this recurs, check membership.snapshot-file");
 	}
 
 	private List<String> warnings() {

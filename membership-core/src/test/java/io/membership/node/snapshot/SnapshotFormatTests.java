@@ -67,25 +67,25 @@ class SnapshotFormatTests {
 
 	@ParameterizedTest
 	@CsvSource(quoteCharacter = '"', value = {
-			"membership-snapshot 1, membership-snapshot 2, the first line is not 'membership-snapshot 1'",
-			"membership-snapshot 1, membership-snapshot 10, the first line is not 'membership-snapshot 1'",
-			"self 10.0.0.1:3301 17, member 10.0.0.9:1, line 2 does not begin with 'self '",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:3301, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 0, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 -1, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 9007199254740991, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 99999999999999999999, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:0 17, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 17 18, line 2 must contain the URI of this node and its incarnation number",
-			"self 10.0.0.1:3301 17, \"self 10.0.0.1:3301 17\nself 10.0.0.1:3301 17\", line 3 does not begin with 'member '",
-			"member [::1]:3302, member [::1, \"line 4 has an invalid or duplicate URI\"",
-			"member [::1]:3302, member 10.0.0.2:3301, \"line 4 has an invalid or duplicate URI\"",
-			"member [::1]:3302, other [::1]:3302, line 4 does not begin with 'member '",
-			"end 3, end 2, the number in the last line differs from the number of members that the file lists",
-			"end 3, end -3, the number in the last line differs from the number of members that the file lists",
-			"end 3, end x, the number in the last line differs from the number of members that the file lists",
-			"end 3, \"end 3\nend 3\", line 6 does not begin with 'member '",
-			"end 3, \"end 3\n\", line 6 does not begin with 'member '" })
+			"membership-snapshot 1, membership-snapshot 2, \"the first line is not 'membership-snapshot 1', so the file is not a member snapshot in a supported format\"",
+			"membership-snapshot 1, membership-snapshot 10, \"the first line is not 'membership-snapshot 1', so the file is not a member snapshot in a supported format\"",
+			"self 10.0.0.1:3301 17, member 10.0.0.9:1, the member snapshot file is damaged: line 2 does not begin with 'self '",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:3301, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 0, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 -1, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 9007199254740991, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 99999999999999999999, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:0 17, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 17 18, the member snapshot file is damaged: line 2 must contain the URI of this node and its incarnation number",
+			"self 10.0.0.1:3301 17, \"self 10.0.0.1:3301 17\nself 10.0.0.1:3301 17\", the member snapshot file is damaged: line 3 does not begin with 'member '",
+			"member [::1]:3302, member [::1, \"the member snapshot file is damaged: line 4 has an invalid or duplicate URI\"",
+			"member [::1]:3302, member 10.0.0.2:3301, \"the member snapshot file is damaged: line 4 has an invalid or duplicate URI\"",
+			"member [::1]:3302, other [::1]:3302, the member snapshot file is damaged: line 4 does not begin with 'member '",
+			"end 3, end 2, \"the member snapshot file is incomplete or damaged: it lists 3 members, but its last line declares a different count\"",
+			"end 3, end -3, \"the member snapshot file is incomplete or damaged: it lists 3 members, but its last line declares a different count\"",
+			"end 3, end x, \"the member snapshot file is incomplete or damaged: it lists 3 members, but its last line declares a different count\"",
+			"end 3, \"end 3\nend 3\", the member snapshot file is damaged: line 6 does not begin with 'member '",
+			"end 3, \"end 3\n\", the member snapshot file is damaged: line 6 does not begin with 'member '" })
 	void malformedLineIsRejected(String line, String other, String reason) {
 		assertThatIllegalArgumentException().isThrownBy(() -> SnapshotFormat.parse(TEXT.replace(line, other)))
 			.withMessage(reason);
@@ -104,7 +104,7 @@ class SnapshotFormatTests {
 		}
 		text.append("end ").append(NodeSnapshot.MAX_MEMBERS + 1).append('\n');
 		assertThatIllegalArgumentException().isThrownBy(() -> SnapshotFormat.parse(text.toString()))
-			.withMessage("the file is truncated or has too many members");
+			.withMessage("the member snapshot file is truncated or has too many members");
 	}
 
 	@Test
