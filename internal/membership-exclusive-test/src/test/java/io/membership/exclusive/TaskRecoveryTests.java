@@ -193,8 +193,8 @@ class TaskRecoveryTests {
 		assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).hasSize(ITEMS).doesNotHaveDuplicates();
 		assertThat(first.getBean(ExclusiveWork.class).runs("imports")).extracting(JobRun::outcome)
 			.containsExactly("completed", "interrupted");
-		assertThat(output).contains("interrupted and left a Spring Batch job unfinished: name=imports")
-			.doesNotContain("will not be repeated: name=imports");
+		assertThat(output).contains("interrupted and left a Spring Batch job unfinished: lock=imports")
+			.doesNotContain("will not be repeated: lock=imports");
 	}
 
 	@Test

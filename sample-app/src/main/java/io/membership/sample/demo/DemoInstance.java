@@ -67,7 +67,7 @@ final class DemoInstance {
 			this.context = run();
 			this.context.getBean(Membership.class).addPublishedEventListener((event) -> {
 				if (event.name().equals("greeting")) {
-					logger.info("{} received {}", this.name, event);
+					logger.info("Demo instance {} received the cluster event {}", this.name, event);
 				}
 			});
 		}

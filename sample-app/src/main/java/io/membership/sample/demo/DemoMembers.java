@@ -58,7 +58,7 @@ class DemoMembers implements ApplicationRunner, DisposableBean {
 			DemoInstance instance = new DemoInstance(name, service, zone, this.node.myself().uri(), this.environment);
 			MemberUri uri = instance.start();
 			this.instances.put(uri.toString(), instance);
-			logger.info("Started {}: service={} uri={}", name, service, uri);
+			logger.info("Started the demo instance {}: service={} uri={}", name, service, uri);
 		}
 		if (this.properties.members() > 0) {
 			logger.info("The shop is ready. Dashboard: http://localhost:{}/membership",

@@ -54,7 +54,9 @@ public final class MembershipEventPublisher {
 
 	private void listenerFailed(Throwable failure) {
 		this.observer.listenerFailed();
-		logger.error("A listener of membership events failed", failure);
+		logger.error(
+				"A listener of membership events failed with an exception, so it may not have processed the event. Fix the listener named in the stack trace.",
+				failure);
 	}
 
 	/**

@@ -62,7 +62,8 @@ public interface Lease {
 	 * does not override the method
 	 */
 	default Instant triggerTime() {
-		throw new UnsupportedOperationException(getClass().getName() + " has no trigger time");
+		throw new UnsupportedOperationException(getClass().getName()
+				+ " has no trigger time: this Lease implementation does not know when the job's run was scheduled");
 	}
 
 	/**

@@ -127,7 +127,8 @@ public final class TestMesh {
 		MemberUri parsed = MemberUri.parse(uri);
 		TestPeer before = this.peers.get(parsed);
 		if ((before != null && before.isRunning()) || parsed.equals(applicationUri())) {
-			throw new IllegalStateException(uri + " is already running");
+			throw new IllegalStateException(
+					uri + " is already running in the test cluster, so it cannot be added again");
 		}
 		VirtualHost peerHost = this.network.host(parsed.host());
 		MembershipBuilder builder = Membership.builder()

@@ -101,8 +101,10 @@ public class MembershipExclusiveEndpoint {
 		catch (NestedRuntimeException ex) {
 			// Catches DataAccessException and TransactionException through their
 			// supertype, because spring-tx may not be on the class path
-			logger.warn("The endpoint membershipexclusive could not use the database. "
-					+ "Check that the database is reachable and that the pool has a free connection.", ex);
+			logger.warn(
+					"A request to the actuator endpoint membershipexclusive failed, because the endpoint could not use the database. "
+							+ "Check that the database is reachable and that the pool has a free connection.",
+					ex);
 			throw new DatabaseUnavailableException();
 		}
 	}

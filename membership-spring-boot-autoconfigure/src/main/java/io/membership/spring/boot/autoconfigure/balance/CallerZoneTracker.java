@@ -148,7 +148,7 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 		catch (InvalidPayloadException ex) {
 			if (this.unpublished.isEmpty()) {
 				logger.warn(
-						"Zone balancing is off for newly called services, because their IDs do not fit in the payload."
+						"Cannot advertise which services this instance calls: the member payload is full. Zone-aware load balancing (membership.discovery.balance-zones) is off for newly called services."
 								+ " Shorten the payload, or raise 'membership.max-packet-size' on all members: {}",
 						ex.getMessage());
 			}

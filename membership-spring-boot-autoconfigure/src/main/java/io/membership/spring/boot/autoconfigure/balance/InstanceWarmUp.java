@@ -157,8 +157,8 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 			}
 			catch (InvalidPayloadException ex) {
 				logger
-					.warn("The ready time does not fit in the payload, so callers measure this instance's warm-up from"
-							+ " the start of its process. Shorten the payload, or raise 'membership.max-packet-size'"
+					.warn("Cannot advertise when this instance became ready: the member payload is full. Load balancers will time"
+							+ " its warm-up from process start, so it may get full traffic too early. Shorten the payload, or raise 'membership.max-packet-size'"
 							+ " on all members: {}", ex.getMessage());
 			}
 		}

@@ -97,7 +97,9 @@ final class RollingRefreshParticipant {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.error("This instance failed its step of a rolling refresh", ex);
+			logger.error(
+					"This instance failed to reload its configuration during a rolling refresh (Spring Cloud Bus), and reports the failure to the instance that started the refresh. Fix the cause below, then refresh again.",
+					ex);
 			onListenerFailure(ex);
 		}
 		Throwable thrown = this.failure;

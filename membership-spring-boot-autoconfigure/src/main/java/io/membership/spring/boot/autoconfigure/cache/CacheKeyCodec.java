@@ -39,7 +39,8 @@ final class CacheKeyCodec {
 	private static Field elements() {
 		Field field = ReflectionUtils.findField(SimpleKey.class, null, Object[].class);
 		if (field == null) {
-			throw new IllegalStateException("Cannot find the Object[] field of SimpleKey");
+			throw new IllegalStateException(
+					"Cannot send cache evictions for composite keys to other instances: Spring's SimpleKey class has no Object[] field in this Spring version");
 		}
 		ReflectionUtils.makeAccessible(field);
 		return field;
@@ -79,7 +80,9 @@ final class CacheKeyCodec {
 		String text = String.valueOf(value);
 		Function<String, Object> parser = PARSERS.get(text.charAt(0));
 		if (parser == null) {
-			throw new IllegalArgumentException("Unknown type of cache key: " + text);
+			throw new IllegalArgumentException(
+					"A cache eviction from another instance has a key of a type that this version cannot decode: "
+							+ text);
 		}
 		return parser.apply(text.substring(1));
 	}

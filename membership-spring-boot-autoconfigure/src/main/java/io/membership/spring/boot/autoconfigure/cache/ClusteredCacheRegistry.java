@@ -159,7 +159,7 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
 				&& this.completedChecks.add("announces " + type)) {
 			logger.warn("Evictions from the cache manager {} may not reach other instances, because it was not"
-					+ " post-processed. To use it with 'membership.cache.evict', define it in a context with"
+					+ " post-processed by Spring, so its evictions cannot be intercepted. To use it with 'membership.cache.evict', define it in a context with"
 					+ " auto-configuration, and make sure that no BeanPostProcessor depends on it.", type);
 		}
 	}

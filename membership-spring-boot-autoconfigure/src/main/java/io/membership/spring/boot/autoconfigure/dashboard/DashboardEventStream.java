@@ -337,7 +337,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Failed to publish an update to dashboard clients", ex);
+			logger.warn(
+					"Failed to publish an update to dashboard clients, so open membership dashboards may show outdated data. Reload the page if it stays outdated.",
+					ex);
 		}
 	}
 

@@ -109,7 +109,9 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 				callback.accept(lifecycle, this.registration);
 			}
 			catch (RuntimeException ex) {
-				logger.warn("RegistrationLifecycle {} failed during deregistration", lifecycle, ex);
+				logger.warn(
+						"RegistrationLifecycle {} failed during deregistration of this instance from service discovery. Deregistration continues. Check that bean.",
+						lifecycle, ex);
 			}
 		}
 	}
@@ -155,7 +157,8 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		boolean isRestart = server.context() == this.describer.servingContext();
 		if (hasActiveServer() && !isRestart) {
-			logger.info("Not registering an additional web server, because a node registers only one service: port={}",
+			logger.info(
+					"Not registering an additional web server for service discovery, because a membership node registers only one service: port={}",
 					server.port());
 			return;
 		}
@@ -175,7 +178,9 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		catch (RuntimeException ex) {
 			// The failure must not abort the startup or shutdown of the context
-			logger.warn("Failed to publish the readiness state {} to the cluster", state, ex);
+			logger.warn(
+					"Failed to publish the readiness state {} to the cluster. Other instances keep routing requests by this instance's previous state.",
+					state, ex);
 		}
 	}
 

@@ -134,7 +134,7 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 		this.roles.values().forEach(this::registerCandidate);
 		if (!this.roles.isEmpty() && node() == null) {
 			logger.warn(
-					"This application has no membership node, so it runs {} without coordination. If several instances run, check membership.enabled.",
+					"This application has no membership node, so it runs {} without coordination: every instance runs these @OwnerOnly jobs and leader roles. If several instances run, check membership.enabled.",
 					this.roles.keySet());
 		}
 	}

@@ -166,7 +166,8 @@ final class OwnerOnlyStartupGate {
 	 */
 	void warnSkipped(Method method) {
 		if (this.warnedMethods.add(method)) {
-			logger.warn("Skipped {}, because no owner of '{}' is known yet. {}",
+			logger.warn(
+					"Skipped {}, because no owner of '{}' is known yet (the owner is the one instance chosen to run this @OwnerOnly method). {}",
 					ClassUtils.getQualifiedMethodName(method), this.name, skipAdvice());
 		}
 	}

@@ -185,7 +185,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 		// this thread.
 		if (this.granted && !tryRunLocked(revocation)) {
 			logger.warn(
-					"Timed out waiting for an ownership listener, so another instance may take over before this one has stopped. Check for listeners that block: name={}",
+					"Timed out waiting for an ownership listener to stop an @OwnerOnly job or leader role. Another instance may start it while it still runs on this instance. Check for listeners that block: name={}",
 					this.name);
 			submit(revocation);
 		}
@@ -263,7 +263,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 		// Ownership may change again while the listeners run
 		while (isMine() != this.granted) {
 			this.granted = !this.granted;
-			logger.info(this.granted ? "Acquired ownership: name={}" : "Released ownership: name={}", this.name);
+			logger.info(this.granted ? "Acquired ownership of an @OwnerOnly job or leader role: name={}"
+					: "Released ownership of an @OwnerOnly job or leader role: name={}", this.name);
 			if (this.eventPublisher != null) {
 				this.eventPublisher.publishChange();
 			}

@@ -58,10 +58,12 @@ class OwnerOnlyStartupGateTests {
 			assertThat(jobs.ask()).isEqualTo("answer");
 			assertThat(subscription.get()).isEqualTo("polled");
 			await().untilAsserted(() -> assertThat(jobs.runs()).containsExactlyInAnyOrder("daily", "listener"));
-			await().until(() -> output.toString().contains("Acquired ownership: name=first"));
+			await().until(() -> output.toString()
+				.contains("Acquired ownership of an @OwnerOnly job or leader role: name=first"));
 			work.withdraw();
 			assertThat(jobs.ask()).as("later calls do not wait").isNull();
-			await().until(() -> output.toString().contains("Released ownership: name=first"));
+			await().until(() -> output.toString()
+				.contains("Released ownership of an @OwnerOnly job or leader role: name=first"));
 		});
 	}
 

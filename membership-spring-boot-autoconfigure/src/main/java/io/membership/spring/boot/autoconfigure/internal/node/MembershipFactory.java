@@ -134,7 +134,7 @@ public final class MembershipFactory {
 			for (String server : SERVER_PORT_PROPERTIES) {
 				if (environment.resolvePlaceholders("${" + server + "}").strip().equals(String.valueOf(port))) {
 					logger.info(
-							"This node uses UDP only, because TCP port {} is configured for a server of the application.",
+							"This node uses UDP only, because TCP port {} is configured for a server of the application. To let the membership node use TCP too, set 'membership.port' to another port.",
 							port);
 					return MembershipTransport.UDP;
 				}

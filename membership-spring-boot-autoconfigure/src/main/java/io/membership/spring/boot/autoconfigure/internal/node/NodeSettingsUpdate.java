@@ -92,14 +92,17 @@ final class NodeSettingsUpdate {
 		}
 		if (!this.updated.allowedMembers().equals(this.previous.allowedMembers())) {
 			this.membership.setAllowedMembers(this.updated.allowedMembers());
-			logger.info("Allowed members changed: {}", this.updated.allowedMembers());
+			logger.info("The configuration refresh changed the members that are allowed in the cluster: {}",
+					this.updated.allowedMembers());
 		}
 		if (!this.updated.allowedNetworks().equals(this.previous.allowedNetworks())) {
 			this.membership.setAllowedNetworks(this.updated.allowedNetworks());
-			logger.info("Allowed networks changed: {}", this.updated.allowedNetworks());
+			logger.info("The configuration refresh changed the networks from which this node accepts packets: {}",
+					this.updated.allowedNetworks());
 		}
 		if (!this.skippedKeys.isEmpty()) {
-			logger.info("Payload entries not refreshed, because the application has overwritten them: {}",
+			logger.info(
+					"The configuration refresh did not update the member payload keys {}, because application code has set them. The application's values are kept.",
 					this.skippedKeys);
 		}
 	}
@@ -168,17 +171,18 @@ final class NodeSettingsUpdate {
 
 	private void changePayload() {
 		this.membership.setPayload(this.payload);
-		logger.info("Payload entries changed: {}", this.payload.keySet());
+		logger.info("The configuration refresh changed these member payload keys: {}", this.payload.keySet());
 	}
 
 	private void changeOptions() {
 		this.membership.updateOptions((options) -> this.updated.options().toBuilder());
-		logger.info("Options changed: {}", this.updated.options());
+		logger.info("The configuration refresh changed the membership protocol options: {}", this.updated.options());
 	}
 
 	private void changeEncryption() {
 		this.membership.setEncryption(this.updated.encryption());
-		logger.info("Encryption changed: {}", this.updated.encryption());
+		logger.info("The configuration refresh changed the encryption of membership packets: {}",
+				this.updated.encryption());
 	}
 
 }

@@ -354,7 +354,7 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 		boolean isSecret = isSecret(property.getName());
 		return new InvalidMembershipPropertyException(property.getName().toString(),
 				isSecret ? null : String.valueOf(property.getValue()),
-				"A key-value pair was found where a single value is expected",
+				"YAML read this value as a map because it contains ': ', but a single value is expected",
 				"Remove the space after the colon, or put the value in quotes.", isSecret ? null : error);
 	}
 

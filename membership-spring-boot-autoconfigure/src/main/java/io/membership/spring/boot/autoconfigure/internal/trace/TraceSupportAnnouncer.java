@@ -73,7 +73,8 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 		}
 		catch (InvalidPayloadException ex) {
 			logger.warn("Cluster events are sent without trace context, because the payload of this node has no"
-					+ " room to announce tracing support. {}", ex.getMessage());
+					+ " room to announce tracing support. Shorten the member payload, or raise 'membership.max-packet-size' on all members. {}",
+					ex.getMessage());
 		}
 	}
 

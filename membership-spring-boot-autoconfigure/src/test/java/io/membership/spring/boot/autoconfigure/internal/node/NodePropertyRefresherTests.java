@@ -129,8 +129,8 @@ class NodePropertyRefresherTests {
 		assertThat(payload()).containsEntry("zone", "b");
 		assertThat(this.membership.options().indirectProbes()).isEqualTo(7);
 		assertThat(this.membership.encryptionKey()).contains(EncryptionKey.of(NEW));
-		assertThat(output).contains("Payload entries changed: [zone]")
-			.doesNotContain("Options changed", "Encryption changed");
+		assertThat(output).contains("changed these member payload keys: [zone]")
+			.doesNotContain("changed the membership protocol options", "changed the encryption");
 	}
 
 	@Test
@@ -188,7 +188,7 @@ class NodePropertyRefresherTests {
 		change(Map.of("membership.payload.zone", "b", "membership.payload.mine", "6", "membership.payload.new", "7"));
 		assertThat(payload()).containsOnly(Map.entry("discovery", Map.of("s", "orders")), Map.entry("mine", 5L),
 				Map.entry("zone", "<a>"), Map.entry("gone", "<1>"), Map.entry("new", "7"));
-		assertThat(output).contains("the application has overwritten them: [")
+		assertThat(output).contains("did not update the member payload keys [")
 			.containsPattern("\\[.*zone.*\\]")
 			.containsPattern("\\[.*mine.*\\]");
 	}
@@ -237,7 +237,7 @@ class NodePropertyRefresherTests {
 		change(Map.of("membership.encryption.keys", NEW + "," + OLD, "membership.encryption.accept", "aes-256-cbc"));
 		assertThat(this.membership.encryption().keys()).containsExactly(EncryptionKey.of(NEW), EncryptionKey.of(OLD));
 		assertThat(this.membership.encryption().accepted()).contains(MembershipCipher.AES_256_CBC);
-		assertThat(output).contains("Encryption changed").doesNotContain("base64");
+		assertThat(output).contains("changed the encryption").doesNotContain("base64");
 	}
 
 	@Test

@@ -100,7 +100,9 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 	}
 
 	public static void logListenerFailure(Throwable failure) {
-		logger.warn("A HeartbeatEvent listener failed", failure);
+		logger.warn(
+				"A HeartbeatEvent listener failed, so it may have missed a change of the discovered service instances. Fix the listener named in the stack trace.",
+				failure);
 	}
 
 	/**
@@ -134,7 +136,7 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 			Throwable stackTrace = new Throwable("Current stack trace of the listener");
 			stackTrace.setStackTrace(this.publishingThread.getStackTrace());
 			logger.warn(
-					"A HeartbeatEvent listener is slow and delays further events: listener={} elapsed={}s waiting={}",
+					"A HeartbeatEvent listener is slow and delays further events: listener={} elapsed={}s waiting={} events. Listeners learn late of changed service instances. The stack trace shows where the listener is blocked.",
 					this.publisher.toString(), delay.toSeconds(), this.version - eventVersion, stackTrace);
 			scheduleSlowListenerWarning(eventVersion, delay.multipliedBy(2));
 		}

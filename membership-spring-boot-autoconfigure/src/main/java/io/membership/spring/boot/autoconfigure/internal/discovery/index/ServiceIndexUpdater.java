@@ -164,7 +164,9 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 				listener.servicesChanged(change.services(), change.version());
 			}
 			catch (RuntimeException ex) {
-				logger.warn("A listener failed to process a change of the services {}", change.services(), ex);
+				logger.warn(
+						"A listener failed to process a change of the services {} in service discovery, so it may keep using an outdated list of their instances",
+						change.services(), ex);
 			}
 		}
 	}

@@ -80,8 +80,8 @@ public final class JobRunner {
 		if (outer != null) {
 			lock.counter(RunRecorder.MISSED).increment();
 			logger.warn(
-					"A call within another exclusive job was skipped, because its lock is not available: name={} outer={}."
-							+ " Use the same lock name for both.",
+					"A call within another exclusive job was skipped, because its lock is not available: lock={} outerLock={}."
+							+ " Use the same lock name for both @Exclusive methods.",
 					lock.name(), outer.work());
 		}
 		return false;

@@ -201,7 +201,7 @@ public final class LeaseCoordinator {
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.warn(
-					"The end of an exclusive job's run could not be recorded, so the next lock holder will report it as interrupted: {}",
+					"The end of an exclusive job's run could not be recorded in the database, so the next instance that acquires the job's lock will report it as interrupted: {}",
 					LeaseSession.describe(ex));
 		}
 		this.session.close();

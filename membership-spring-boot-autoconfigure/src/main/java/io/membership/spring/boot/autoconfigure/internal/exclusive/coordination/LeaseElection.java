@@ -117,7 +117,7 @@ public final class LeaseElection {
 		}
 		if (this.storage.endSession(other.id(), other.renewedAt(), endReason)) {
 			logger.info(
-					"Another process stopped renewing its lease, so its exclusive locks are now free: uri={} reason={} silent={}ms",
+					"Another process stopped renewing its lease, so its exclusive locks are now free: uri={} reason={} lastRenewal={}ms ago",
 					other.uri(), endReason, age);
 		}
 		return true;
@@ -149,7 +149,9 @@ public final class LeaseElection {
 			this.blockedByCommit.remove(lockName);
 		}
 		else if (this.blockedByCommit.add(lockName)) {
-			logger.info("Waiting to acquire a lock until its former holder finishes a commit: name={}", lockName);
+			logger.info(
+					"Waiting to acquire an exclusive job's lock until the instance that held it before finishes a database commit: lock={}",
+					lockName);
 		}
 		return isLocked;
 	}
@@ -182,7 +184,8 @@ public final class LeaseElection {
 			heldLease = new HeldLease(lockName, row, this.session);
 			lock.hold(heldLease);
 			lock.counter(row.reason()).increment();
-			logger.info("Acquired an exclusive lock: name={} epoch={} reason={}", lockName, row.epoch(), row.reason());
+			logger.info("Acquired an exclusive lock: lock={} fencingToken={} reason={}", lockName, row.epoch(),
+					row.reason());
 		}
 		if (!holder.profile().offeredLocks().contains(lockName)) {
 			lock.endLeaseIfIdle();

@@ -155,8 +155,8 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		}
 		if (!this.hasWarned.getAndSet(true)) {
 			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that stores the"
-					+ " lock '{}'. The lock is verified before each commit, but could be lost between that check and the commit."
-					+ " If the manager merely uses another schema of the same database, put the lock's schema into membership.exclusive.table-prefix.",
+					+ " lock '{}'. An exclusive job's commit may therefore succeed just after this instance has lost the lock."
+					+ " If only the schema differs, set membership.exclusive.table-prefix=<schema>.MEMBERSHIP_.",
 					this.name, run.work());
 		}
 		return true;

@@ -61,11 +61,11 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 		Assert.state(this.beans.getBeanNamesForType(LockAcquisitionSwitch.class, true, false).length > 0,
 				() -> "@Exclusive on " + method
 						+ " needs a database. Add org.springframework.boot:spring-boot-starter-jdbc and a driver.");
-		Assert.state(
-				Future.class.isAssignableFrom(method.getReturnType())
-						|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) == null,
-				() -> "@Exclusive does not support the reactive method " + method
-						+ ", because its work begins after it has returned. Do the work on the calling thread.");
+		Assert.state(Future.class.isAssignableFrom(method.getReturnType()) || ReactiveAdapterRegistry
+			.getSharedInstance()
+			.getAdapter(method.getReturnType()) == null, () -> "@Exclusive does not support the reactive method "
+					+ method
+					+ ", because its work begins after it has returned, when the lock no longer protects it. Do the work on the calling thread.");
 		Assert.state(annotation(method).retries() >= 0, () -> "@Exclusive on " + method + " has retries = "
 				+ annotation(method).retries() + ". Use 0 or more.");
 		Assert.state(annotation(method).catchUp() || !annotation(method).resumable(), () -> "@Exclusive on " + method

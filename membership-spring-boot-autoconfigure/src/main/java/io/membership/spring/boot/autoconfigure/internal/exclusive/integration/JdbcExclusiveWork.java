@@ -151,14 +151,14 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
 			throw new IllegalStateException("The exclusive job with the lock '" + lock.name()
 					+ "' was called within a transaction,"
-					+ " which would commit after the run, without a fencing check. Begin the transaction inside the job.");
+					+ " which would commit after the run, without a fencing check that this instance still holds the lock. Begin the transaction inside the job.");
 		}
 		LeaseCoordinator current = ensureCoordinator();
 		if (current != null && current.runner().run(lock, jobCall, body)) {
 			return true;
 		}
 		if (!this.running && lock.counter("skipped").sum() == 0) {
-			logger.warn("Skipped an exclusive job, because the application has not started yet or has stopped: name={}",
+			logger.warn("Skipped an exclusive job, because the application has not started yet or has stopped: lock={}",
 					lock.name());
 		}
 		lock.counter("skipped").increment();
@@ -168,7 +168,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	@Override
 	public long processId() {
 		LeaseCoordinator current = ensureCoordinator();
-		Assert.state(current != null, "The process id is available only while the application is running");
+		Assert.state(current != null,
+				"The process id that identifies this instance in the exclusive job tables is available only while the application is running");
 		return current.session().id();
 	}
 
@@ -230,7 +231,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 			.getDataSourcePoolMetadata(dataSource);
 		if (pool != null && Objects.equals(pool.getMax(), 1)) {
 			throw new InvalidMembershipPropertyException(property, name,
-					"Its pool has only one connection, and the locks reserve one permanently",
+					"Its pool has only one connection, and the locks of exclusive jobs reserve one permanently",
 					"Raise the maximum pool size to two or more.");
 		}
 		return dataSource;
@@ -245,7 +246,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
 			.forEach((name, manager) -> Assert.state(FencingTransactionListener.install(name, manager),
 					() -> "Exclusive jobs cannot be fenced with the transaction manager '" + name
-							+ "'. Use a non-JTA ConfigurableTransactionManager,"
+							+ "'. It cannot refuse a commit after this instance has lost the job's lock. Use a non-JTA ConfigurableTransactionManager,"
 							+ " such as JdbcTransactionManager or JpaTransactionManager."));
 	}
 
@@ -293,13 +294,14 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	@Override
 	public String requestRun(String name, @Nullable String job) {
 		LeaseCoordinator current = ensureCoordinator();
-		Assert.state(current != null, "A run can be requested only while the application is running");
+		Assert.state(current != null,
+				"An on-demand run of an exclusive job can be requested only while the application is running");
 		Assert.state(hasRunHistory(current),
-				"No run can be requested, because the tables of the run history are missing."
+				"No on-demand run of an exclusive job can be requested, because the tables of the run history are missing."
 						+ " The warning at startup names the script that creates them.");
 		String chosen = current.jobReport().resolveJobName(name, job);
 		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
-				"No run can be requested, because the instance that holds the lock does not use the run history tables. Upgrade or restart that instance.");
+				"No on-demand run of an exclusive job can be requested, because the instance that holds the lock does not use the run history tables. Upgrade or restart that instance.");
 		try {
 			current.runs().request(name, chosen);
 		}
@@ -307,7 +309,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 			throw new DataAccessResourceFailureException(
 					"The request to run the job cannot be stored in the database: " + LeaseSession.describe(ex), ex);
 		}
-		logger.info("A run of an exclusive job was requested: name={} job={}", name, chosen);
+		logger.info("An on-demand run of an exclusive job was requested: job={} lock={}", chosen, name);
 		current.wake();
 		return chosen;
 	}
@@ -315,7 +317,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	private static boolean hasRunHistory(LeaseCoordinator coordinator) {
 		String problem = coordinator.session().problem();
 		if (problem != null) {
-			throw new DataAccessResourceFailureException("The database cannot be used: " + problem);
+			throw new DataAccessResourceFailureException(
+					"No on-demand run of an exclusive job can be requested. The database cannot be used: " + problem);
 		}
 		return coordinator.runs().isAvailable();
 	}

@@ -129,7 +129,8 @@ public final class JobStatusReport {
 			return names.get(0);
 		}
 		throw new IllegalArgumentException(names.isEmpty() ? "The lock '" + lockName + "' has no scheduled job"
-				: "Name one of the scheduled jobs of the lock '" + lockName + "': " + names);
+				: "The request does not identify a job to run. Name one of the scheduled jobs of the lock '" + lockName
+						+ "': " + names);
 	}
 
 }

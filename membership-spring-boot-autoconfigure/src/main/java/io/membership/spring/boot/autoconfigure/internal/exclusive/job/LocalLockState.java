@@ -234,7 +234,7 @@ public final class LocalLockState {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
 			logger.warn(
-					"The first run under the lock '{}' had no fenced transaction, so the job could still write after this instance has lost the lock."
+					"The first run under the lock '{}' had no fenced transaction (one that commits only while this instance holds the lock), so the job could still write after this instance has lost the lock."
 							+ " Use @Transactional on the job's own thread, or send Lease.epoch() as a fencing token.",
 					this.name);
 		}

@@ -74,7 +74,7 @@ public final class OverdueJobMonitor {
 			longest = Math.max(longest, lateness);
 			if (this.overdue.add(job)) {
 				SessionRow holder = snapshot.holder(lock.name());
-				logger.warn("An exclusive job is overdue: name={} job={} due={} holder={}. {}", lock.name(),
+				logger.warn("An exclusive job is overdue: lock={} job={} due={} lockHeldBy={}. {}", lock.name(),
 						job.definition().name(), job.due(), (holder != null) ? holder.uri() : "none",
 						cause(job, isBusy, holder != null));
 			}
@@ -99,9 +99,9 @@ public final class OverdueJobMonitor {
 			return "An earlier run under the lock is still in progress. Check whether it hangs.";
 		}
 		if (!isHeld) {
-			return "No instance holds the lock. Check whether a former holder has an open transaction.";
+			return "No instance holds the lock. Check whether the instance that held it before has an open transaction.";
 		}
-		return "Its trigger time passed while no instance could run it, or the holder's scheduler is blocked."
+		return "Its scheduled time passed while no instance could run it, or the scheduler of the instance that holds the lock is blocked."
 				+ (job.isWaiting() ? " Check spring.task.scheduling.pool.size."
 						: " To run it now, use the membershipexclusive endpoint.");
 	}

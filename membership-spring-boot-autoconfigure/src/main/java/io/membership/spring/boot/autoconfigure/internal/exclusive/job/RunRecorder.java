@@ -75,8 +75,9 @@ public final class RunRecorder {
 				// state from the database.
 				lease.end();
 			}
-			logger.warn("A run of an exclusive job was skipped, because its start could not be recorded:"
-					+ " name={} job={} error={}", lock.name(), name, LeaseSession.describe(ex));
+			logger
+				.warn("A run of an exclusive job was skipped, because its start could not be recorded in the database:"
+						+ " lock={} job={} error={}", lock.name(), name, LeaseSession.describe(ex));
 			return false;
 		}
 		call.job().onStarted(call, run);
@@ -84,14 +85,15 @@ public final class RunRecorder {
 		if (start.lostTriggers() > 0) {
 			lock.counter(MISSED).add(start.lostTriggers());
 			logger.warn(
-					"An exclusive job has missed trigger times, and will not be run for them: name={} job={} missed={}"
-							+ " nextTrigger={}. No instance could run it at those times.",
+					"An exclusive job has missed scheduled runs, which will not be made up: lock={} job={} missed={}"
+							+ " nextRun={}. No instance could run it at those times.",
 					lock.name(), name, start.lostTriggers(), triggerTime);
 		}
 		boolean isRoutine = run.trigger().attempt() == 1 && !run.trigger().cause().equals(RunTrigger.REQUEST)
 				&& !(call.isCatchUp() && call.job().schedule() instanceof CronSchedule);
 		if (!isRoutine) {
-			logger.info("Starting an exclusive job outside its schedule: name={} job={} cause={} trigger={} attempt={}",
+			logger.info(
+					"Starting an exclusive job outside its schedule: lock={} job={} cause={} scheduledFor={} attempt={}",
 					lock.name(), name, run.trigger().cause(), triggerTime, run.trigger().attempt());
 		}
 		return true;
@@ -112,7 +114,7 @@ public final class RunRecorder {
 				return true;
 			}
 			catch (SQLException ex) {
-				logger.debug("Could not record the end of an exclusive job's run, will retry: name={}", lock.name(),
+				logger.debug("Could not record the end of an exclusive job's run, will retry: lock={}", lock.name(),
 						ex);
 			}
 		}
@@ -155,8 +157,8 @@ public final class RunRecorder {
 		this.runs.finish(run);
 		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
 			logger.info(
-					"A run that had lost its lock has ended: name={} job={} trigger={} reason={}."
-							+ " The current holder decides whether it is repeated.",
+					"A run of an exclusive job ended after this instance had lost the job's lock: lock={} job={} scheduledFor={} reason={}."
+							+ " The instance that now holds the lock decides whether to run the job again.",
 					lock.name(), name, Instant.ofEpochMilli(run.trigger().time()), end.reason());
 		}
 		else {
@@ -183,9 +185,9 @@ public final class RunRecorder {
 		if (!end.isInterrupted()) {
 			return;
 		}
-		String details = "name=%s job=%s trigger=%s attempt=%d holder=%s reason=%s committed=%s".formatted(lock.name(),
-				name, Instant.ofEpochMilli(run.trigger().time()), run.trigger().attempt(), run.holder(), end.reason(),
-				run.committed());
+		String details = "lock=%s job=%s scheduledFor=%s attempt=%d ranOn=%s reason=%s committed=%s".formatted(
+				lock.name(), name, Instant.ofEpochMilli(run.trigger().time()), run.trigger().attempt(), run.holder(),
+				end.reason(), run.committed());
 		if (run.isRepeatable()) {
 			logger.atLevel(end.equals(RunOutcome.STOPPED_FOR_SHUTDOWN) ? Level.INFO : Level.WARN)
 				.log("A run of an exclusive job was interrupted and will be repeated: {}", details);
@@ -194,7 +196,7 @@ public final class RunRecorder {
 			lock.counter(ABANDONED).increment();
 			if (this.hasRestartableTask.test(lock.name())) {
 				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}."
-						+ " The lock holder restarts that Batch job once the interrupted process has ended."
+						+ " The instance that holds the lock restarts that Batch job once the interrupted process has ended."
 						+ " Check whether the method had other steps after the Batch job, because they do not run.",
 						details);
 			}

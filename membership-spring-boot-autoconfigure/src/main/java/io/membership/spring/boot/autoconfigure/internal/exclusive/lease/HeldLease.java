@@ -50,7 +50,8 @@ public final class HeldLease {
 
 	public void end() {
 		if (!this.ended.getAndSet(true)) {
-			logger.info("No longer holding an exclusive lock: name={} epoch={}", this.lockName, this.row.epoch());
+			logger.info("No longer holding an exclusive lock: lock={} fencingToken={}", this.lockName,
+					this.row.epoch());
 		}
 	}
 

@@ -75,7 +75,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 		}
 		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
 			logger.warn(
-					"A {} began during bean creation, so it will not be recovered if this process ends. Start it after the application has started.",
+					"A {} began during bean creation, so it will not be recovered by another instance if this process crashes or stops. Start it after the application has started.",
 					this.kind);
 		}
 		return call.proceed();
@@ -120,7 +120,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 			return table != null && runsUnderLocks() && table.under(lockName).hasTasks();
 		}
 		catch (SQLException ex) {
-			logger.debug("Could not read which tasks under an exclusive lock are unfinished: name={}", lockName, ex);
+			logger.debug("Could not read which tasks under an exclusive lock are unfinished: lock={}", lockName, ex);
 			return false;
 		}
 	}

@@ -80,8 +80,8 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 				.stream()
 				.filter((run) -> run.heldLease().row().session() == row.session())
 				.forEach(ExclusiveRun::refused);
-			throw new OptimisticLockingFailureException(
-					"Job execution " + id + " was taken over for recovery, because this process has lost its lease");
+			throw new OptimisticLockingFailureException("Job execution " + id
+					+ " was taken over for recovery by another instance, because this process has lost its lease in the database. This process can no longer update that Spring Batch execution.");
 		}
 		Object result = call.proceed();
 		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
@@ -99,7 +99,8 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			// Delete the row that records the old execution's owner, in the transaction
 			// that creates the new execution. If two instances compete, only one can
 			// delete the row, so only one restarts the job.
-			Assert.state(restart.table().end(restart.id()), "Another instance has already restarted the job execution");
+			Assert.state(restart.table().end(restart.id()),
+					"Another instance has already restarted the job execution, so this instance does not restart the interrupted Spring Batch job");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
@@ -191,7 +192,8 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			return false;
 		}
 		if (shouldRestart) {
-			logger.info("Restarting a Spring Batch job of an ended process: job={} execution={}",
+			logger.info(
+					"Restarting a Spring Batch job that a crashed or stopped instance left unfinished: job={} execution={}",
 					orphan.getJobInstance().getJobName(), id);
 			if (table.isUnderLock()) {
 				launch(orphan, operator, restart);

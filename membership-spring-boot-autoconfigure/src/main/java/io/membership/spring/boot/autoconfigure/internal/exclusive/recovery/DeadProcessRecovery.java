@@ -123,8 +123,9 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 	}
 
 	private void callHeirs(SessionRow ended, ExclusiveRun run, LeaseCoordinator coordinator) {
-		logger.info("Calling the recovery callbacks for an ended process: uri={} reason={}", ended.uri(),
-				ended.endReason());
+		logger.info(
+				"Calling the application's recovery callbacks to take over the unfinished tasks of a crashed or stopped instance: uri={} reason={}",
+				ended.uri(), ended.endReason());
 		this.heirs.forEach((heir) -> heir.inherit(ended.id(), ended.uri()));
 		// Repeat the recovery if a callback was asked to stop, because it may have
 		// returned before its work was done
@@ -139,7 +140,9 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 			this.runner.run(this.recoveryLock, step);
 		}
 		catch (Throwable ex) {
-			logger.error("A recovery callback failed. Retrying in {} ms.", this.retryIntervalMillis, ex);
+			logger.error(
+					"A recovery callback failed to take over the unfinished tasks of a crashed or stopped instance. Retrying in {} ms.",
+					this.retryIntervalMillis, ex);
 		}
 	}
 

@@ -107,7 +107,8 @@ final class LockScopedTaskRecovery {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Could not search for unfinished tasks of ended processes. Retrying in {} ms: {}",
+			logger.warn(
+					"Could not search the database for Spring Batch jobs or event publications that crashed or stopped instances left unfinished. Retrying in {} ms: {}",
 					this.retryIntervalMillis, LeaseSession.describe(ex));
 		}
 	}
@@ -119,7 +120,8 @@ final class LockScopedTaskRecovery {
 		}
 		catch (Throwable ex) {
 			this.failedAt.put(lock.name(), this.clock.millis());
-			logger.error("Could not recover a task of an ended process. Retrying in {} ms: name={}",
+			logger.error(
+					"Could not recover a Spring Batch job or event publication that a crashed or stopped instance left unfinished. Retrying in {} ms: lock={}",
 					this.retryIntervalMillis, lock.name(), ex);
 		}
 		finally {

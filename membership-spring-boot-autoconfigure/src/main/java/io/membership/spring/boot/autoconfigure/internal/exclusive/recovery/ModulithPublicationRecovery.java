@@ -62,7 +62,9 @@ public final class ModulithPublicationRecovery extends AbstractTaskRecovery {
 
 	@Override
 	void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table) {
-		logger.info("Resubmitting the incomplete event publications of ended processes: count={}", orphans.size());
+		logger.info(
+				"Resubmitting the Spring Modulith event publications that crashed or stopped instances left incomplete: count={}",
+				orphans.size());
 		Object repository = this.beans.getBean(repository());
 		this.beans.getBean(IncompleteEventPublications.class).resubmitIncompletePublications((publication) -> {
 			boolean isOrphan = orphans.containsKey(id(publication));

@@ -89,7 +89,8 @@ public final class DedicatedConnection {
 	<T> T call(Action<T> action) throws SQLException {
 		return submit(() -> {
 			if (this.connection == null) {
-				throw new NotSentException("The connection to the database is not open");
+				throw new NotSentException(
+						"The database connection reserved for the locks of exclusive jobs is not open");
 			}
 			return action.apply(this.connection);
 		});
@@ -164,10 +165,11 @@ public final class DedicatedConnection {
 			});
 		}
 		catch (RejectedExecutionException ex) {
-			throw new NotSentException("The connection to the database is closed");
+			throw new NotSentException("The database connection reserved for the locks of exclusive jobs is closed");
 		}
 		if (!awaitBegin(begun)) {
-			throw new NotSentException("Timed out waiting for the database to respond to earlier statements");
+			throw new NotSentException(
+					"Timed out waiting for the database to respond to earlier statements on the connection reserved for the locks of exclusive jobs");
 		}
 		try {
 			return result.join();

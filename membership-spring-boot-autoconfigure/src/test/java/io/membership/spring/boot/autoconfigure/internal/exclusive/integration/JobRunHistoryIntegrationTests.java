@@ -157,7 +157,7 @@ class JobRunHistoryIntegrationTests {
 		assertThat(next.meter("abandoned")).isOne();
 		assertThat(next.calls).isEmpty();
 		assertThat(output).contains(
-				"interrupted and will not be repeated: name=payouts job=job.pay trigger=" + this.newYear,
+				"interrupted and will not be repeated: lock=payouts job=job.pay scheduledFor=" + this.newYear,
 				"resumable = true");
 	}
 
@@ -265,7 +265,7 @@ class JobRunHistoryIntegrationTests {
 
 		assertThat(holder.status().overdue()).isTrue();
 		assertThat(holder.meter("overdue")).isPositive();
-		assertThat(output).containsOnlyOnce("An exclusive job is overdue: name=payouts job=job.pay");
+		assertThat(output).containsOnlyOnce("An exclusive job is overdue: lock=payouts job=job.pay");
 
 		assertThat(web.work.requestRun(LOCK, null)).isEqualTo("job.pay");
 
