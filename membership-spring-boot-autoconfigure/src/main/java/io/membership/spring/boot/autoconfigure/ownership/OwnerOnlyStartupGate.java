@@ -167,7 +167,7 @@ final class OwnerOnlyStartupGate {
 	void warnSkipped(Method method) {
 		if (this.warnedMethods.add(method)) {
 			logger.warn(
-					"Skipped {}, because no owner of '{}' is known yet (the owner is the one instance chosen to run this @OwnerOnly method). {}",
+					"Skipped {}, because no owner of '{}' is known yet. {} The owner is the one instance chosen to run an @OwnerOnly method.",
 					ClassUtils.getQualifiedMethodName(method), this.name, skipAdvice());
 		}
 	}
