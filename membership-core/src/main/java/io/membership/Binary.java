@@ -36,8 +36,8 @@ public final class Binary {
 
 	/**
 	 * Creates a MessagePack extension value. A node uses this form for extension values
-	 * that it receives from other members. It rejects such values in its own payload,
-	 * because not every member can decode them.
+	 * that it receives from other members. A node cannot put an extension value into its
+	 * own payload, because not every member could decode the value.
 	 * @param type the extension type
 	 * @param bytes the content, which is copied
 	 * @return the value

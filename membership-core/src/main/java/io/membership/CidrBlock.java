@@ -85,8 +85,8 @@ public final class CidrBlock {
 	}
 
 	/**
-	 * Parses the prefix length. For an IPv4-mapped address, the result is relative to the
-	 * IPv4 part.
+	 * Parses the prefix length. An IPv4-mapped IPv6 address is stored as an IPv4 address,
+	 * so 96 is subtracted from its prefix length.
 	 */
 	private static int prefixLength(String digits, byte[] address, String text) {
 		if (!PREFIX_LENGTH.matcher(digits).matches()) {

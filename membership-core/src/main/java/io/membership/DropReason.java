@@ -13,8 +13,9 @@ public enum DropReason {
 	RATE_LIMITED("rate-limited"),
 
 	/**
-	 * An incoming packet exceeds the size that this node accepts, or it contains an
-	 * oversized payload that the member list has no space for.
+	 * An incoming packet is larger than this node accepts. Also used if a packet contains
+	 * unusually large member metadata (a payload), and the member list has no memory left
+	 * for that metadata.
 	 */
 	OVERSIZED("oversized"),
 
@@ -45,8 +46,9 @@ public enum DropReason {
 	UNKNOWN_TYPE("unknown-type"),
 
 	/**
-	 * An incoming message has no usable gossip field, is a probe without a source or
-	 * target, or is an anti-entropy request from a non-member.
+	 * An incoming message cannot be processed for one of three reasons. It has no usable
+	 * gossip field, it is a probe without a source or target, or it is an anti-entropy
+	 * request from a non-member.
 	 */
 	INCOMPLETE("incomplete"),
 
@@ -75,8 +77,9 @@ public enum DropReason {
 	FORWARD_REFUSED("forward-refused"),
 
 	/**
-	 * A sender exceeded the rate limit for forwarded or answered requests, or an outgoing
-	 * packet exceeded the limit for an address that has not responded yet.
+	 * One of two rate limits was exceeded. The first limits how many requests this node
+	 * forwards or answers for one sender. The second limits how much this node sends to
+	 * an address that has not responded yet.
 	 */
 	FORWARD_LIMITED("forward-limited"),
 

@@ -47,8 +47,8 @@ public final class EncryptionKey {
 	private static final int PBKDF2_ITERATIONS = 600_000;
 
 	/**
-	 * The salt is the same for all clusters. Users who need more protection should use a
-	 * key of 32 random bytes.
+	 * The PBKDF2 salt. It is the same for all clusters, so an attacker could precompute
+	 * the keys of common passphrases. A key of 32 random bytes avoids that risk.
 	 */
 	private static final byte[] SALT = "membership encryption key 1".getBytes(StandardCharsets.US_ASCII);
 

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * they could not reach the member either
  * @param silentHelpers the number of indirect probers that support nacks but did not
  * reply
- * @param accusers the members that are known to have suspected the member after a failed
- * probe, which can include this node. The list is immutable, and is empty unless a
- * suspicion starts, ends or is refuted.
+ * @param accusers the members that suspected this member after a failed probe, as an
+ * immutable list. The list can include this node. It is filled only for a change that
+ * starts, ends or refutes a suspicion.
  * @param refused the suspecting members whose probe was refused (ICMP port unreachable).
  * The list is immutable.
- * @param suspectedFor how long this node had suspected the member if this change ends a
- * suspicion; otherwise {@code null}
+ * @param suspectedFor the duration of the suspicion that this change ends, or {@code
+ * null} if the change ends no suspicion
  * @param restarted whether the member has restarted, or has left and rejoined. If so,
- * assume that connections to the member and its in-memory state are lost. Always {@code
+ * assume that the member has lost its connections and its in-memory state. Always {@code
  * false} for members without {@link MembershipExtension#IDENTITY}.
  */
 public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsked, int negativeAcks, int silentHelpers,
@@ -229,26 +229,28 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		REFUTED("refuted a rumor"),
 
 		/**
-		 * A suspect, dead or non-decryptable member refuted that status by raising its
-		 * incarnation.
+		 * A member refuted its status by raising its incarnation. That status was
+		 * suspect, dead or {@linkplain MemberStatus#NON_DECRYPTABLE non-decryptable}
+		 * (dead, but still sending packets that this node cannot decrypt).
 		 */
 		REFUTATION("refutation"),
 
 		/**
-		 * The member was removed because it belongs to another cluster, or because it is
-		 * not alive and not among the allowed members.
+		 * The member was removed for one of two reasons. Either it belongs to another
+		 * cluster, or it stopped being alive and is missing from the
+		 * {@linkplain Membership#setAllowedMembers configured list of members to keep}.
 		 */
 		NOT_ALLOWED("not an allowed member"),
 
 		/**
-		 * A dead, non-decryptable or left member was evicted from a full member list to
-		 * make space for a new member.
+		 * The member list was full, so this member was evicted to make space for a new
+		 * member. Only members that have failed or left are evicted.
 		 */
 		DISPLACED("evicted from a full member list"),
 
 		/**
-		 * The member was reaped after being dead, non-decryptable or left for
-		 * {@link MembershipOptions#forgetAfter()}.
+		 * The member was reaped, because it failed or left at least
+		 * {@link MembershipOptions#forgetAfter()} ago.
 		 */
 		FORGOTTEN("forgotten");
 

@@ -13,7 +13,10 @@ final class Ipv4Format {
 
 	private static final int MAX_OCTET = 255;
 
-	/** The bit offset of the digit count in an entry of the octet lookup table. */
+	/**
+	 * The position of the digit count in an entry of {@link #OCTET_DIGITS}. The low three
+	 * bytes of an entry hold the digits, and the high byte holds their count.
+	 */
 	private static final int DIGIT_COUNT_SHIFT = 3 * Byte.SIZE;
 
 	private static final int[] OCTET_DIGITS = buildOctetDigits();
@@ -85,8 +88,9 @@ final class Ipv4Format {
 	}
 
 	/**
-	 * Builds the lookup table of all 256 octets. Each entry packs the ASCII digits, with
-	 * the first digit in the lowest byte, and the digit count.
+	 * Builds a lookup table with the text of each number from 0 to 255. The low three
+	 * bytes of an entry hold the ASCII digits, with the first digit in the lowest byte.
+	 * The high byte holds the number of digits.
 	 */
 	private static int[] buildOctetDigits() {
 		int[] table = new int[MAX_OCTET + 1];

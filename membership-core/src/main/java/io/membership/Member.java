@@ -56,7 +56,8 @@ public record Member(MemberUri uri, MemberStatus status, long incarnation, Map<S
 	}
 
 	/**
-	 * Creates a member without a boot id.
+	 * Creates a member without a boot id (the number that changes when the member
+	 * restarts).
 	 * @param uri the advertised URI
 	 * @param status the member's status according to this node
 	 * @param incarnation the incarnation number

@@ -6,8 +6,9 @@ package io.membership;
  * {@link Evidence#restarted()}), or it refuted a suspicion that never reached this node.
  *
  * @param member the member after the change
- * @param previous the incarnation before the change. It equals the current incarnation if
- * this node received the incarnation earlier and has only now detected the restart.
+ * @param previous the incarnation before the change. This node may learn of a restart
+ * only after it has received the new incarnation. In that case, this value equals the
+ * current incarnation.
  * @param evidence how this node learned of the change
  */
 public record MemberIncarnationChangedEvent(Member member, long previous,

@@ -167,8 +167,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Parses a port without leading zeros. This avoids creating a string, because every
-	 * gossip entry contains a port.
+	 * Parses a port without leading zeros. This method reads the bytes directly instead
+	 * of creating a string, because it runs for every gossip entry.
 	 */
 	private static int port(byte[] ascii, int begin, int end) {
 		int digits = end - begin;

@@ -250,17 +250,17 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Sets the members that this node keeps in its member list. Unlisted members are
-	 * removed immediately. They can rejoin, but are removed again as soon as they are not
-	 * alive.
-	 * @param uris the allowed members, or an empty collection to allow all members
+	 * Sets the members that this node keeps in its member list even when they are not
+	 * alive. All other members are removed immediately. Those members can rejoin, but
+	 * this node removes them again as soon as they stop being alive.
+	 * @param uris the members to keep, or an empty collection to keep all members
 	 */
 	void setAllowedMembers(Collection<MemberUri> uris);
 
 	/**
 	 * Sets the networks from which this node accepts packets, starting with the next
-	 * packet. Packets from other networks are dropped before they are decoded, unless
-	 * this node sent them to itself.
+	 * packet. Packets from other networks are dropped before they are decoded. Packets
+	 * that this node sends to itself are always accepted.
 	 * @param networks the allowed networks, or an empty collection to allow all networks
 	 */
 	void setAllowedNetworks(Collection<CidrBlock> networks);
@@ -310,8 +310,9 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 
 	/**
 	 * Returns the cipher that each live member uses for outgoing packets. If this node
-	 * accepts several ciphers, it learns a member's cipher only from a packet of that
-	 * member. Completing the map then takes about one protocol period per member.
+	 * accepts several ciphers, it learns a member's cipher only when a packet from that
+	 * member arrives. The map can then be incomplete at first: in a cluster of N members,
+	 * it fills within about N protocol periods.
 	 * @return an immutable map from member to cipher, without members whose cipher is
 	 * unknown
 	 */
@@ -321,10 +322,11 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 
 	/**
 	 * Returns which members have the same member list as this node. Members with
-	 * {@link MembershipExtension#VIEW_DIGEST} compare digests of their member lists in
-	 * every probe. Updates that are still being gossiped do not count as a difference.
-	 * @return an immutable map from each other member to whether it agrees, without
-	 * members that send no digest
+	 * {@link MembershipExtension#VIEW_DIGEST} compare digests (hashes) of their member
+	 * lists in every probe. Updates that are still being gossiped do not count as a
+	 * difference.
+	 * @return an immutable map from each other member to {@code true} if its list is the
+	 * same. Members that send no digest are omitted.
 	 */
 	default Map<MemberUri, Boolean> agreement() {
 		return Map.of();
@@ -427,8 +429,8 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	/**
 	 * Subscribes to changes of this node's member list.
 	 * @param listener the listener, which receives all subsequent changes
-	 * @return the subscription, which provides the member list before the first of these
-	 * changes
+	 * @return the subscription, which also provides the member list as it was at the time
+	 * of this call
 	 */
 	Subscription subscribe(MembershipListener listener);
 
@@ -486,8 +488,9 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Returns the {@link Ownership} that assigns the keys of a named job to members. A
-	 * node can look up owners without participating in the job.
+	 * Returns the {@link Ownership} of a job. A job is a named task whose keys, such as
+	 * device ids, are divided among the members that participate in it. A node can look
+	 * up the owner of a key without participating.
 	 * @param name the job name, which must be the same on all members
 	 * @return the ownership of the job; always the same instance for a name
 	 */
@@ -496,9 +499,9 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Looks up the owner of a key without registering the job on this node. Unlike
-	 * {@link #ownership}, this method retains no state for unknown names, so it is safe
-	 * to call with user input.
+	 * Looks up the member that owns a key of a job (see {@link Ownership}).
+	 * {@link #ownership} keeps an object for every job name that it is given. This method
+	 * keeps nothing, so it is safe to call with user input.
 	 * @param work the job name
 	 * @param key the key, or {@link Ownership#WHOLE} for a job that is not sharded
 	 * @return the same result as {@link Ownership#owner}

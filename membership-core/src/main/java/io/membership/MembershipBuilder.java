@@ -175,8 +175,12 @@ public final class MembershipBuilder {
 
 	/**
 	 * Sets whether the node binds the next free port if the configured port is in use.
-	 * The default is {@code false}. With {@link MembershipTransport#AUTO}, a node that
-	 * moved to a higher port binds the matching TCP port only while it needs TCP.
+	 * The default is {@code false}.
+	 * <p>
+	 * A node normally also binds the TCP port with the same number. After an increment,
+	 * that TCP port may be meant for another server. With
+	 * {@link MembershipTransport#AUTO}, the node then binds the TCP port only while it
+	 * needs TCP.
 	 * @param portAutoIncrement whether to try up to 100 consecutive ports
 	 * @return this builder
 	 */
@@ -198,8 +202,8 @@ public final class MembershipBuilder {
 	/**
 	 * Sets the cluster name. The default is {@value #DEFAULT_CLUSTER_NAME}. Clusters with
 	 * different names never merge, even if a seed points to the wrong cluster. Tarantool
-	 * nodes have no cluster name, and are admitted unless packets are authenticated with
-	 * {@link MembershipCipher#AES_256_GCM}.
+	 * nodes have no cluster name, so they can join a cluster of any name. They cannot
+	 * join a cluster that requires {@link MembershipCipher#AES_256_GCM}.
 	 * @param clusterName the name, which must not be blank
 	 * @return this builder
 	 * @throws IllegalArgumentException if the name is blank
@@ -285,8 +289,8 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the seeds through which the node joins the cluster. The node contacts them at
-	 * startup, and retries each seed while it is not alive.
+	 * Sets the seeds through which the node joins the cluster. The node contacts the
+	 * seeds at startup. It keeps contacting every seed that is not an alive member.
 	 * @param seeds member URIs or DNS names that resolve to members. The list may include
 	 * this node.
 	 * @return this builder
@@ -347,9 +351,10 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the members that the node keeps in its member list. Unlisted members can join,
-	 * but are removed as soon as they are not alive.
-	 * @param uris the allowed members, or an empty collection (the default) to allow all
+	 * Sets the members that the node keeps in its member list even when they are not
+	 * alive. Other members can still join, but the node removes them as soon as they stop
+	 * being alive.
+	 * @param uris the members to keep, or an empty collection (the default) to keep all
 	 * members
 	 * @return this builder
 	 */
@@ -361,9 +366,9 @@ public final class MembershipBuilder {
 
 	/**
 	 * Sets the networks from which the node accepts packets. Packets from other networks
-	 * are dropped before they are decoded, unless the node sent them to itself. Include
-	 * the networks of all members, because the node declares a member dead if it drops
-	 * that member's packets.
+	 * are dropped before they are decoded. Packets that the node sends to itself are
+	 * always accepted. Include the networks of all members, because the node declares a
+	 * member dead if it drops that member's packets.
 	 * @param networks the allowed networks, or an empty collection (the default) to allow
 	 * all networks
 	 * @return this builder
@@ -398,13 +403,14 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Delays binding the TCP port until the application's own servers have started. If
-	 * one of those servers binds the port, the node uses only UDP. During the delay, the
-	 * node binds the port only while it needs TCP to reach a member or itself. Applies
-	 * only to {@link MembershipTransport#AUTO}.
+	 * Delays binding the TCP port until the application's own servers have started,
+	 * because one of them may need the same port. If such a server binds the port, the
+	 * node uses only UDP. If UDP fails during the delay, the node binds the port
+	 * temporarily, for as long as it needs TCP. This setting applies only to
+	 * {@link MembershipTransport#AUTO}.
 	 * @param serversStarted returns whether the servers have started. After each start of
-	 * the node, the protocol thread polls this supplier until it returns {@code true}, so
-	 * it must not block or throw.
+	 * the node, the protocol thread polls this supplier until it returns {@code true}.
+	 * The supplier must not block or throw.
 	 * @return this builder
 	 */
 	public MembershipBuilder deferTcpPortUntil(BooleanSupplier serversStarted) {
@@ -498,9 +504,10 @@ public final class MembershipBuilder {
 	 * appears in a member list. Blocks until a matching member is found or the timeout
 	 * expires. Seed providers are not used.
 	 * <p>
-	 * The lookup uses an ephemeral port and the configured transport. If no seed responds
-	 * within a second and an advertised host is set, the lookup also binds the node's
-	 * port, if it is free, until this method returns.
+	 * The lookup uses an ephemeral port and the configured transport. Behind NAT,
+	 * responses may not reach that port. If no seed responds within a second and an
+	 * advertised host is set, the lookup therefore also tries to bind the node's
+	 * configured port. It releases that port before this method returns.
 	 * @param filter selects the members to return
 	 * @param timeout how long to wait for a matching member
 	 * @return all matching members that are known when the first match is found, or an

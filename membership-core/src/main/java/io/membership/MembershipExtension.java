@@ -50,9 +50,9 @@ public enum MembershipExtension {
 
 	/**
 	 * A node sends updates in dedicated gossip rounds, in addition to piggybacking them
-	 * on probes. It retransmits every update equally often, regardless of the time to
-	 * live that the update arrived with. This extension is required to
-	 * {@linkplain Membership#publish publish} and receive events.
+	 * on probes. The node retransmits every update the same number of times, and ignores
+	 * the time to live that the sender attached to the update. This extension is required
+	 * to {@linkplain Membership#publish publish} and receive events.
 	 */
 	GOSSIP,
 
@@ -69,9 +69,10 @@ public enum MembershipExtension {
 	FORGETTING,
 
 	/**
-	 * A restarted process begins with a higher incarnation than its predecessors and
-	 * announces a random boot id. Members can then detect restarts, and two processes
-	 * that use the same URI detect the conflict.
+	 * A restarted process begins with a higher incarnation than the earlier processes at
+	 * its URI. It also announces a boot id, which is a random number that identifies the
+	 * process. Members can then detect restarts, and two processes that use the same URI
+	 * detect the conflict.
 	 */
 	IDENTITY
 

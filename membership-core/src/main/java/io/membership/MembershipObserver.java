@@ -56,8 +56,8 @@ public interface MembershipObserver {
 	}
 
 	/**
-	 * Called when a probe ends. Expected failures are not reported, namely those of dead
-	 * members and of seeds that are not members.
+	 * Called when a probe ends. A failed probe is not reported if the target is a dead
+	 * member or a seed that has not joined, because such failures are expected.
 	 * @param outcome the outcome of the probe
 	 * @param elapsed the time from the first ping to the ack or the timeout
 	 */
@@ -133,10 +133,14 @@ public interface MembershipObserver {
 	}
 
 	/**
-	 * Called when this node rejects or drops a published event. The possible reasons are
-	 * that {@link Membership#publish} rejected the event, that the event became too old
-	 * or too large before it was sent, that its publisher exceeded the rate limit, or
-	 * that the listeners' queue was full.
+	 * Called when this node rejects or drops a published event. The possible reasons are:
+	 * <ul>
+	 * <li>{@link Membership#publish} rejected the event.</li>
+	 * <li>The event could no longer be sent, because it was too old or no longer fit in a
+	 * packet.</li>
+	 * <li>The event's publisher exceeded the rate limit.</li>
+	 * <li>The listeners' queue was full.</li>
+	 * </ul>
 	 */
 	default void eventRefused() {
 	}

@@ -58,7 +58,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		int maxDatagramsPerSource, Set<MembershipExtension> extensions, boolean lifelines) {
 
 	/**
-	 * The smallest useful packet size. A probe must hold two URIs twice, plus its
+	 * The smallest useful packet size. A probe must have space for four URIs and its
 	 * timestamps.
 	 */
 	private static final int MIN_PACKET_SIZE = 256;
@@ -68,7 +68,10 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 
 	private static final int MIN_MEMBERS = 2;
 
-	/** A lower rate limit would drop normal protocol traffic in a large cluster. */
+	/**
+	 * The lowest allowed rate limit for one source, in packets per second. A lower limit
+	 * would drop normal protocol traffic in a large cluster.
+	 */
 	private static final int MIN_PACKETS_PER_SOURCE = 100;
 
 	private static final Duration MIN_PERIOD = Duration.ofMillis(1);

@@ -51,7 +51,8 @@ public enum MembershipPreset {
 		.build());
 
 	/**
-	 * Immutable, because the record holds only values and an unmodifiable copy of a set.
+	 * The options of this preset. The Error Prone warning is suppressed because the
+	 * options are immutable: they hold only immutable values and an unmodifiable set.
 	 */
 	@SuppressWarnings("ImmutableEnumChecker")
 	private final MembershipOptions options;

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param tombstones the number of tombstones of reaped members
  * @param duplicateUri whether another process was detected that uses this node's URI
  * @param failures the number of unexpected errors that the node's threads have caught
- * @param unansweredFor how long no member has responded, although this node has seeds or
- * knows members that have not left. Either this node is isolated or all other members are
- * down. The value is {@code null} if a member responds or no response is expected.
+ * @param unansweredFor how long this node has received no response from any member.
+ * Either this node is isolated or all other members are down. The value is {@code null}
+ * if a member responds. It is also {@code null} if this node expects no response, because
+ * it has no seeds and all other members have left.
  */
 public record MembershipState(boolean running, @Nullable InetSocketAddress boundAddress,
 		@Nullable Duration sinceLastPeriod, @Nullable Duration period, int pendingRumors, int eventBacklog,

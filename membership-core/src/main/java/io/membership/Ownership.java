@@ -41,7 +41,10 @@ public interface Ownership {
 	/** The key for a job that is not sharded and therefore has a single owner. */
 	String WHOLE = "";
 
-	/** The maximum weight of a participant. */
+	/**
+	 * The maximum weight of a participant. A participant's share of the keys is
+	 * proportional to its weight.
+	 */
 	int MAX_WEIGHT = 100;
 
 	/**
@@ -62,15 +65,16 @@ public interface Ownership {
 	}
 
 	/**
-	 * Returns whether this node knows which keys it owns. Until then, {@link #isMine}
-	 * returns {@code false} for every key, so postpone one-time tasks instead of skipping
-	 * them.
+	 * Returns whether this node has settled, which means that it knows which keys it
+	 * owns. Before the node has settled, {@link #isMine} returns {@code false} for every
+	 * key. A task that runs only once should therefore wait until the node has settled,
+	 * or the task may be skipped.
 	 * <p>
 	 * A node settles one protocol period after it starts, begins to participate, or
-	 * resumes from a pause. That period restarts while the initial member list is still
-	 * arriving. Settling takes 10 seconds longer if no seed responds. If this node
-	 * participates, its {@linkplain #addListener listeners} are notified when it has
-	 * settled.
+	 * resumes from a pause. While the node is still receiving its initial member list,
+	 * this wait starts over. Settling takes 10 seconds longer if no seed responds. If
+	 * this node participates, its {@linkplain #addListener listeners} are notified when
+	 * it has settled.
 	 * @return {@code true} if this node has settled, even if the quorum is not met.
 	 * Always {@code false} if this node is stopped or another process uses its URI.
 	 */
@@ -88,10 +92,10 @@ public interface Ownership {
 	Optional<MemberUri> owner(String key);
 
 	/**
-	 * Returns the highest-ranked live participants for a key, for example to place
-	 * replicas. If one of them fails, the following participants move up. This method
-	 * ignores the quorum and handover delays, so it can return members while
-	 * {@link #owner} is empty.
+	 * Returns the live participants that rendezvous hashing ranks highest for a key, for
+	 * example to place replicas. If one of them fails, the following participants move
+	 * up. {@link #owner} is empty while the quorum is not met or the key is moving to a
+	 * new owner. This method returns members even then.
 	 * @param key any string
 	 * @param count the maximum number of members to return, 0 or more
 	 * @return a newly allocated list, with the owner first
@@ -99,9 +103,9 @@ public interface Ownership {
 	List<MemberUri> owners(String key, int count);
 
 	/**
-	 * Makes this node a participant with weight 1 and announces that to the cluster. This
-	 * node owns no keys for one protocol period, so that the announcement can spread
-	 * first.
+	 * Makes this node a participant with the default weight of 1, and announces that to
+	 * the cluster. The weight determines a participant's share of the keys. This node
+	 * owns no keys for one protocol period, so that the announcement can spread first.
 	 * @throws InvalidPayloadException if the announcement does not fit in this node's
 	 * payload
 	 */
@@ -125,20 +129,23 @@ public interface Ownership {
 	void withdraw();
 
 	/**
-	 * Sets the quorum: the number of participants, including this node, that must be
-	 * alive for this node to own any key. Suspects do not count. To prevent a split brain
-	 * during a network partition, choose a majority of the peak number of participants,
-	 * including the extra instances of a rolling deployment.
+	 * Sets the quorum. This node owns keys only while at least this many participants are
+	 * alive, including this node. Suspects do not count.
+	 * <p>
+	 * To prevent a split brain during a network partition, choose more than half of the
+	 * highest number of participants that ever run at once. Include the extra instances
+	 * that run during a rolling deployment.
 	 * @param minimum the quorum; the default is 1
 	 */
 	void setMinimumMembers(int minimum);
 
 	/**
-	 * Adds a listener that is notified whenever keys may have moved, for example when a
-	 * participant joins or fails, a handover completes, or this node pauses or stops. Use
-	 * a listener for continuous jobs that cannot call {@link #isMine} for each unit. The
-	 * first notification arrives shortly after the listener is added or the node starts.
-	 * Adding the same listener again has no effect.
+	 * Adds a listener that is notified whenever keys may have moved. Examples are that a
+	 * participant joins or fails, a key arrives at its new owner, or this node pauses or
+	 * stops. Use a listener for a job that runs continuously, such as a message consumer,
+	 * and that cannot call {@link #isMine} before each step. The first notification
+	 * arrives shortly after the listener is added or the node starts. Adding the same
+	 * listener again has no effect.
 	 * @param listener the listener to add
 	 */
 	default void addListener(OwnershipListener listener) {

@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member about which two nodes disagree, as reported by {@link Membership#compareWith}.
- * Dead, non-decryptable and left members are treated as absent, because nodes reap them
- * at different times. If both status and incarnation are equal, the payloads differ.
+ * Members that have failed or left are treated as absent, because nodes reap them at
+ * different times. If both nodes have the same status and incarnation for the member,
+ * they disagree about its metadata (payload).
  *
  * @param uri the member's URI
  * @param here the status on this node, or {@code null} if the member is absent

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the member changes that the protocol reports. It updates the member list that
- * the application reads and the transport's state for each member, logs the change, and
- * notifies the listeners. Confined to the protocol thread.
+ * the application reads. It also updates the transport's state for the member, logs the
+ * change, and notifies the listeners. Confined to the protocol thread.
  */
 final class MemberChangeHandler {
 

@@ -41,7 +41,8 @@ public final class MemberChangeLogger {
 	private static final int MAX_LISTED_MEMBERS = 50;
 
 	/**
-	 * Service names that are safe to log. Other names could be used to forge log fields.
+	 * Matches the service names that are safe to log. A remote member chooses its own
+	 * service name, and could use other characters to forge log fields.
 	 */
 	private static final Pattern SAFE_SERVICE_NAME = Pattern.compile("[\\p{L}\\p{N}._:/-]{1,64}");
 
@@ -52,8 +53,8 @@ public final class MemberChangeLogger {
 	private final Map<ChangeKind, Burst> bursts = new LinkedHashMap<>(0);
 
 	/**
-	 * The member that restarted last. One restart can cause two events, but is logged
-	 * once.
+	 * The member whose restart the previous event reported, or {@code null}. One restart
+	 * can cause two events, and this field prevents a second log line.
 	 */
 	private @Nullable Member lastRestarted;
 
@@ -179,7 +180,8 @@ public final class MemberChangeLogger {
 		}
 
 		/**
-		 * Returns whether the window is at least this old, and if so logs its summary.
+		 * Logs the summary and returns {@code true} if the window started at least the
+		 * given time ago. Otherwise returns {@code false}.
 		 */
 		boolean closeIfOlderThan(long nanos) {
 			boolean hasEnded = MemberChangeLogger.this.nanoTime.getAsLong() - this.startNanos >= nanos;

@@ -60,12 +60,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Membership} across restarts. While the node runs, calls are passed to
- * the protocol thread. While it is stopped, changes are stored for the next start.
+ * the protocol thread. While the node is stopped, changes are stored for the next start.
  * <p>
- * Spring injects beans before it starts them, and can restart a context. This object
- * therefore outlives each {@link RunningNode}: every start creates a new one, and
- * protocol state is never reset. Closing leaves the cluster gracefully, because a closed
- * resource should not look like a crash.
+ * Spring injects beans before it starts them, and can restart a context. The application
+ * therefore needs one object that stays valid across starts. Each start creates a new
+ * {@link RunningNode} instead of resetting the old one.
+ * <p>
+ * {@link #close()} leaves the cluster gracefully, so that other members do not mistake
+ * the shutdown for a crash.
  */
 public final class MembershipFacade implements Membership {
 
@@ -214,9 +216,10 @@ public final class MembershipFacade implements Membership {
 	}
 
 	/**
-	 * Stops the node and its listener threads. The threads are told to stop while the
-	 * lock is held; otherwise this call could stop the threads of a concurrent
-	 * {@link #start()}. Waiting for them to end happens after the lock is released.
+	 * Stops the node and its listener threads. This method signals the threads to stop
+	 * while it holds the lock. Without the lock, it could stop the new threads of a
+	 * concurrent {@link #start()}. It releases the lock before it waits for the threads
+	 * to end.
 	 */
 	private void shutdown(Consumer<SwimProtocol> stopAction, boolean graceful) {
 		locked(() -> {
@@ -293,8 +296,9 @@ public final class MembershipFacade implements Membership {
 			}
 		}
 		finally {
-			// The node has moved even if listening failed, for example because another
-			// process has just taken the TCP port. So the URI is always updated.
+			// The address has already changed at this point, so update the URI even if
+			// listening failed. Listening can fail if another process has just taken the
+			// TCP port.
 			MemberUri self = this.address.movedUri(hostAddresses);
 			this.view.renameSelf(self);
 			protocol.moveTo(self);
@@ -636,7 +640,10 @@ public final class MembershipFacade implements Membership {
 		});
 	}
 
-	/** Returns the running node. For use by tasks on the protocol thread. */
+	/**
+	 * Returns the running node. Only tasks on the protocol thread may call this method,
+	 * because the node is certain to exist while they run.
+	 */
 	private RunningNode runningNode() {
 		return Objects.requireNonNull(this.node);
 	}

@@ -70,8 +70,8 @@ import io.membership.wire.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node from one start to the next stop. It creates the protocol, the transport and the
- * protocol thread that owns both, and controls their lifecycle.
+ * One run of a node, from a start to the next stop. This class creates, starts and stops
+ * the protocol, the transport, and the protocol thread on which both run.
  */
 final class RunningNode {
 
@@ -208,7 +208,10 @@ final class RunningNode {
 		}
 	}
 
-	/** Connects key ownership to this node. Must be called before {@link #start()}. */
+	/**
+	 * Connects this node to the registry that assigns the keys of jobs to members. Must
+	 * be called before {@link #start()}.
+	 */
 	void attachOwnership(OwnershipRegistry ownership, boolean isSearching) {
 		ownership.start(isSearching, this.environment, this.protocol);
 	}
@@ -273,7 +276,8 @@ final class RunningNode {
 		close(this.socket);
 		close(this.streams);
 		// Close the lifelines (idle TCP connections for crash detection) after the ports.
-		// Peers probe this node when a lifeline breaks, and must find the ports closed.
+		// A peer probes this node as soon as its lifeline breaks. That probe confirms the
+		// stop only if the ports are already closed.
 		close(this.lifelinePort);
 		close(this.log::close);
 	}
@@ -379,9 +383,9 @@ final class RunningNode {
 	}
 
 	/**
-	 * Returns whether the member list can be trusted: the next protocol period is not
-	 * overdue by more than the given time, and no other process uses this node's URI. May
-	 * be called by any thread.
+	 * Returns whether the member list can be trusted. It cannot be trusted if the node is
+	 * closed, if another process uses this node's URI, or if the next protocol period is
+	 * overdue by more than the given time. May be called by any thread.
 	 */
 	boolean isReliable(Duration maxDelay) {
 		ProtocolState last = this.state;
@@ -406,8 +410,9 @@ final class RunningNode {
 			this.log.logSummaries();
 		}
 		if (this.listeners.checkOwners()) {
-			// Keys change their owner only after a delay. This empty task makes the loop
-			// run again then, so that the owners are checked again.
+			// A key moves to its new owner only after a delay. Schedule an empty task, so
+			// that the event loop wakes up after that delay and this method checks the
+			// owners again.
 			this.loop.schedule(options().protocolPeriod(), () -> {
 			});
 		}
@@ -449,8 +454,9 @@ final class RunningNode {
 	}
 
 	/**
-	 * Returns whether this node sent a packet to itself. Such packets must pass the
-	 * source filter. The operating system may send them from any address of this host.
+	 * Returns whether a packet with this source address came from this node itself. The
+	 * source filter must accept such packets. The operating system may choose any address
+	 * of this host as their source.
 	 */
 	private boolean isOwnSource(InetSocketAddress from) {
 		boolean isSamePort = from.getPort() == boundAddress().getPort();

@@ -64,7 +64,10 @@ public final class SeedMemberListClient implements AutoCloseable {
 	 */
 	private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-	/** Each further fallback starts after this many rounds without a response. */
+	/**
+	 * The client adds the next fallback (see the class comment) after this many rounds
+	 * without a response.
+	 */
 	private static final int ROUNDS_PER_FALLBACK = 3;
 
 	private final SeedClientSettings settings;
@@ -104,8 +107,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 	 */
 	public SeedMemberListClient(SeedClientSettings settings, AddressBook.Lookup names) {
 		this.settings = settings;
-		// The cipher needs a URI for this side. Any URI works, because a seed binds a
-		// packet to its recipient only if the recipient is a member.
+		// The cipher requires a URI for this client, but any URI works. A seed includes
+		// the recipient's URI in the encryption only if the recipient is a member, and
+		// this client is not a member.
 		MemberUri self = Objects.requireNonNullElse(settings.advertised(), MemberUri.of("localhost", 0));
 		this.encryptionContext = new PacketCipherContext(settings.clusterName(), settings.acceptedNames(), () -> self,
 				new SecureRandom(), new SenderReplayCache(), Platform.REAL::wallMicros, System::nanoTime);
@@ -148,8 +152,8 @@ public final class SeedMemberListClient implements AutoCloseable {
 		try {
 			while (found.isEmpty() && deadline - System.nanoTime() > 0) {
 				Set<InetSocketAddress> addresses = this.seeds.current();
-				// No seed name is resolved yet. That usually takes much less than a
-				// round, so check again soon.
+				// If no seed name is resolved yet, check again soon, because resolving
+				// usually takes much less time than a round
 				long wait = addresses.isEmpty() ? ROUND_NANOS / 10 : ROUND_NANOS;
 				this.loop.execute(() -> query(addresses));
 				if (this.updates.tryAcquire(Math.min(wait, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
@@ -281,8 +285,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a PING comes from this cluster. Members without encryption include
-	 * a hash of their cluster name in their probes.
+	 * Returns whether a PING comes from this cluster. In an unencrypted cluster, a PING
+	 * carries a hash of the sender's cluster name. A PING without the field for that hash
+	 * is accepted.
 	 */
 	private boolean isOfThisCluster(ProbeData data) {
 		Object announcement = data.extra().get(ProbeData.SOURCE_ANNOUNCEMENT);

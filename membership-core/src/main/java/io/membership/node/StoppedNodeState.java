@@ -15,17 +15,17 @@ import io.membership.node.state.ReadableMemberList;
 import io.membership.swim.SwimProtocol;
 
 /**
- * The state that a stopped node keeps for its next start: what remains from the last run,
- * and the changes that the application has made since. Guarded by the lock of
- * {@link MembershipFacade}.
+ * The state that a stopped node keeps for its next start. It consists of values from the
+ * last run, such as the incarnation, and of changes that the application made after the
+ * stop. Guarded by the lock of {@link MembershipFacade}.
  */
 final class StoppedNodeState {
 
 	private final Set<MemberUri> added = new LinkedHashSet<>();
 
 	/**
-	 * The members to contact at the next start. While the node runs, this field still
-	 * holds the members that the node knew before it started.
+	 * The members to contact at the next start. The set is replaced when the node stops.
+	 * While the node runs, the set still holds the members from before the start.
 	 */
 	private volatile Set<MemberUri> contacts = Set.of();
 
@@ -79,8 +79,10 @@ final class StoppedNodeState {
 	}
 
 	/**
-	 * Loads the snapshot of an earlier process, unless the node has already run in this
-	 * process. The incarnation is restored only if the URI is unchanged.
+	 * Restores the known members and the incarnation from the snapshot file of an earlier
+	 * process. The incarnation is restored only if this node has the same URI as that
+	 * process. Does nothing if the node has already run in this process, because the
+	 * state in memory is newer.
 	 */
 	void restore(SnapshotPersister snapshots, MemberUri self) {
 		NodeSnapshot earlier = (this.lastIncarnation == 0) ? snapshots.read() : null;

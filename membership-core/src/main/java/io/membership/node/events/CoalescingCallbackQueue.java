@@ -15,9 +15,10 @@ import io.membership.node.state.ErrorReporter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs callbacks on a listener thread, and never queues the same callback twice. This
- * suits callbacks that read the current state themselves, such as the owners of keys. The
- * class is public only for the Spring modules, and is not API. Thread-safe.
+ * Runs callbacks on a listener thread. A callback that is already queued is not queued
+ * again. This suits callbacks that read the current state when they run, because one run
+ * then covers several changes. The class is public only for the Spring modules, and is
+ * not API. Thread-safe.
  */
 public final class CoalescingCallbackQueue implements Backlog {
 

@@ -115,9 +115,9 @@ final class EventDispatcher {
 	}
 
 	/**
-	 * The events that await delivery. Events go into a bounded queue. Once it is full,
-	 * further events are merged into one entry for each member, and those entries are
-	 * delivered after the queue.
+	 * The events that await delivery. Events normally go into a bounded queue. When the
+	 * queue is full, further events go into an overflow map, which merges them into one
+	 * entry for each member. The overflow entries are delivered once the queue is empty.
 	 */
 	private final class EventQueue implements Backlog {
 
@@ -142,8 +142,9 @@ final class EventDispatcher {
 		}
 
 		/**
-		 * Returns the bytes of heap that are kept alive only by this event. A payload
-		 * that is still in the member list is not counted.
+		 * Returns the heap size of the member metadata (payload) that only this event
+		 * references. A payload that is still in the member list is not counted, because
+		 * it would use memory without the event too.
 		 */
 		private static long retainedBytes(MembershipEvent event) {
 			if (event instanceof MemberPayloadChangedEvent change) {
@@ -206,7 +207,10 @@ final class EventDispatcher {
 
 	}
 
-	/** A merged change, and the subscribers at the time of its last event. */
+	/**
+	 * The merged events of one member, and the listeners that were subscribed when the
+	 * last of those events occurred.
+	 */
 	private record Overflow(MergedMemberChange change, List<Subscriber> recipients) {
 
 	}
@@ -216,8 +220,8 @@ final class EventDispatcher {
 	 *
 	 * @param predecessor the dispatcher that must deliver this event first, or {@code
 	 * null}
-	 * @param predecessorCount this event is delivered only after that dispatcher has
-	 * delivered this many events
+	 * @param predecessorCount the total number of events that the predecessor must have
+	 * delivered before this event is delivered
 	 */
 	private record QueuedEvent(MembershipEvent event, List<Subscriber> listeners, long bytes,
 			@Nullable EventDispatcher predecessor, long predecessorCount) implements Delivery<Subscriber> {

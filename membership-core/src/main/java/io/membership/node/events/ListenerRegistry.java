@@ -123,9 +123,9 @@ public final class ListenerRegistry {
 	}
 
 	/**
-	 * Notifies the ownership listeners if the owners of keys may have changed since the
-	 * last call. Must be called after anything that can affect ownership, including the
-	 * passing of time.
+	 * Notifies the ownership listeners if keys of a job may have moved to other members
+	 * since the last call. A key can move because of a membership change or because a
+	 * delay has expired, so this method must be called after both.
 	 * @return whether the owners may have changed
 	 */
 	public boolean checkOwners() {

@@ -52,8 +52,8 @@ public final class ListenerThread {
 	private boolean delivering;
 
 	/**
-	 * Whether deliveries are pending although the delivery loop is not running yet. The
-	 * flag stays set if the loop failed to start, so that starting is retried.
+	 * Whether deliveries are pending while the delivery loop is not running. If starting
+	 * the loop fails, the flag stays set, and {@link #checkProgress()} tries again.
 	 */
 	private volatile boolean isWakePending;
 
@@ -64,8 +64,8 @@ public final class ListenerThread {
 	private volatile @Nullable Call call;
 
 	/**
-	 * The next warning about the current slow call is logged when the call has run this
-	 * long.
+	 * How long the current listener call may run before the next warning is logged. The
+	 * value doubles after each warning.
 	 */
 	private Duration nextWarningAfter = SLOW_CALL_THRESHOLD;
 
@@ -115,10 +115,12 @@ public final class ListenerThread {
 	}
 
 	/**
-	 * Runs an action that adds to the backlog, unless the thread is stopped. May be
-	 * called by any thread. The executor is called without holding this object's lock.
-	 * Otherwise the simulator could deadlock, because its executor calls this class while
-	 * holding its own lock.
+	 * Runs an action that adds to the backlog, and wakes the thread. Does nothing if the
+	 * thread is stopped. May be called by any thread.
+	 * <p>
+	 * This method releases this object's lock before it calls the executor. The executor
+	 * of the test simulator calls this class while it holds its own lock. Taking the two
+	 * locks in the opposite order here could cause a deadlock.
 	 * @return whether the action was run
 	 */
 	boolean addIfStarted(Runnable addition) {
@@ -159,8 +161,9 @@ public final class ListenerThread {
 	}
 
 	/**
-	 * Logs a slow listener, and retries waking the thread in case an earlier attempt ran
-	 * out of memory. Must be called periodically, always by the same thread.
+	 * Logs a warning if the current listener call is slow. Also wakes the thread if
+	 * deliveries are pending, because an earlier attempt to wake it may have failed for
+	 * lack of memory. Must be called periodically, always by the same thread.
 	 */
 	void checkProgress() {
 		Call slow = this.call;
@@ -195,7 +198,10 @@ public final class ListenerThread {
 		wake(executorToWake());
 	}
 
-	/** Returns the executor if deliveries are pending and the loop is not running. */
+	/**
+	 * Returns the executor if deliveries are pending and the delivery loop is not
+	 * running. Otherwise returns {@code null}. Also updates {@link #isWakePending}.
+	 */
 	private synchronized @Nullable ExecutorService executorToWake() {
 		this.isWakePending = this.executor != null && !this.delivering && unfinished() > 0;
 		return this.isWakePending ? this.executor : null;
@@ -244,8 +250,9 @@ public final class ListenerThread {
 	}
 
 	/**
-	 * Returns the next delivery, or {@code null} if there is none or this executor was
-	 * replaced.
+	 * Returns the next delivery, or {@code null} if there is none. If a restart has
+	 * replaced the given executor, this method moves the delivery loop to the new
+	 * executor and returns {@code null}.
 	 */
 	private synchronized @Nullable Delivery<?> next(ExecutorService owner) {
 		if (this.executor != null && this.executor != owner) {
@@ -328,8 +335,9 @@ public final class ListenerThread {
 	}
 
 	/**
-	 * Discards the backlog and returns its size. Does nothing if a new executor has been
-	 * started.
+	 * Discards the backlog and returns the number of discarded deliveries. If the thread
+	 * has been restarted in the meantime, this method keeps the backlog for the new
+	 * thread and returns 0.
 	 */
 	private synchronized int dropBacklog() {
 		if (this.executor != null) {

@@ -24,8 +24,9 @@ final class MergedMemberChange {
 	private @Nullable Member before;
 
 	/**
-	 * The boot ID (which identifies the member's process) in the first event. The event
-	 * itself is not kept, because its payload may be large and is outdated.
+	 * The member's boot ID in the first event. A boot ID identifies one process of the
+	 * member, so a different ID in the last event reveals a restart. The first event
+	 * itself is not kept, because its outdated payload may use much memory.
 	 */
 	private final @Nullable Long firstBootId;
 
@@ -67,9 +68,12 @@ final class MergedMemberChange {
 	}
 
 	/**
-	 * Merges the next event into this change. One case is special: if status and payload
-	 * change together, two events arrive for the same member state. Only the second event
-	 * has the previous payload, so the earlier state is completed from it.
+	 * Merges the next event into this change.
+	 * <p>
+	 * If a member's status and payload change together, a status event arrives first and
+	 * a payload event second. The status event already contains the new payload, so the
+	 * constructor stored the wrong payload in {@link #before}. This method corrects that
+	 * field with the previous payload from the second event.
 	 */
 	void add(MembershipEvent event) {
 		if (this.isSingle && this.before != null && event instanceof MemberPayloadChangedEvent change
@@ -81,9 +85,11 @@ final class MergedMemberChange {
 	}
 
 	/**
-	 * Reduces the memory that a queued removal event uses. The event keeps the smaller of
-	 * two payloads: the member's last one, or the one that the listeners saw last. This
-	 * matters because the limit on payload memory covers only current members.
+	 * Reduces the memory that a queued removal event uses. Such an event normally
+	 * contains the member's last payload. If the payload from before the first merged
+	 * event is smaller, this method returns an event with that payload instead. The
+	 * node's limit on payload memory does not cover removed members, so their queued
+	 * events could otherwise fill the heap.
 	 */
 	private MembershipEvent withSmallerPayload(MembershipEvent event) {
 		if (event instanceof MemberRemovedEvent && this.before != null && HeapSizeEstimator

@@ -40,9 +40,10 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 	}
 
 	/**
-	 * Takes a snapshot of a member list. If no other member is alive, the node has not
-	 * rejoined its cluster yet. The snapshot then also keeps the members from the
-	 * previous snapshot, so that they are not forgotten.
+	 * Takes a snapshot of a member list. If no other member is alive, the node may not
+	 * have rejoined its cluster yet. In that case, the new snapshot also includes the
+	 * members of the previous snapshot, so that the node can still contact them after
+	 * another restart.
 	 */
 	public static NodeSnapshot of(ReadableMemberList view, Collection<MemberUri> earlier) {
 		Map<MemberUri, Member> known = view.snapshot();
@@ -66,9 +67,9 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 	}
 
 	/**
-	 * Returns a sort key that decides which members are kept if there are too many. The
-	 * key is the same at every call, but depends on this node's URI, so that different
-	 * nodes keep different members.
+	 * Returns a sort key that decides which members a snapshot keeps if there are too
+	 * many. The key of a member does not change between calls. The key also depends on
+	 * this node's URI, so that different nodes keep different members.
 	 */
 	private static int rank(Member self, Member member) {
 		int hash = self.uri().hashCode() * 31 + member.uri().hashCode();

@@ -77,8 +77,8 @@ public final class SnapshotFile {
 	}
 
 	/**
-	 * Returns whether the file itself is a mount point. Only Linux supports and reports
-	 * that.
+	 * Returns whether the file itself is a mount point, as with a single file that is
+	 * mounted into a container. Always returns {@code false} on systems other than Linux.
 	 */
 	private boolean isMountPoint() {
 		Path mounts = Path.of("/proc/self/mountinfo");
@@ -157,8 +157,9 @@ public final class SnapshotFile {
 
 	/** Follows symbolic links to the target path, which need not exist yet. */
 	private Path target() throws IOException {
-		// Let the operating system follow the link before this code does. In a shared
-		// directory such as /tmp, it refuses a link that another user planted.
+		// These checks make the operating system follow the link, which the loop below
+		// does not. The operating system refuses to follow a link that another user
+		// planted in a shared directory such as /tmp, and the write then fails.
 		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
 			throw new IOException(
 					"the symbolic link does not point to a regular file, so the member snapshot cannot be written through it");
@@ -182,7 +183,10 @@ public final class SnapshotFile {
 		}
 	}
 
-	/** Deletes a partially written file, because the disk may be full. */
+	/**
+	 * Deletes a partially written temporary file. The write may have failed because the
+	 * disk is full, so the file should not keep using space.
+	 */
 	private static void discard(Path temporary) {
 		try {
 			Files.deleteIfExists(temporary);
@@ -193,8 +197,8 @@ public final class SnapshotFile {
 	}
 
 	/**
-	 * Writes a newly created file, so that a link planted by another user is not
-	 * followed.
+	 * Writes the text to the temporary file. The file is always deleted and created anew,
+	 * because an existing file could be a symbolic link that another user planted.
 	 */
 	private void writeTemporary(Path temporary, String text) throws IOException {
 		Files.deleteIfExists(temporary);

@@ -124,8 +124,8 @@ public final class SnapshotPersister {
 		 */
 		private boolean saveNext() {
 			boolean isLast = awaitStop();
-			// Set the longer delay now, so that a failing step is not repeated too
-			// quickly
+			// Set the longer write interval before doing any work. If the code below
+			// throws, the next attempt then waits for that interval.
 			this.nextDelay = SnapshotPersister.this.writeInterval;
 			NodeSnapshot snapshot = isLast ? this.last : this.current.get();
 			// Clear the interrupt status, which would close the file channel during the
@@ -141,8 +141,9 @@ public final class SnapshotPersister {
 		}
 
 		/**
-		 * Waits for the interval, and returns whether the node has stopped. An interrupt
-		 * only causes an early check, which is harmless.
+		 * Waits until the next check is due or the node stops, and returns whether the
+		 * node has stopped. An interrupt ends the wait early, which only causes an extra
+		 * check.
 		 */
 		private boolean awaitStop() {
 			try {

@@ -9,14 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A compact hash table of member states by URI, with lock-free reads. It uses open
- * addressing with linear probing, and stores only the values, which contain their keys.
- * An entry takes 5 to 11 bytes, compared with about 40 in a {@code ConcurrentHashMap}.
+ * addressing with linear probing. It stores only the values, because each value contains
+ * its key. An entry takes 5 to 11 bytes, compared with about 40 in a {@code
+ * ConcurrentHashMap}.
  * <p>
- * Thread-safe. Writes are synchronized, and there is almost always a single writer. An
- * entry never moves within an array, and a removed entry leaves a marker that readers
- * skip, so a reader never misses a member that stays in the table. When the array is too
- * full or too empty, the entries are copied to a new array. A reader of the old array
- * sees the members as they were at that moment.
+ * Thread-safe. Writes are synchronized, and there is almost always a single writer. A
+ * concurrent write cannot make a reader miss a member, for two reasons. An entry never
+ * moves within an array. A removed entry leaves a marker, so that readers continue their
+ * search past its slot.
+ * <p>
+ * When the array is too full or too empty, the entries are copied to a new array. A
+ * reader that still uses the old array sees the members as they were at the time of the
+ * copy.
  */
 final class ConcurrentMemberTable {
 
@@ -31,8 +35,9 @@ final class ConcurrentMemberTable {
 	private static final Object REMOVED = new Object();
 
 	/**
-	 * Entries and markers. The length is a power of two, and at least a quarter of the
-	 * slots is empty.
+	 * The slots. Each slot is empty, holds an entry, or holds the {@link #REMOVED}
+	 * marker. The length is a power of two, and at least a quarter of the slots are
+	 * empty.
 	 */
 	private volatile AtomicReferenceArray<@Nullable Object> slots = new AtomicReferenceArray<>(INITIAL_CAPACITY);
 
@@ -138,7 +143,10 @@ final class ConcurrentMemberTable {
 		this.slots = rebuilt;
 	}
 
-	/** Returns the first slot without an entry in the probe sequence of a URI. */
+	/**
+	 * Returns the first free slot that linear probing finds for a URI. A slot is free if
+	 * it is empty or holds the {@link #REMOVED} marker.
+	 */
 	private int freeSlotFor(MemberUri uri, AtomicReferenceArray<@Nullable Object> slots) {
 		int slot = firstSlotFor(uri, slots);
 		while (slots.getPlain(slot) instanceof MemberSnapshot) {

@@ -92,8 +92,9 @@ public final class ErrorReporter {
 			}
 			catch (Throwable ex) {
 				report(context, ex);
-				// Wait before retrying, because a shortage such as low memory takes time
-				// to end. Clear the interrupt flag first, or parkNanos returns at once.
+				// Wait before retrying, because a cause such as low memory may take time
+				// to clear. Reset the interrupt flag first, because parkNanos does not
+				// wait on an interrupted thread.
 				Thread.interrupted();
 				LockSupport.parkNanos(RETRY_DELAY_NANOS);
 			}
@@ -128,8 +129,9 @@ public final class ErrorReporter {
 		private long suppressed;
 
 		/**
-		 * Returns the number of errors that were suppressed since the last log line, or
-		 * {@code null} if this error must be suppressed too.
+		 * Checks whether an error of this kind may be logged now. If so, returns the
+		 * number of errors that were suppressed since the last log line. Otherwise,
+		 * counts this error as suppressed and returns {@code null}.
 		 */
 		synchronized @Nullable Long tryAcquire(long nowNanos) {
 			if (this.loggedNanos != null && nowNanos - this.loggedNanos < LOG_INTERVAL_NANOS) {

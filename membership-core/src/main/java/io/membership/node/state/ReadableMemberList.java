@@ -25,8 +25,8 @@ public final class ReadableMemberList {
 	private final ConcurrentMemberTable members;
 
 	/**
-	 * For each member that does not answer direct probes, the member through which an
-	 * indirect probe reached it. Usually empty.
+	 * Maps a member to the indirect prober that reached it. The map contains only members
+	 * that do not answer direct probes, so it is usually empty.
 	 */
 	private final Map<MemberUri, MemberUri> via = new ConcurrentHashMap<>(0);
 
@@ -79,7 +79,8 @@ public final class ReadableMemberList {
 	}
 
 	/**
-	 * Returns the boot ID of another member, which differs for each of its processes.
+	 * Returns the boot ID of another member, or {@code null} if it is unknown. The boot
+	 * ID is a random number that changes when the member restarts.
 	 */
 	public @Nullable Long bootId(MemberUri uri) {
 		MemberSnapshot other = this.members.get(uri);
@@ -106,7 +107,10 @@ public final class ReadableMemberList {
 				this.self.timestamp(), null, null, null, this.self.bootId());
 	}
 
-	/** Returns the key fingerprints of each member that publishes them. */
+	/**
+	 * Returns the fingerprints of each member's encryption keys. Members that do not
+	 * gossip their fingerprints are omitted.
+	 */
 	public Map<MemberUri, List<String>> keyFingerprints() {
 		Map<MemberUri, List<String>> fingerprints = new TreeMap<>();
 		this.members.forEach((snapshot) -> {

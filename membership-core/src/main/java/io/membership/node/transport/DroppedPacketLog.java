@@ -31,7 +31,10 @@ public final class DroppedPacketLog {
 	/** The minimum interval between two log lines with the same source and reason. */
 	static final long SOURCE_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
-	/** Bounds the memory that a flood from many sources can use. */
+	/**
+	 * The maximum number of sources whose last log time is remembered. The limit bounds
+	 * the memory use during a flood from many sources.
+	 */
 	private static final int MAX_SOURCES = 256;
 
 	/** The maximum number of members of other clusters that are logged. */
@@ -98,7 +101,7 @@ public final class DroppedPacketLog {
 	/**
 	 * Records a message from a member of another cluster.
 	 * @param peer the sender, or {@code null} if the message does not identify it
-	 * @param cluster the tag of the sender's cluster
+	 * @param cluster the hash of the sender's cluster name
 	 */
 	void droppedFromOtherCluster(@Nullable MemberUri peer, long cluster) {
 		this.observer.dropped(DropReason.OTHER_CLUSTER);

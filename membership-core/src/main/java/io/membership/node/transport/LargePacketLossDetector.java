@@ -16,14 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that packets exceed the path MTU, and logs a warning with the fix. Such a
- * network silently drops large packets, while small packets arrive.
+ * Detects that packets exceed the path MTU, and logs a warning that explains the fix. A
+ * network with a small MTU may silently drop large packets while it delivers small ones.
  * <p>
- * The detector tracks requests that are large or have large responses. It warns when a
- * peer leaves several of them unanswered although other packets from that peer arrive. It
- * also warns when the operating system repeatedly fails to send large packets but sends
- * small ones. It does not check such an error for "Message too long", because the text
- * depends on the locale. Confined to the protocol thread.
+ * The detector warns in two cases:
+ * <ul>
+ * <li>A peer leaves several requests unanswered although other packets from that peer
+ * arrive. Only requests that are large, or that have large responses, are counted.</li>
+ * <li>The operating system repeatedly fails to send large packets but sends small ones.
+ * The detector does not look for the error text "Message too long", because that text
+ * depends on the locale.</li>
+ * </ul>
+ * <p>
+ * Confined to the protocol thread.
  */
 public final class LargePacketLossDetector {
 
@@ -60,8 +65,8 @@ public final class LargePacketLossDetector {
 	private final RequestTracker digests = new RequestTracker();
 
 	/**
-	 * Large packets that the operating system failed to send. Sending one successfully
-	 * clears the entry.
+	 * Large packets that the operating system failed to send. A peer's entry is cleared
+	 * when a large packet is sent to that peer successfully.
 	 */
 	private final RequestTracker sendFailures = new RequestTracker();
 

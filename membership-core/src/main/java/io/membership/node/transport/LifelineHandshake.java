@@ -26,15 +26,21 @@ import org.slf4j.LoggerFactory;
  * Sets up and maintains lifelines. A lifeline is an idle TCP connection between two
  * members that breaks when either process crashes.
  * <p>
- * The member with the lower URI is the client. It sends a request packet with a random
- * nonce. The other member is the server. It opens a port and replies with the nonce, the
- * port and a one-time token. The client connects only if the nonce matches, so forged
- * packets cannot make a node connect. The server listens only for members with which it
- * wants a lifeline.
+ * The member with the lower URI is the client, and the other member is the server. The
+ * handshake has three steps:
+ * <ol>
+ * <li>The client sends a request packet with a random nonce.</li>
+ * <li>The server opens a port, and replies with the nonce, the port and a one-time
+ * token.</li>
+ * <li>The client connects if the nonce matches. A forged reply therefore cannot make a
+ * node connect.</li>
+ * </ol>
  * <p>
- * The client's request may arrive before the server wants the lifeline. The server
- * therefore also sends one request, which makes the client try again. The wire protocol
- * document calls the client the guest, and the server the host.
+ * The server ignores a request until {@link #maintain} has been called for that client.
+ * When that call happens, the server sends a request of its own, which prompts the client
+ * to repeat its request.
+ * <p>
+ * The wire protocol document calls the client the guest, and the server the host.
  */
 public final class LifelineHandshake {
 
@@ -68,7 +74,10 @@ public final class LifelineHandshake {
 
 	private boolean failureLogged;
 
-	/** Whether a member's process or this node's socket may have changed. */
+	/**
+	 * Whether lifelines may be outdated, because a member may have restarted or this node
+	 * may have switched to another socket.
+	 */
 	private boolean isStale;
 
 	private int lastAddressChanges;
@@ -100,15 +109,19 @@ public final class LifelineHandshake {
 	}
 
 	/**
-	 * Replaces each lifeline for which the process or the address at either end has
-	 * changed. The old connection would not break by itself if its host is gone, or if
-	 * another process now has the address.
+	 * Replaces each lifeline whose peer has restarted, or whose address has changed at
+	 * either end. This node cannot wait for the old connection to break. The connection
+	 * may stay open if the peer's host has disappeared, or if the peer's address has
+	 * moved to another process.
 	 */
 	void refresh() {
 		this.peers.values().forEach(Peer::refresh);
 	}
 
-	/** Records that a member's process or this node's socket may have changed. */
+	/**
+	 * Records that lifelines may be outdated, because a member may have restarted or this
+	 * node may have switched to another socket.
+	 */
 	public void markStale() {
 		this.isStale = true;
 	}
@@ -134,8 +147,9 @@ public final class LifelineHandshake {
 	}
 
 	/**
-	 * Opens a connection. If the platform does not support lifelines, returns a handle
-	 * that never opens, so that the attempt is not repeated.
+	 * Opens a connection. If the platform does not support lifelines, this method logs a
+	 * warning and returns a dummy handle. The caller treats that handle as a pending
+	 * attempt, and therefore does not try again.
 	 */
 	private Cancellable open(Supplier<Cancellable> connection) {
 		try {
@@ -238,10 +252,11 @@ public final class LifelineHandshake {
 		}
 
 		/**
-		 * Handles a request for a lifeline that is already open. The peer has probably
-		 * lost the connection, unless the request is an old one that was sent just before
-		 * the connection opened. The request could also be forged, so the connection is
-		 * tested rather than closed.
+		 * Handles a request for a lifeline that this node considers open. The request
+		 * usually means that the peer has lost the connection. A request can be forged,
+		 * however, so this method tests the connection instead of closing it. If the
+		 * connection has only just opened, the request was probably sent before that and
+		 * is ignored.
 		 */
 		private void check(Cancellable connection, long sinceNanos) {
 			if (LifelineHandshake.this.scheduler.nanoTime() - sinceNanos >= MIN_BACKOFF.toNanos()) {
@@ -310,8 +325,8 @@ public final class LifelineHandshake {
 			this.connection = null;
 			this.listeningPort = 0;
 			this.openedNanos = null;
-			// With the highest bit set, the secret always encodes to the same number of
-			// bytes. Packet sizes in simulations therefore do not depend on chance.
+			// Set the highest bit, so that the random secret always encodes to the same
+			// number of bytes. This keeps the packet sizes in simulations deterministic.
 			this.secret = LifelineHandshake.this.secrets.nextLong() | Long.MIN_VALUE;
 		}
 

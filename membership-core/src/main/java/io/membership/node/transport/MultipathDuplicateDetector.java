@@ -20,13 +20,17 @@ import io.membership.support.BoundedMap;
  * of a host name, so this node can receive one packet twice. The second copy is always
  * dropped. This class only decides whether the drop is reported.
  * <p>
- * A copy is harmless if it arrives within a second, from the same port, and from another
- * address of what is probably the same socket. Two addresses count as the same socket if
- * both belong to this host, or if one is IPv4 and the other IPv6.
+ * A copy is harmless if it arrives within a second and probably comes from the same
+ * socket as the first packet. The two packets must have the same source port and
+ * different source addresses. Either both addresses belong to this host, or one is IPv4
+ * and the other IPv6.
  * <p>
- * One more case is harmless. If this node's name resolves to a loopback address such as
- * 127.0.1.1, a local sender may send to both that address and 127.0.0.1. Both copies then
- * have the source 127.0.0.1. Not thread-safe.
+ * In one case, a harmless copy has the same source address as the first packet. This
+ * node's name may resolve to a loopback address such as 127.0.1.1. A local sender may
+ * then send to both that address and 127.0.0.1, and both packets have the source
+ * 127.0.0.1.
+ * <p>
+ * Not thread-safe.
  */
 public final class MultipathDuplicateDetector {
 
@@ -38,7 +42,10 @@ public final class MultipathDuplicateDetector {
 	 */
 	private static final int MAX_PACKETS = 16;
 
-	/** A sender tries at most this many addresses of a name. */
+	/**
+	 * The maximum number of harmless arrivals of one packet. A sender sends to no more
+	 * than this many addresses of a host name.
+	 */
 	private static final int MAX_PATHS = 4;
 
 	private final Map<Long, Arrival> recent = new BoundedMap<>(MAX_PACKETS);
@@ -82,7 +89,8 @@ public final class MultipathDuplicateDetector {
 
 	private int pathsFrom(InetAddress source) {
 		List<InetAddress> named = this.addressesOfOwnName.get();
-		// The operating system sends from 127.0.0.1 to every loopback address
+		// Packets to any loopback address have the source 127.0.0.1, so two copies can
+		// have that same source
 		boolean isShared = source.getHostAddress().equals("127.0.0.1") && !named.contains(source)
 				&& named.stream().anyMatch(InetAddress::isLoopbackAddress);
 		return isShared ? 2 : 1;
@@ -95,7 +103,10 @@ public final class MultipathDuplicateDetector {
 				|| (this.isLocal.test(one) && this.isLocal.test(other)));
 	}
 
-	/** Returns the end of the authentication tag, which identifies a packet. */
+	/**
+	 * Returns the last 8 bytes of a packet. They are part of the AES-GCM authentication
+	 * tag, so they identify the packet.
+	 */
 	private static long tagOf(byte[] packet, int length) {
 		return ByteBuffer.wrap(packet).getLong(length - Long.BYTES);
 	}

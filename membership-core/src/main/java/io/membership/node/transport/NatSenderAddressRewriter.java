@@ -7,9 +7,10 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 
 /**
- * Corrects the sender address in a request for the member list from a client that has not
- * joined. A client behind NAT does not know its public address. Using the packet's source
- * address lets the response reach it.
+ * Corrects the sender address in lookups. A lookup is a request for the member list from
+ * a client that has not joined the cluster. A client behind NAT does not know its public
+ * address, so it writes an unreachable address into the request. This class substitutes
+ * the packet's source address, so that the response reaches the client.
  */
 final class NatSenderAddressRewriter {
 
@@ -17,10 +18,12 @@ final class NatSenderAddressRewriter {
 	}
 
 	/**
-	 * Replaces the sender of a lookup with the packet's source address, and returns any
-	 * other message unchanged. A lookup is an empty {@code SYNC_REQUEST} from a
-	 * non-member. A forged source address cannot be used for an amplification attack,
-	 * because the new sender must still answer a PING before it gets a large response.
+	 * Replaces the sender of a lookup with the packet's source address. A lookup is an
+	 * empty {@code SYNC_REQUEST} from a non-member. Any other message is returned
+	 * unchanged.
+	 * <p>
+	 * A forged source address does not enable an amplification attack. This node first
+	 * pings the address, and sends the large response only after an ACK.
 	 */
 	static Message withObservedSender(Message message, InetSocketAddress source, Predicate<MemberUri> isMember) {
 		if (!(message instanceof Message.SyncRequest request) || !request.entries().isEmpty()

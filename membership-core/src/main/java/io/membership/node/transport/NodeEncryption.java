@@ -35,7 +35,10 @@ public final class NodeEncryption {
 
 	private final Set<Long> acceptedClusterTags;
 
-	/** The cipher that each member last used, if this node accepts several ciphers. */
+	/**
+	 * The cipher that each member last used. The map is filled only if this node accepts
+	 * several ciphers.
+	 */
 	private final Map<MemberUri, MembershipCipher> peerCiphers = new ConcurrentHashMap<>();
 
 	private volatile Encryption settings;
@@ -51,7 +54,10 @@ public final class NodeEncryption {
 		this.codec = createCodec(settings);
 	}
 
-	/** Returns the wire format for size checks while no node is running. */
+	/**
+	 * Returns the wire format for the given settings. Callers use it to check packet
+	 * sizes without a running node.
+	 */
 	public static WireFormat format(Encryption settings) {
 		MemberUri placeholder = MemberUri.of("localhost", 0);
 		return PacketCodec.of(settings,
@@ -130,8 +136,8 @@ public final class NodeEncryption {
 	}
 
 	/**
-	 * Returns the cluster name whose hash is the given tag, or {@code null} if the name
-	 * cannot be guessed.
+	 * Tries to find the cluster name that has the given hash, for log messages and
+	 * diagnostics. Returns {@code null} if no guessed name matches.
 	 */
 	public @Nullable String guessClusterName(long tag) {
 		return this.context.guessClusterName(tag);

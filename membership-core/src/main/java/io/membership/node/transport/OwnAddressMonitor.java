@@ -39,8 +39,9 @@ public final class OwnAddressMonitor {
 	}
 
 	/**
-	 * Puts this node's own IP address into the address cache if DNS does not resolve this
-	 * node's name to it. Without that entry, the node could not probe itself.
+	 * Stores this node's IP address in the address cache, under this node's URI. This is
+	 * needed only if the node's host name does not resolve to the node. Without the cache
+	 * entry, the node could not probe itself.
 	 */
 	public void cacheOwnAddress(MemberUri self) {
 		int ipv4 = this.address.ipv4BehindHostName(self);
@@ -72,12 +73,18 @@ public final class OwnAddressMonitor {
 		}
 	}
 
-	/** Returns the IPv4 address that this node gossips with its name, or 0 for none. */
+	/**
+	 * Returns the IPv4 address that this node gossips together with its host name, or 0
+	 * if it gossips no address.
+	 */
 	public int gossipedIpv4() {
 		return this.address.ipv4BehindHostName(this.view.self().uri());
 	}
 
-	/** Triggers a rescan, and returns the broadcast addresses that are known now. */
+	/**
+	 * Returns the broadcast addresses from the last scan of the network interfaces. Also
+	 * requests a new scan in the background, for later calls.
+	 */
 	public List<MemberUri> broadcastAddresses(int port) {
 		recheck();
 		return this.address.addressSnapshot()

@@ -97,10 +97,11 @@ public final class PacketReceiver {
 	}
 
 	/**
-	 * Handles a packet from a TCP connection. If the connection comes from this host, it
-	 * may be a sidecar proxy that forwards the packets of all peers. In that case, the
-	 * address that the sender declares is used as the packet's source.
-	 * @param origin the address at which the sender declares that it listens
+	 * Handles a packet from a TCP connection. The packet's source is normally the remote
+	 * address of the connection. A connection from this host, however, may come from a
+	 * sidecar proxy, and all peers would then have the same source. For such a
+	 * connection, the address that the sender declares is used as the source.
+	 * @param origin the listening address that the sender declares
 	 * @return whether the packet was a valid message
 	 */
 	public boolean receiveByTcp(byte[] packet, InetSocketAddress from, InetSocketAddress origin) {

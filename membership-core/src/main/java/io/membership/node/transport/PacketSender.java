@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class PacketSender {
 
-	/** The IPv6 header has 40 bytes, the IPv4 header 20 (RFC 8200 §3, RFC 791 §3.1). */
+	/**
+	 * The number of bytes by which the IPv6 header (40 bytes, RFC 8200 §3) exceeds the
+	 * IPv4 header (20 bytes, RFC 791 §3.1).
+	 */
 	private static final int IPV6_HEADER_EXCESS = 20;
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Outbox");
@@ -61,11 +64,12 @@ public final class PacketSender {
 	/**
 	 * Creates a sender.
 	 * @param lossDetector notified of sent packets and send failures
-	 * @param sourceFilter notified of each destination, so that the responses pass its
-	 * rate limit
-	 * @param isAlive tests whether a member is alive, in which case its name is not
-	 * resolved again
-	 * @param undeliverable notified if a message was reported as sent but failed later
+	 * @param sourceFilter the rate limiter for incoming packets. It is notified of each
+	 * destination, so that it accepts the responses.
+	 * @param isAlive tests whether a member is alive. The host name of an alive member is
+	 * not resolved again.
+	 * @param undeliverable notified if {@link #send} reported success for a message, and
+	 * sending failed later
 	 */
 	public PacketSender(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize,
 			BooleanSupplier isTarantoolMode, AddressBook addresses, TcpFallback tcpFallback,
@@ -111,9 +115,10 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Resends a message in a way that detects an ICMP "port unreachable" from the
-	 * recipient's host. Does nothing if the address is still unknown, because the first
-	 * send has already started to resolve it.
+	 * Sends a message again, this time from a socket that can detect an ICMP "port
+	 * unreachable" from the recipient's host. Does nothing if the recipient's address is
+	 * unknown. No new DNS lookup is needed in that case, because the first send has
+	 * already started one.
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		byte[] packet = this.encode.apply(to, message);
@@ -123,9 +128,9 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Returns an object with which a direct PING can be sent again by TCP, or {@code
-	 * null} for any other message. A PING that this node forwards for another member is
-	 * not retried, because that member has already tried TCP.
+	 * Returns a TCP retry for a direct PING, or {@code null} for any other message. A
+	 * PING that this node forwards as an indirect prober gets no retry, because the
+	 * requesting member has already tried TCP.
 	 */
 	private TcpFallback.@Nullable RetryablePing retryablePing(MemberUri to, Message message, byte[] packet) {
 		boolean isDirectPing = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
@@ -178,7 +183,10 @@ public final class PacketSender {
 	/** Sends a message to the recipient's addresses as they are resolved. */
 	private final class Delivery extends MultiAddressSend {
 
-		/** Set only for a LEAVE, the only message that a caller waits for. */
+		/**
+		 * Completes with the result of the send. It is {@code null} for all messages
+		 * except LEAVE, because callers wait only for LEAVE messages.
+		 */
 		private @Nullable CompletableFuture<SendResult> done;
 
 		private @Nullable SendResult result;
@@ -242,7 +250,11 @@ public final class PacketSender {
 			}
 		}
 
-		/** Returns the result so far. A later failure is reported to the protocol. */
+		/**
+		 * Returns the result of the send. If the recipient's name is still being
+		 * resolved, this method assumes success and returns {@code SENT}. If the send
+		 * then fails, {@link #complete()} reports the failure to the protocol.
+		 */
 		SendResult initialResult() {
 			this.wasReportedSent = this.result == null;
 			return (this.result != null) ? this.result : SendResult.SENT;
@@ -251,18 +263,18 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Sends a message to all addresses of the recipient, and reports a refusal (ICMP
-	 * "port unreachable") only if every address refuses it. If one address does not, the
-	 * recipient could still be running there.
+	 * Sends a message to all addresses of the recipient. It reports a refusal (ICMP "port
+	 * unreachable") only if every address refuses the message. The recipient could still
+	 * be running at any address that does not refuse.
 	 */
 	private final class RefusalProbe extends MultiAddressSend {
 
 		private final Runnable onRefused;
 
 		/**
-		 * The number of addresses that have not answered with "port unreachable" yet. It
-		 * starts at 1 and is decremented once more when name resolution ends, so that it
-		 * cannot reach 0 earlier.
+		 * The number of addresses that have not answered with "port unreachable" yet,
+		 * plus 1 while name resolution is in progress. The extra 1 keeps the count above
+		 * 0 until all addresses are known.
 		 */
 		private int remaining = 1;
 

@@ -56,15 +56,19 @@ public final class PeerAddressLearner {
 	}
 
 	/**
-	 * Returns whether a gossiped address is this node's own socket. That can happen
-	 * because containers and bridges on different hosts often have the same address.
+	 * Returns whether another member's gossiped IP address and port equal those of this
+	 * node's socket. Containers on different hosts often have the same private address.
+	 * Packets to such an address would reach this node instead of the member.
 	 */
 	private boolean pointsToThisNode(Rumor rumor) {
 		return rumor.uri().port() == this.boundAddress.get().getPort()
 				&& this.ownAddress.listensAt(rumor.supplement().address());
 	}
 
-	/** Confirms the source of the current message as the address of a member. */
+	/**
+	 * Records that a member is reachable at the source address of the message that the
+	 * protocol is handling.
+	 */
 	public void confirm(MemberUri member) {
 		if (this.currentSource != null) {
 			this.addresses.onAck(member, this.currentSource);

@@ -64,7 +64,8 @@ public final class RejectedSenderTracker {
 	}
 
 	/**
-	 * Removes an alive member from the list, by its URI and by its resolved address.
+	 * Removes a member from the list, because the member is now alive. The list may
+	 * contain the member under its URI or under its IP address, so both are checked.
 	 */
 	public synchronized void recordAlive(MemberUri member, Function<MemberUri, @Nullable InetSocketAddress> addresses) {
 		if (!this.senders.isEmpty()) {
@@ -77,9 +78,10 @@ public final class RejectedSenderTracker {
 	}
 
 	/**
-	 * Removes a sender from the list. Also removes the entries from the same host that
-	 * consist of a single packet. They usually come from the same member, because a
-	 * member that gets no ACK repeats its PING from a new port each time.
+	 * Removes a sender from the list if it matches the condition. Also removes the other
+	 * senders on the same host that sent only one unreadable packet. Those entries
+	 * usually belong to the same member: a member that gets no ACK repeats its PING from
+	 * a new port each time, and each port gets its own entry.
 	 */
 	private void forget(MemberUri uri, Predicate<Stranger> condition) {
 		Stranger existing = this.senders.get(uri);

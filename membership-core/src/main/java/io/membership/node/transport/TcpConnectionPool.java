@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded pool of outbound TCP connections, which are opened on demand and closed when
- * idle. Gossip can name any address, so failed connection attempts are rate-limited.
- * Confined to the protocol thread.
+ * idle. Gossip can make this node send to any address, including one that never accepts a
+ * connection. Failed connection attempts are therefore rate-limited. Confined to the
+ * protocol thread.
  */
 public final class TcpConnectionPool {
 
 	static final int MAX_CONNECTIONS = 128;
 
 	/**
-	 * The maximum number of connection attempts per second. An attempt that succeeds is
-	 * not counted.
+	 * The maximum number of failed or unfinished connection attempts per second.
 	 */
 	static final int MAX_ATTEMPTS_PER_SECOND = 64;
 
@@ -63,7 +63,7 @@ public final class TcpConnectionPool {
 
 	private final Map<InetSocketAddress, Attempts> failedAttempts = new BoundedMap<>(1024);
 
-	/** The time that the last connection to each address took to open. */
+	/** For each address, how long the last connection took to open. */
 	private final Map<InetSocketAddress, Duration> connectTimes = new BoundedMap<>(1024);
 
 	private final RecentDurations recentConnectTimes = new RecentDurations();
@@ -112,8 +112,9 @@ public final class TcpConnectionPool {
 	}
 
 	/**
-	 * Returns the expected connect time: that of the last connection to the address, or
-	 * else that of the slowest recent connection.
+	 * Returns how long a new connection to an address will probably take to open. The
+	 * estimate is the time that the last connection to this address took. For an unknown
+	 * address, it is the longest recent time for any address.
 	 */
 	Duration expectedConnectTime(@Nullable InetSocketAddress to) {
 		return this.connectTimes.getOrDefault(to, this.recentConnectTimes.longest());
@@ -184,7 +185,11 @@ public final class TcpConnectionPool {
 		}
 	}
 
-	/** Closes a connection if it has carried only retries of UDP packets. */
+	/**
+	 * Closes the connection to an address if it has been used only to retry packets that
+	 * were first sent by UDP. Called when the peer answers by UDP, which makes the
+	 * connection unnecessary.
+	 */
 	void closeIfOnlyRetries(InetSocketAddress to) {
 		PooledConnection connection = this.connections.get(to);
 		if (connection != null && connection.hasOnlyRetries) {
@@ -193,8 +198,8 @@ public final class TcpConnectionPool {
 	}
 
 	/**
-	 * Closes all connections that are still opening, and treats their queued packets as
-	 * refused.
+	 * Closes all connections that are still opening, and calls the {@code onRefused}
+	 * callback of each packet that was queued for them.
 	 */
 	void failQueued() {
 		for (PooledConnection opening : this.connections.values()
@@ -215,9 +220,11 @@ public final class TcpConnectionPool {
 	 * A packet that may be queued until its connection opens.
 	 *
 	 * @param bytes the packet length
-	 * @param content supplies the packet, or {@code null} if it is no longer needed
-	 * @param onRefused called if the connection cannot be opened. It is {@code null} if
-	 * the packet only repeats a UDP packet, in which case a loss is not counted.
+	 * @param content supplies the bytes at the time of sending. It returns {@code null}
+	 * if the packet is no longer needed.
+	 * @param onRefused called if the connection cannot be opened. It is {@code null} for
+	 * a retry of a packet that was already sent by UDP. The loss of such a retry is not
+	 * counted.
 	 */
 	public record OutboundPacket(int bytes, Supplier<byte @Nullable []> content, @Nullable Runnable onRefused) {
 
@@ -314,8 +321,9 @@ public final class TcpConnectionPool {
 		private void onClosed() {
 			for (OutboundPacket packet : drainQueue()) {
 				if (packet.onRefused() != null) {
-					// Report the refusal later, after pending input has been read. The
-					// peer may have sent a LEAVE just before it closed.
+					// Defer the callback until pending input has been read. The peer may
+					// have sent a LEAVE just before it closed its port, and this node
+					// should process that LEAVE first.
 					Cancellable unused = TcpConnectionPool.this.timers.apply(Duration.ZERO, packet.onRefused());
 				}
 			}

@@ -14,16 +14,16 @@ import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a node currently needs its TCP port, which is the case while UDP fails
- * for some peer. A peer stops counting when it answers by UDP again, or after
- * {@link #RETENTION}. Confined to the protocol thread.
+ * Tracks whether this node currently needs its TCP port. The port is needed while UDP
+ * fails for at least one peer. The tracker forgets a peer when the peer answers by UDP
+ * again, or {@link #RETENTION} after the last failure. Confined to the protocol thread.
  */
 public final class TcpDemandTracker {
 
 	/**
-	 * How long a peer counts after the last problem. This is longer than the interval
-	 * between two attempts to contact a seed or a dead member, so the port stays bound
-	 * between them.
+	 * How long a peer is remembered after its last UDP timeout or the last TCP packet to
+	 * it. The node contacts seeds and dead members at shorter intervals than this, so the
+	 * port stays bound between two attempts.
 	 */
 	static final Duration RETENTION = Duration.ofMinutes(2);
 
@@ -70,9 +70,13 @@ public final class TcpDemandTracker {
 	}
 
 	/**
-	 * Returns whether the TCP port is certainly needed. That is so if this node has sent
-	 * a packet by TCP and awaits the answer. It is also so if the node cannot reach
-	 * itself by UDP, because it would then suspect itself.
+	 * Returns whether the TCP port is certainly needed. There are two such cases:
+	 * <ul>
+	 * <li>This node has sent a packet by TCP, and the answer will arrive at the
+	 * port.</li>
+	 * <li>This node cannot reach itself by UDP. Without TCP, its probes of itself would
+	 * fail, and it would suspect itself.</li>
+	 * </ul>
 	 */
 	boolean isCertain() {
 		long now = this.nanoTime.getAsLong();
@@ -83,11 +87,14 @@ public final class TcpDemandTracker {
 	}
 
 	/**
-	 * Returns whether the TCP port is certainly or probably needed. It is probably needed
-	 * if a live member does not answer by UDP, because that member may be trying to
-	 * connect. If both nodes bound their ports only when certain, neither could connect
-	 * first. A silent seed or dead member is usually just down, so it counts only while
-	 * this node is alone.
+	 * Returns whether the TCP port is certainly or probably needed.
+	 * <p>
+	 * The port is probably needed if a live member does not answer by UDP, because that
+	 * member may be trying to connect by TCP. One of the two nodes must bind its port
+	 * without being certain, or the other could never connect.
+	 * <p>
+	 * A seed or dead member that does not answer is usually just down. Its silence makes
+	 * the port probably needed only if this node knows no other live member.
 	 */
 	boolean isLikely() {
 		return isCertain() || this.timedOut.keySet().stream().anyMatch(this::hasLiveMember)

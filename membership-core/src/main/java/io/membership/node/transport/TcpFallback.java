@@ -29,14 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses between UDP and TCP for each packet. <b>A packet uses the transport on which
- * its recipient's last packet arrived, and a PING that is not answered by UDP is retried
- * by TCP.</b> An occasional PING still tries UDP, so that the node returns to UDP once it
- * works again. A node that receives only TCP uses TCP for all peers.
+ * Chooses between UDP and TCP for each packet, by these rules:
+ * <ul>
+ * <li>This node sends to a peer on the transport on which that peer's last packet
+ * arrived.</li>
+ * <li>If a PING by UDP gets no answer, this node sends the PING again by TCP.</li>
+ * <li>An occasional PING to a TCP peer still uses UDP, so that this node notices when UDP
+ * works again.</li>
+ * <li>If all recent packets arrived by TCP, this node uses TCP for all peers.</li>
+ * </ul>
  * <p>
- * On both transports, a packet goes to the recipient's own address. It never goes back
- * over an inbound connection, because the connecting peer could be impersonating the
- * recipient. No state is kept for peers that answer by UDP. Confined to the protocol
+ * On both transports, a packet goes to the recipient's own address. This node never
+ * replies over an inbound connection, because the connecting peer could be impersonating
+ * the recipient. No state is kept for peers that answer by UDP. Confined to the protocol
  * thread.
  */
 public final class TcpFallback {
@@ -47,8 +52,10 @@ public final class TcpFallback {
 	private static final int MAX_UDP_RETRY_PERIODS = 32;
 
 	/**
-	 * UDP counts as blocked after this many consecutive PINGs were answered only by TCP,
-	 * or after this many protocol periods without a UDP packet.
+	 * The threshold for treating UDP as blocked. It has two uses. A warning is logged
+	 * after this many consecutive PINGs were answered only by TCP. This node also
+	 * switches to TCP for all peers if it has received only TCP packets for this many
+	 * protocol periods.
 	 */
 	private static final int BLOCKED_THRESHOLD = 3;
 
@@ -93,7 +100,10 @@ public final class TcpFallback {
 	 */
 	private long udpFailingUntilNanos;
 
-	/** A decaying maximum of the recent round-trip times by UDP. */
+	/**
+	 * An estimate of the longest recent round-trip time by UDP. It rises with slow ACKs,
+	 * and decays by one eighth with each faster ACK.
+	 */
 	private long udpRttNanos;
 
 	private boolean isLogged;
@@ -136,8 +146,9 @@ public final class TcpFallback {
 			sendByUdp(packet, to);
 		}
 		catch (IOException ex) {
-			// A local firewall may have rejected the packet, so try TCP. If the packet
-			// may simply be too large, fail instead, so that the MTU warning is logged.
+			// A local firewall may have rejected the packet, so retry a PING by TCP. Do
+			// not retry a large packet, because its size may be the cause. Rethrowing
+			// lets the caller count the failure and warn about the MTU.
 			boolean maybeTooLarge = packet.length > LargePacketLossDetector.SAFE_BYTES && !needsTcp(to);
 			if (route == null || maybeTooLarge || !route.retryByTcp()) {
 				throw ex;
@@ -149,10 +160,12 @@ public final class TcpFallback {
 	 * Sends a packet and calls {@code onRefused} if the recipient's host answers with
 	 * ICMP "port unreachable", which suggests that the process has ended.
 	 * <p>
-	 * Two kinds of refusal are ignored. A refused TCP connection proves nothing, because
-	 * a proxy that is down refuses connections too. An ICMP refusal proves nothing while
-	 * UDP is known to fail, or if the member's last packet arrived by TCP, because a
-	 * firewall may be rejecting all UDP.
+	 * The callback is not called in two cases in which the process may still be running:
+	 * <ul>
+	 * <li>A TCP connection is refused. The cause may be a proxy that is down.</li>
+	 * <li>The ICMP error arrives while UDP is known to fail, or while the member's
+	 * packets arrive by TCP. The cause may be a firewall that rejects all UDP.</li>
+	 * </ul>
 	 * @return whether the packet was sent
 	 */
 	boolean probeRefusal(byte[] packet, InetSocketAddress to, @Nullable RetryablePing ping, Runnable onRefused) {
@@ -165,7 +178,8 @@ public final class TcpFallback {
 		}
 		return !isTcpOnly() && this.refusals.send(packet, localAddress(), to, () -> {
 			if (route != null) {
-				// The refusal may come from a firewall in front of a running member
+				// A firewall may have sent the ICMP error although the member is running,
+				// so try TCP
 				route.retryByTcp();
 			}
 			Route known = this.routes.get(to);
@@ -176,19 +190,20 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Returns the extra time that an ACK may take because TCP must be used, or zero while
-	 * UDP works. The result is 2.5 times the time to connect: one connection for the
-	 * PING, one for the ACK, and half as long again for sending the two packets.
+	 * Returns the extra time to wait for an ACK if the probe must use TCP, or zero while
+	 * UDP works. The extra time is 2.5 times the time to open a connection. The PING and
+	 * the ACK each need their own connection, which accounts for 2. Transmitting the two
+	 * packets accounts for the remaining 0.5.
 	 */
 	public Duration connectionDelay(@Nullable InetSocketAddress to) {
 		return isUdpFailing(to) ? this.connections.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
 	}
 
 	/**
-	 * Returns whether UDP is known to fail for an address. That is so if a PING to this
-	 * address, or recently to any address, was answered only by TCP. Merely receiving a
-	 * TCP packet proves nothing, because other nodes also retry by TCP when this node is
-	 * slow.
+	 * Returns whether UDP is known to fail for an address. The evidence is a UDP PING
+	 * that was answered only by TCP. It is either a PING to this address or a recent PING
+	 * to any address. An incoming TCP packet alone is not evidence, because other nodes
+	 * also retry by TCP when this node is merely slow.
 	 */
 	private boolean isUdpFailing(@Nullable InetSocketAddress to) {
 		Route route = this.routes.get(to);
@@ -206,8 +221,9 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Cancels the TCP retry of a PING to a member that was just declared dead. All
-	 * members ping it at that moment, and would otherwise all connect to its closed port.
+	 * Cancels the TCP retry of a PING to a member that was just declared dead. Every node
+	 * pings a member before it declares that member dead. Without the cancellation, all
+	 * nodes would then try to connect to the member's closed TCP port.
 	 */
 	public void onDeclaredDead(@Nullable InetSocketAddress address) {
 		Route route = this.routes.get(address);
@@ -217,8 +233,9 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Sends by UDP the packets that are waiting for a connection. A leaving node cannot
-	 * wait, and UDP may work again by now.
+	 * Takes the packets that are waiting for a TCP connection and sends them by UDP
+	 * instead. Called when this node leaves the cluster. A leaving node cannot wait for
+	 * the connections, and UDP may be working again.
 	 */
 	void flush() {
 		this.connections.failQueued();
@@ -359,9 +376,10 @@ public final class TcpFallback {
 
 	/**
 	 * Returns how long to wait for an ACK by UDP before the PING is sent again by TCP.
-	 * The delay grows with the round-trip time, so that a distant or busy member does not
-	 * cause a connection for each probe. If the peer is already reached by TCP, the delay
-	 * is capped, so that its ACK still arrives before the probe fails.
+	 * The delay grows with the round-trip time. Otherwise, every probe of a distant or
+	 * busy member would open a connection. For a peer that already uses TCP, the retry is
+	 * probably needed. The delay is then capped at the ack timeout, so that the ACK by
+	 * TCP arrives before the probe fails.
 	 */
 	private Duration retryDelay(boolean usesTcp) {
 		long half = this.options.get().ackTimeout().toNanos() / 2;
@@ -369,8 +387,9 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Updates the round-trip estimate. A single late ACK may be caused by a pause, so the
-	 * estimate can only double with each sample.
+	 * Updates the estimate of the round-trip time. One sample can normally no more than
+	 * double the estimate, because a single late ACK may be caused by a pause instead of
+	 * the network.
 	 */
 	private void recordRtt(long nanos) {
 		long limit = Math.max(this.options.get().ackTimeout().toNanos() / 4, 2 * this.udpRttNanos);
@@ -416,8 +435,9 @@ public final class TcpFallback {
 		private boolean isAckPending;
 
 		/**
-		 * The unanswered PING. It is released after the retry, so that the entry of a
-		 * dead member does not keep its gossip in memory.
+		 * The unanswered PING, kept for the retry by TCP. The field is cleared after the
+		 * retry. Otherwise, the route of a dead member would keep the PING and its
+		 * piggybacked gossip in memory.
 		 */
 		private @Nullable RetryablePing ping;
 
@@ -470,8 +490,9 @@ public final class TcpFallback {
 		}
 
 		/**
-		 * Starts a timer that aborts the connection if no ACK arrives. TCP itself would
-		 * retransmit for minutes, at growing intervals.
+		 * Starts a timer that aborts the connection if no ACK arrives. Without the timer,
+		 * a broken connection would stay in use for minutes while TCP retransmits at
+		 * growing intervals.
 		 */
 		void onPingByTcp() {
 			if (this.stallTimer == null) {

@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class TcpPortBinder {
 
 	/**
-	 * Delays binding a non-default port, because the application may want the same number
-	 * for its own server.
+	 * The extra delay before a TCP port other than the default port is bound. The
+	 * application may have configured the same port number for its own server, and that
+	 * server should get the port.
 	 */
 	private static final Duration CUSTOM_PORT_DELAY = Duration.ofSeconds(1);
 
@@ -150,8 +151,8 @@ public final class TcpPortBinder {
 	}
 
 	/**
-	 * Binds the port before a packet is sent by TCP, because the peer answers on a
-	 * connection of its own.
+	 * Makes sure that the port is bound before a packet is sent by TCP. The peer answers
+	 * by opening a new connection to this port.
 	 * @return whether the port is bound
 	 */
 	boolean requireFor(InetSocketAddress peer) {
@@ -204,7 +205,9 @@ public final class TcpPortBinder {
 		this.demandTimer = this.scheduler.schedule(delay, this::checkDemand);
 	}
 
-	/** Enters a mode, and discards the timers and the demand of the previous one. */
+	/**
+	 * Switches to another mode. Cancels the timers and forgets which peers needed TCP.
+	 */
 	private void enterMode(Mode next) {
 		this.mode = next;
 		cancel(this.startupTimer);
@@ -213,8 +216,10 @@ public final class TcpPortBinder {
 	}
 
 	/**
-	 * Binds the port. After a failure, the node never tries again: if the server that
-	 * owns the port restarts, the node must not take the port in between.
+	 * Binds the port. If binding fails, another server probably owns the port, and this
+	 * node does not try again. A later attempt could take the port while that server is
+	 * restarting. With the transport {@code TCP}, a failure throws an exception.
+	 * Otherwise, the node continues with UDP only.
 	 */
 	private void bind() {
 		if (this.isBound) {
@@ -278,9 +283,10 @@ public final class TcpPortBinder {
 		STARTING,
 
 		/**
-		 * The port number was chosen by auto-increment, so it may belong to another
-		 * server: 3301 plus 5 is MySQL's port. The node binds it only while it
-		 * {@linkplain TcpDemandTracker#isLikely probably needs it}.
+		 * The configured port was in use, so the node chose a higher port number. That
+		 * number may be meant for another server: for example, 3306 is MySQL's port and
+		 * is only five above the default. The node binds the port only while it
+		 * {@linkplain TcpDemandTracker#isLikely probably needs the port}.
 		 */
 		ON_DEMAND,
 

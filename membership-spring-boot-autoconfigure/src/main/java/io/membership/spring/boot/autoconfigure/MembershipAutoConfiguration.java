@@ -69,9 +69,9 @@ public final class MembershipAutoConfiguration {
 	Membership membership(Platform platform, MembershipProperties properties,
 			MembershipConnectionDetails connectionDetails, ListableBeanFactory beans,
 			ConfigurableApplicationContext context) {
-		// The node binds its TCP port only when context.isRunning() is true, so that the
-		// application's servers can bind their ports first. This also works after a
-		// restart of the context
+		// The node delays binding its TCP port until context.isRunning() is true, so that
+		// the application's servers can bind their ports first. The delay applies again
+		// after each restart of the context.
 		return new MembershipFactory(properties, connectionDetails, beans).create(platform, context::isRunning);
 	}
 

@@ -160,10 +160,11 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Stops the node synchronously, on the thread that closes the context. This matters
-	 * if a membership listener closes the context. On the listener's own thread, the node
-	 * knows that it must not wait for the listener. On another thread, the node and the
-	 * listener would wait for each other.
+	 * Stops the node synchronously, on the thread that closes the context. Stopping waits
+	 * for running membership listeners, and one of those listeners may be the code that
+	 * closes the context. The node skips the wait if it is stopped on that listener's
+	 * thread. If this method used another thread, the node and the listener would wait
+	 * for each other.
 	 */
 	@Override
 	public void stop(Runnable callback) {
@@ -189,9 +190,10 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Returns {@code false}. Spring's test framework pauses a cached context while it
-	 * uses another context, and a node that left and rejoined each time would disturb the
-	 * other members.
+	 * Returns {@code false}, so that the node keeps running while its context is paused.
+	 * Spring's test framework pauses a cached context whenever it switches to another
+	 * context. A pausable node would leave and rejoin the cluster at each switch, which
+	 * would disturb the other members.
 	 */
 	@Override
 	public boolean isPauseable() {

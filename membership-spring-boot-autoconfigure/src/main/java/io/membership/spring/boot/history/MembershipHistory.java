@@ -83,8 +83,9 @@ public final class MembershipHistory implements MembershipListener {
 	}
 
 	/**
-	 * Returns whether a restart has just been recorded. A restart that changes both the
-	 * status and the payload produces two events, but must be recorded only once.
+	 * Returns whether the latest entry already records the restart that this event
+	 * reports. A restart that changes both the status and the payload produces two
+	 * events, but must be recorded only once.
 	 */
 	private synchronized boolean isAlreadyRecorded(MembershipEvent event) {
 		MembershipChange last = this.changes.peekLast();

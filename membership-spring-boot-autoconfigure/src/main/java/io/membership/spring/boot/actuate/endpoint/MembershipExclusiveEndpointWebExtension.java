@@ -18,9 +18,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
  * {@link EndpointWebExtension @EndpointWebExtension} for the
  * {@link MembershipExclusiveEndpoint}. It maps failures to HTTP statuses with a message.
  * <p>
- * Each operation also accepts the name of the lock as the parameter {@code work}, because
- * servers and firewalls reject a path segment with an encoded slash, backslash or
- * semicolon.
+ * The name of a lock is normally a segment of the URL path. Servers and firewalls reject
+ * a segment that contains an encoded slash, backslash or semicolon. Each operation
+ * therefore also accepts the name as the parameter {@code work}.
  */
 @EndpointWebExtension(endpoint = MembershipExclusiveEndpoint.class)
 public class MembershipExclusiveEndpointWebExtension {

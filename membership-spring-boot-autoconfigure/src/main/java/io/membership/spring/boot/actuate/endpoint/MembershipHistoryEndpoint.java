@@ -48,9 +48,9 @@ public class MembershipHistoryEndpoint {
 	@ReadOperation
 	public HistoryDescriptor history(@Nullable String uri, @Nullable String since) {
 		Predicate<MembershipChange> filter = memberFilter(uri).and(sinceFilter(since));
-		// Clients send lastId as 'since' in their next request. Read it first: if it were
-		// read last, it could cover a change that this response lacks, and the client
-		// would miss that change
+		// Read lastId before the changes. The client sends lastId as 'since' in its next
+		// request. In the opposite order, a change could be recorded between the two
+		// reads. Both this response and the next one would then omit that change.
 		long lastId = this.history.lastId();
 		List<ChangeDescriptor> changes = this.history.changes(filter).stream().map(ChangeDescriptor::of).toList();
 		return new HistoryDescriptor(this.history.size(), lastId, changes);

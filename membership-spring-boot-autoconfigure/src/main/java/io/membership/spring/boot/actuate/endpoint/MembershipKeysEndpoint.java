@@ -151,8 +151,9 @@ public class MembershipKeysEndpoint {
 	}
 
 	/**
-	 * Rejects an unknown fingerprint. The message omits the argument, because the client
-	 * may have sent a key by mistake.
+	 * Throws if no installed key has this fingerprint. The error message does not quote
+	 * the argument, because the client may have sent the secret key instead of its
+	 * fingerprint.
 	 */
 	private void requireInstalled(String fingerprint) {
 		List<String> installed = keys().keys();

@@ -15,9 +15,10 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
 
 /**
  * {@link EndpointWebExtension @EndpointWebExtension} for the
- * {@link MembershipKeysEndpoint}. It includes the reason in the response to a rejected
- * request, which Spring Boot omits unless {@code spring.web.error.include-message} is
- * set.
+ * {@link MembershipKeysEndpoint}. When the endpoint rejects a request, this extension
+ * adds the reason to the response. Spring Boot's own error response omits the reason
+ * unless {@code
+ * spring.web.error.include-message} is set.
  */
 @EndpointWebExtension(endpoint = MembershipKeysEndpoint.class)
 public class MembershipKeysEndpointWebExtension {

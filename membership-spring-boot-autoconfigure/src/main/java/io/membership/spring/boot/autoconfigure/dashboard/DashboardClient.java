@@ -89,7 +89,9 @@ abstract class DashboardClient {
 		}
 	}
 
-	/** Marks this client as closed and removes it from the feed. */
+	/**
+	 * Marks this client as closed and removes it from the {@link DashboardEventStream}.
+	 */
 	final synchronized void unregister() {
 		this.closed = true;
 		this.feed.removeClient(this);

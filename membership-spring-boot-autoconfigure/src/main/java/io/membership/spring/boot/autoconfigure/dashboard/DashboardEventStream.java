@@ -58,15 +58,17 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
 	/**
-	 * How often each member's round-trip time and relaying member are polled. Polling is
-	 * needed because no membership event reports changes to these values.
+	 * How often this class polls each member's round-trip time and
+	 * {@linkplain Member#via() indirect prober}. Polling is needed because no membership
+	 * event reports changes to these values.
 	 */
 	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
 
 	/**
-	 * How long to wait, after this node has left the cluster, before its cleared member
-	 * list is sent to clients. During a shutdown, this bean stops within the delay, so
-	 * browsers keep showing the last member list.
+	 * The delay before clients receive the cleared member list after this node has left
+	 * the cluster. If the node left because the application is shutting down, this bean
+	 * stops before the delay ends. Browsers then keep showing the last member list
+	 * instead of an empty one.
 	 */
 	private static final Duration LEAVE_REFRESH_DELAY = Duration.ofSeconds(3);
 
@@ -126,8 +128,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Returns {@code true}, so that this listener is called on a separate thread from the
-	 * application's listeners, which therefore cannot delay the dashboard.
+	 * Returns {@code true}. The node then calls this listener on a different thread than
+	 * the application's listeners, so a slow application listener cannot delay the
+	 * dashboard.
 	 */
 	@Override
 	public boolean isPrompt() {
@@ -157,8 +160,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	// Clients
 
 	/**
-	 * Returns whether new clients are rejected, because the limit is reached or the feed
-	 * is stopped.
+	 * Returns whether new clients are rejected. They are rejected if the maximum number
+	 * of clients is connected, or if this stream is stopped.
 	 */
 	boolean isFull() {
 		synchronized (this.monitor) {
@@ -169,8 +172,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	/**
 	 * Registers a new client.
 	 * @param lastEventId the ID of the last frame that the client received, if any
-	 * @param clientFactory creates the client from its cursor
-	 * @return the client, or empty if the limit is reached or the feed is stopped
+	 * @param clientFactory creates the client from its read position in the frame buffer
+	 * @return the client, or empty if the maximum number of clients is connected or this
+	 * stream is stopped
 	 */
 	<C extends DashboardClient> Optional<C> open(@Nullable String lastEventId,
 			Function<SseFrameCursor, C> clientFactory) {
@@ -190,15 +194,17 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			return new SseFrameCursor(this.frames, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
 		}
 		long last = this.frames.lastNumber();
-		// The new client is about to receive newer diagnostics than the other clients
-		// have. Forget the last published diagnostics, so that the next frame sends the
-		// current ones to all clients
+		// Diagnostics are published only if they differ from this field. The new client
+		// receives the current diagnostics instead, so the field no longer describes what
+		// all clients have. Clear the field, so that the next frame sends the diagnostics
+		// to all clients.
 		this.diagnostics = null;
 		return new SseFrameCursor(this.frames, last, frame(RETRY_FIELD, "state", last, state()));
 	}
 
 	/**
-	 * Returns the frame number in an event ID, or -1 if this feed did not issue the ID.
+	 * Returns the frame number in an SSE event ID. Returns -1 if the ID is missing or
+	 * malformed, or was issued before the last start.
 	 */
 	private long number(@Nullable String eventId) {
 		if (eventId == null || !eventId.startsWith(this.eventIdPrefix + "-")) {
@@ -263,8 +269,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Publishes the full state. When this node leaves, its member list is cleared without
-	 * an event for each member.
+	 * Publishes the full state. This is needed after this node has left the cluster,
+	 * because leaving clears the member list without an event for each member.
 	 */
 	private void publishFullState() {
 		synchronized (this.monitor) {

@@ -52,10 +52,11 @@ record DashboardPath(String value) {
 	 * Returns the static files, keyed by path. The script and the style sheet are each
 	 * served at two paths.
 	 * <p>
-	 * The page refers to {@code membership/dashboard.js}. A browser resolves this
-	 * relative link to one path if the page URL is {@code /membership}, and to another if
-	 * it is {@code /membership/}. The server cannot know which URL the browser uses,
-	 * because filters and proxies may add or remove the trailing slash.
+	 * The page has a relative link such as {@code membership/dashboard.js}. From the page
+	 * URL {@code /membership}, a browser requests {@code /membership/dashboard.js}. From
+	 * {@code /membership/}, it requests {@code /membership/membership/dashboard.js}. The
+	 * server cannot know which page URL the browser uses, because filters and proxies may
+	 * add or remove the trailing slash.
 	 */
 	Map<String, DashboardAsset> files() {
 		String folder = this.value.isEmpty() ? "" : this.value.substring(this.value.lastIndexOf('/') + 1) + "/";

@@ -40,9 +40,9 @@ final class DashboardQueryHandler {
 	}
 
 	/**
-	 * Describes each lock and its jobs, without a database query. The page polls this
-	 * query. Pushing each job run to the browser instead would cause much traffic for
-	 * jobs that run often.
+	 * Describes each cluster-wide lock and the jobs that it protects, without a database
+	 * query. The dashboard page polls for this data. The data is not pushed, because an
+	 * event for each run of a frequent job would cause too much traffic.
 	 */
 	String exclusive() {
 		JsonWriter json = new JsonWriter();
@@ -139,8 +139,9 @@ final class DashboardQueryHandler {
 	}
 
 	/**
-	 * Returns each instance's share of the calls to a service. Uses the first service if
-	 * the requested one is unknown.
+	 * Returns how the load balancer divides the calls to a service among the service's
+	 * instances. If the requested service is unknown, the result describes the first
+	 * known service.
 	 */
 	CompletableFuture<String> callShares(@Nullable String requestedService) {
 		if (this.shares == null || !this.shares.isEnabled()) {

@@ -46,8 +46,8 @@ final class NettyConnectionCloser {
 		}
 
 		/**
-		 * Closes the connection if the response is still unfinished. After a finished
-		 * response, the connection must stay open, because HTTP keep-alive may have
+		 * Closes the connection if the response is still unfinished. If the response has
+		 * finished, the connection is left open, because HTTP keep-alive may already have
 		 * reused it for another request.
 		 */
 		private static void closeUnlessEnded(Connection connection) {

@@ -48,8 +48,9 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	}
 
 	/**
-	 * Streams the dashboard's server-sent events to the response. Responds with 503 if
-	 * the connection limit has been reached since the request was accepted.
+	 * Streams the dashboard's server-sent events to the response. The caller has already
+	 * checked the connection limit, but other clients may have connected since then. If
+	 * the limit is now reached, this method responds with 503.
 	 */
 	static void open(DashboardEventStream feed, @Nullable String lastEventId, HttpServletRequest request,
 			HttpServletResponse response) throws IOException {

@@ -24,7 +24,10 @@ import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMappi
 @Configuration(proxyBeanMethods = false)
 class ServletDashboardRoutesConfiguration {
 
-	/** How long a request waits for a response that depends on another member. */
+	/**
+	 * The maximum time that an HTTP request waits for its response. Some responses take
+	 * time, because this node must first query another member.
+	 */
 	private static final long RESPONSE_TIMEOUT_SECONDS = 10;
 
 	/**

@@ -45,9 +45,9 @@ public final class MembershipReadinessAutoConfiguration {
 	}
 
 	/**
-	 * Adds the indicator to the readiness group. The group already exists at this point:
-	 * Spring Boot's post-processor that creates it has the same order as this one, but is
-	 * registered earlier.
+	 * Adds the indicator to the readiness group. Spring Boot creates that group in its
+	 * own post-processor, which must therefore run first. It does: both post-processors
+	 * have the same order value, and Spring Boot's is registered earlier.
 	 */
 	@Bean
 	HealthEndpointGroupsPostProcessor membershipReadinessGroupsPostProcessor() {

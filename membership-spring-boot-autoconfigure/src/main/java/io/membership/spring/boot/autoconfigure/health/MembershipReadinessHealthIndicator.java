@@ -15,9 +15,10 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * Every alive member counts, whether or not it is ready. If members waited for each other
  * to be ready, none would ever become ready.
  * <p>
- * Unless the indicator is revocable, it stays {@code UP} once the minimum has been
- * reached, because a network failure would otherwise take all instances out of service at
- * once. This class is thread-safe.
+ * By default, the indicator stays {@code UP} once the minimum has been reached.
+ * Otherwise, a network failure would take all instances out of service at once. If {@code
+ * revocable} is set, the indicator returns to {@code OUT_OF_SERVICE} whenever too few
+ * members are alive. This class is thread-safe.
  */
 public class MembershipReadinessHealthIndicator extends AbstractHealthIndicator {
 

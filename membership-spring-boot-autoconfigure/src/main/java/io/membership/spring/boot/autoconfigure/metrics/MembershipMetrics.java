@@ -140,8 +140,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		MembershipGauges.register(registry, this.membership.get());
-		// Reset the local health multiplier when the node leaves. The node rejoins with a
-		// multiplier of 1 but does not report that, so the gauge would keep the old value
+		// The callback resets the gauge of the local health multiplier when the node
+		// leaves. The node rejoins with a multiplier of 1, but does not call
+		// healthChanged() for that value. Without the reset, the gauge would keep the old
+		// value.
 		PerMemberGauges.register(registry, this.membership.get(), this.clusterName, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
 			.description("Local health multiplier that scales this node's timeouts; 1 is healthy")
@@ -252,8 +254,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	}
 
 	/**
-	 * Returns a list that holds the meter of each bound registry. Caching the meters
-	 * avoids a registry lookup for each packet.
+	 * Defines a meter, and returns a list that is initially empty. Each call of
+	 * {@link #bindTo} registers the meter in that registry and adds it to the list.
+	 * Callers update the meters through the list, which avoids a registry lookup for each
+	 * packet.
 	 */
 	private <M> List<M> inEachRegistry(Function<MeterRegistry, M> meter) {
 		List<M> meters = new CopyOnWriteArrayList<>();

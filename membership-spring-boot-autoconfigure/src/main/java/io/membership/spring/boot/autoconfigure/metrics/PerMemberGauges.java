@@ -23,10 +23,10 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 
 /**
- * Maintains the gauges that have a {@code member} tag. This node always has such gauges.
- * Another member has them only while it is down or repeatedly rejoining (flapping). If
- * every node reported every member, a cluster of 1,000 would produce a million time
- * series. Thread-safe.
+ * Maintains the gauges that have a {@code member} tag. The gauges that describe this node
+ * exist whenever it is in the cluster. Gauges that describe another member exist only
+ * while that member is down or repeatedly rejoining (flapping). If every node reported
+ * every member, a cluster of 1,000 would produce a million time series. Thread-safe.
  */
 final class PerMemberGauges implements MembershipListener {
 
@@ -98,8 +98,9 @@ final class PerMemberGauges implements MembershipListener {
 	}
 
 	/**
-	 * Returns {@code true}, so that this listener is called on a separate thread from the
-	 * application's listeners, which therefore cannot delay the gauges.
+	 * Returns {@code true}. The node then calls this listener on a different thread than
+	 * the application's listeners, so a slow application listener cannot delay the
+	 * gauges.
 	 */
 	@Override
 	public boolean isPrompt() {
@@ -125,7 +126,8 @@ final class PerMemberGauges implements MembershipListener {
 	private synchronized void refreshAll() {
 		Map<MemberUri, Member> members = this.membership.members();
 		Member self = members.get(this.membership.myself().uri());
-		// The other members remain in the list briefly after this node has left
+		// Check this node's own status instead of the list size, because the other
+		// members remain in the list briefly after this node has left
 		boolean isMember = self != null && self.status() != MemberStatus.LEFT;
 		this.outages.keySet().retainAll(isMember ? members.keySet() : Set.of());
 		if (isMember) {

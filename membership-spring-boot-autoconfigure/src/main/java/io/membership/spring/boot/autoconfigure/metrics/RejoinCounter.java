@@ -28,8 +28,8 @@ final class RejoinCounter {
 	static final Duration WINDOW = Duration.ofMinutes(30);
 
 	/**
-	 * A member counts as flapping from this number of rejoins. A single rejoin is an
-	 * ordinary restart.
+	 * A member counts as flapping if it has rejoined at least this many times within the
+	 * window. A single rejoin is an ordinary restart.
 	 */
 	private static final int MIN_REPORTED_REJOINS = 2;
 
