@@ -35,14 +35,14 @@ public final class Agreement implements BooleanSupplier {
 	private final Collection<Membership> nodes;
 
 	/**
-	 * Selects the nodes that are not expected to know every member, because of a size
-	 * limit or an allowlist.
+	 * Selects the nodes whose member list may be incomplete, because the list has a size
+	 * limit or the node has an allowlist.
 	 */
 	private final Predicate<Membership> hasPartialList;
 
 	/**
-	 * The nodes that may hold stale payloads, and whose own payload may be stale at other
-	 * nodes.
+	 * The URIs of the nodes that are exempt from the payload check. A payload is not
+	 * compared if the observing node or the observed node is in this set.
 	 */
 	private final Set<MemberUri> stalePayloadAllowed = new HashSet<>();
 
@@ -52,9 +52,9 @@ public final class Agreement implements BooleanSupplier {
 
 	/**
 	 * Creates the condition for the given nodes.
-	 * @param hasPartialList selects the nodes that may lack members or hold an older
-	 * incarnation with the same content, because anti-entropy does not repair their
-	 * member lists
+	 * @param hasPartialList selects the nodes whose member lists are not repaired by
+	 * anti-entropy. Such a node may lack members, and may hold an outdated incarnation of
+	 * a member. The payloads that it holds must still be current.
 	 */
 	Agreement(Collection<Membership> nodes, Predicate<Membership> hasPartialList) {
 		this.nodes = nodes;
@@ -72,9 +72,10 @@ public final class Agreement implements BooleanSupplier {
 	}
 
 	/**
-	 * Stops comparing payloads if the observing node or the observed node runs without
-	 * protocol extensions. Such a node behaves like Tarantool: if it receives a member's
-	 * new incarnation without the payload, it keeps the old payload and gossips it.
+	 * Exempts nodes without protocol extensions from the payload check, both as observers
+	 * and as observed members. Such a node behaves like Tarantool. If it receives a
+	 * member's new incarnation without a payload, it keeps the old payload and gossips
+	 * the old payload with the new incarnation.
 	 */
 	Agreement allowStalePayloadsWithoutExtensions() {
 		this.nodes.stream()

@@ -42,10 +42,10 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 
 	/**
 	 * The maximum average number of bytes that a member of an idle cluster may send per
-	 * protocol period. The check adds the size of one payload, because pings to dead
-	 * members carry a payload. The limit applies only if all members use anti-entropy.
-	 * Without anti-entropy, members fill every packet with gossip even when nothing
-	 * changes.
+	 * protocol period. The check raises this limit by the size of the largest payload,
+	 * because pings to dead members carry a payload. The limit applies only if all
+	 * members use anti-entropy. Without anti-entropy, members fill every packet with
+	 * gossip even when nothing changes.
 	 */
 	private static final double MAX_IDLE_BYTES = 600;
 
@@ -100,11 +100,11 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns how much longer convergence may take if some members do not use
-	 * anti-entropy. Each kilobyte of payload adds one protocol period, because large
-	 * payloads then spread one packet at a time. Each known member adds another period,
-	 * because a node may have to probe every member itself to find out which members are
-	 * dead.
+	 * Returns the extra time allowed for convergence if some members do not use
+	 * anti-entropy, or zero if all use it. Without anti-entropy, payloads spread one
+	 * packet at a time, so each kilobyte of payload adds one protocol period. A node may
+	 * also have to probe every member to find the dead ones, so each known member adds
+	 * one more period.
 	 */
 	private Duration extraTimeWithoutAntiEntropy(MembershipOptions slowest, int knownMembers) {
 		int kilobytes = payloadLengths().sum() / 1000;
@@ -201,8 +201,9 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 
 	/**
 	 * Returns whether all members use anti-entropy, that is, compare hashes of their
-	 * member lists and repair differences. A cluster of one member does not count: that
-	 * member has no peer to compare with, and keeps sending packets to its seed nodes.
+	 * member lists and repair differences. Returns {@code false} for a cluster of one
+	 * member. That member has no peer to compare with, and it keeps sending packets to
+	 * its seed nodes.
 	 */
 	private boolean usesAntiEntropy() {
 		return this.cluster.running().size() > 1 && this.cluster.running()
@@ -213,9 +214,9 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether the cluster fills more than seven eighths of the node's maximum
-	 * member list size. Anti-entropy may then be off: a node pauses it when the list
-	 * overflows, and resumes it only when an eighth of the list is free again.
+	 * Returns whether the cluster size exceeds seven eighths of the node's maximum member
+	 * list size. Such a node may have paused anti-entropy. A node pauses anti-entropy
+	 * when its list overflows, and resumes it when an eighth of the list is free again.
 	 */
 	private boolean isNearlyFull(Membership node) {
 		int max = node.options().maxMembers();

@@ -127,8 +127,9 @@ public final class Conditions {
 	}
 
 	/**
-	 * Returns a condition that tests every running member. The member that failed the
-	 * last test is tested first, because it probably still fails.
+	 * Returns a condition that holds when the predicate is true for every running member.
+	 * Each evaluation begins with the member for which the predicate was last false,
+	 * because it is probably still false there.
 	 */
 	private static Condition everyone(String name, BiPredicate<SimulatedMesh, Integer> predicate) {
 		int[] lastFailing = { 1 };

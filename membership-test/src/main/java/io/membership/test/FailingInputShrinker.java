@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Minimizes a list that causes a failure. It removes large chunks first and single
- * elements last, and keeps each removal after which the failure still occurs (Zeller's
- * delta debugging).
+ * Shortens a list of inputs that causes a failure (Zeller's delta debugging). The
+ * algorithm removes a chunk of the list and runs the test again. If the test still fails,
+ * the chunk stays removed. The algorithm starts with large chunks and ends with single
+ * elements.
  */
 final class FailingInputShrinker {
 

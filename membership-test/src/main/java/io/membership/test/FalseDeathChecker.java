@@ -13,34 +13,35 @@ import io.membership.MembershipEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a simulated cluster has no false deaths. The guarantee applies to any two
- * running members that use this library's extensions of SWIM. If they can reach each
- * other, neither declares the other dead, whatever happens to other members.
+ * Checks that no member of a simulated cluster is wrongly declared dead. If two running
+ * members can reach each other, neither may declare the other dead, whatever happens to
+ * other members. This guarantee applies only if both members use this library's
+ * extensions of SWIM.
  * <p>
- * Every {@code DEAD} event is checked. The observer is the member that reports the event,
- * and the subject is the member that is declared dead. The event is a violation if the
- * observer has seen the subject's current process alive, and the two were
- * {@linkplain ReachabilityHistory connected in both directions} during the whole check
- * window.
+ * This class checks every {@code DEAD} event. The observer is the member that reports the
+ * event, and the subject is the member that is declared dead. The event is a violation if
+ * two conditions hold. First, the observer has seen the subject alive since the subject
+ * last started. Second, the two were {@linkplain ReachabilityHistory connected in both
+ * directions} throughout the suspicion, and for one protocol period before it. If there
+ * was no suspicion, only the protocol period before the {@code DEAD} event counts.
  * <p>
- * The check window ends with the {@code DEAD} event. It starts one protocol period before
- * the {@code SUSPECT} event, or before the {@code DEAD} event if there was no suspicion.
- * The extra period is needed because a probe that was sent just before the network
- * recovered can still fail.
+ * The extra protocol period excuses a probe that was sent just before the network
+ * recovered, because such a probe can still fail.
  */
 final class FalseDeathChecker implements GuaranteeChecker {
 
 	private final FaultScenarioCluster cluster;
 
 	/**
-	 * For each member, the time since which it has had both its current URI and at least
-	 * one protocol extension.
+	 * For each member, the time from which the guarantee applies to it. The time is reset
+	 * when the member starts, changes its URI, or enables its first protocol extension.
 	 */
 	private final Map<FaultScenarioNode, Duration> coveredSince = new HashMap<>();
 
 	/**
-	 * The description of the first violation. It is stored and thrown later, because a
-	 * node catches exceptions from its listeners.
+	 * The description of the first violation. A listener detects the violation but cannot
+	 * throw it, because the node would catch the exception. {@link #checkInvariants}
+	 * throws it later.
 	 */
 	private @Nullable String violation;
 
@@ -117,8 +118,8 @@ final class FalseDeathChecker implements GuaranteeChecker {
 	/**
 	 * What an observer last knew about a member that it has seen alive.
 	 *
-	 * @param bootId the ID that distinguishes the member's process from its earlier and
-	 * later processes, or {@code null} if the member announces none
+	 * @param bootId the ID of the member's process, which changes at each restart, or
+	 * {@code null} if the member announces no such ID
 	 * @param suspectedAt the start of the current suspicion, or {@code null} if the
 	 * member is not suspected
 	 */

@@ -89,8 +89,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 	private int keys;
 
 	/**
-	 * How many times the encryption key was replaced abruptly, without a rotation in
-	 * which both keys are valid.
+	 * The number of abrupt changes of the encryption key. A key rotation does not count,
+	 * because the old and the new key are both valid during a rotation.
 	 */
 	private int keyGeneration;
 
@@ -238,8 +238,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a running node uses the address and port, which can happen after
-	 * nodes have swapped addresses.
+	 * Returns whether a running node already uses the address and port. A restarting node
+	 * can find its old address in use, because some faults swap the addresses of nodes.
 	 */
 	private boolean isTaken(String address, int port) {
 		return this.running.stream().anyMatch((node) -> node.address().equals(address) && node.uri().port() == port);
@@ -322,9 +322,10 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	/**
 	 * Returns whether the cluster is configured so that the documented time limits apply.
-	 * All members must use all protocol extensions and the scenario's initial protocol
-	 * period, which is also the period after a restart. Every member must be able to list
-	 * all other members, and every DNS name must belong to a single host.
+	 * That requires four conditions. All members use all protocol extensions. All members
+	 * use the scenario's initial protocol period, to which a restarted member also
+	 * returns. No size limit or allowlist restricts a member list. Every DNS name belongs
+	 * to a single host.
 	 */
 	boolean isStandardSetup() {
 		Duration period = this.scenario.options(0).protocolPeriod();
@@ -550,8 +551,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 	// API calls
 
 	/**
-	 * Sets a payload of random size on all given nodes at once, shortened if it does not
-	 * fit.
+	 * Sets a payload of random size on all given nodes at once. If the payload does not
+	 * fit into a node's packets, this method shortens it.
 	 */
 	void setPayloads(List<FaultScenarioNode> targets, SplittableRandom random) {
 		int size = random.nextInt(1300);
@@ -690,8 +691,9 @@ final class FaultScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Moves a node to the host that its name resolves to. A name resolves to one host, so
-	 * all nodes that advertise the name must run there.
+	 * Ensures that all nodes that advertise the same DNS name run on one host, because
+	 * the name resolves to only one host. If the given node runs on another host, it
+	 * leaves the cluster. It then restarts on the right host, if its port is free there.
 	 */
 	private void moveToHostOfName(FaultScenarioNode node) {
 		String name = node.name();

@@ -56,7 +56,8 @@ final class FaultScenarioNode {
 	}
 
 	/**
-	 * Returns a number that is equal for members that can decrypt each other's packets.
+	 * Returns the generation number of this node's encryption key. Two nodes can decrypt
+	 * each other's packets if their numbers are equal.
 	 */
 	int keyGeneration() {
 		return this.keyGeneration;

@@ -65,8 +65,8 @@ enum FaultScenarioSetting {
 	SHARED_HOSTS,
 
 	/**
-	 * Every second member acts as a Tarantool node: it has no extensions and a suspect
-	 * timeout of 20 s, also after a restart.
+	 * Every second member acts as a Tarantool node: it uses no protocol extensions and
+	 * has a suspect timeout of 20 s. The member keeps this role when it restarts.
 	 */
 	TARANTOOL
 

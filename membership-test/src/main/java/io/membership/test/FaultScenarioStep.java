@@ -29,9 +29,9 @@ record FaultScenarioStep(long atMillis, Kind kind, int member, int amount) {
 	}
 
 	/**
-	 * Applies this step, or does nothing if the step is impossible, such as crashing a
-	 * stopped member. A scenario therefore stays valid when other steps are removed to
-	 * minimize a failure.
+	 * Applies this step. An impossible step, such as crashing a member that has already
+	 * stopped, does nothing. This lets the fuzzer remove any steps from a failing
+	 * scenario when it searches for a shorter one.
 	 */
 	void applyTo(SimulatedMesh cluster) {
 		boolean running = cluster.isRunning(this.member);

@@ -16,8 +16,8 @@ interface GuaranteeChecker {
 	}
 
 	/**
-	 * Called before a duplicate process starts, which advertises the same URI and has the
-	 * same options as a running member.
+	 * Called before a duplicate process starts. The duplicate advertises the URI of a
+	 * running member and uses that member's options.
 	 */
 	default void attachDuplicate(FaultScenarioNode original, Membership duplicate) {
 	}
@@ -41,8 +41,8 @@ interface GuaranteeChecker {
 	}
 
 	/**
-	 * Called after some virtual machines, including their clocks, were stopped for the
-	 * given time.
+	 * Called after some hosts were paused for the given time. Their clocks stood still
+	 * during the pause.
 	 */
 	default void onHostsStopped(Duration length) {
 	}

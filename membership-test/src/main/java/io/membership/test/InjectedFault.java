@@ -10,8 +10,8 @@ import io.membership.test.MiddleboxRules.Verdict;
 /**
  * One injected fault or operator action in a {@link NodeFaultScenario}. Each fault has
  * its own random seed, which determines the affected nodes, the severity and the
- * duration. The fault therefore stays almost the same when other faults are removed to
- * minimize a failing scenario.
+ * duration. The fuzzer shortens a failing scenario by removing faults. The separate seeds
+ * keep the remaining faults almost unchanged.
  *
  * @param kind the type of the fault
  * @param seed the random seed for the details of the fault
@@ -54,9 +54,9 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 	}
 
 	/**
-	 * Runs the cluster for {@code pauseMillis} and then injects the fault. Every fault
-	 * can be injected in any cluster state, so a scenario stays valid when other faults
-	 * are removed to minimize a failure.
+	 * Runs the cluster for {@code pauseMillis} and then injects this fault. No fault
+	 * requires a particular cluster state. This lets the fuzzer remove any faults from a
+	 * failing scenario when it searches for a shorter one.
 	 */
 	void injectInto(FaultScenarioCluster cluster) {
 		cluster.run(Duration.ofMillis(this.pauseMillis));

@@ -26,8 +26,8 @@ public enum Invariant {
 	SIZE_LIMIT,
 
 	/**
-	 * A member's gossip queue stays bounded. It never holds more updates than the member
-	 * has entries in its member list plus tombstones.
+	 * A member's gossip queue stays bounded. The number of queued updates never exceeds
+	 * the size of the member list plus the number of tombstones.
 	 */
 	RUMORS_BOUNDED
 

@@ -9,8 +9,9 @@ import io.membership.swim.ProtocolState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the {@link Invariant invariants} of a simulated cluster. Each check examines
- * only the member that has just handled an event, which keeps it cheap.
+ * Checks the {@link Invariant invariants} of a simulated cluster. The checks run after
+ * every packet and timer. To stay cheap, they examine only the member that has handled
+ * the packet or timer.
  */
 final class InvariantChecker {
 

@@ -46,16 +46,17 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	private static final int PERIODS_ALONE = 6;
 
 	/**
-	 * The number of protocol periods within which a minority of several members must give
-	 * up its keys. They need longer than a single member, because they may happen to
-	 * probe only each other for a while and so not notice the partition.
+	 * The number of protocol periods within which a minority partition of several members
+	 * must give up its keys. These members notice the partition later than an isolated
+	 * member does, because they may happen to probe only each other for a while.
 	 */
 	private static final int PERIODS_IN_MINORITY = 20;
 
 	/**
-	 * The number of protocol periods that a member needs to recover from the worst
-	 * Lifeguard local health. Each successful probe lowers the period multiplier by one,
-	 * so this is 9 + 8 + ... + 1.
+	 * The number of normal protocol periods that a member needs to recover from the worst
+	 * Lifeguard local health score. At the worst score, one probe takes 9 normal periods.
+	 * Each successful probe shortens the next by one period, so recovery takes 9 + 8 +
+	 * ... + 1 periods.
 	 */
 	private static final int PERIODS_TO_RECOVER_HEALTH = 45;
 
@@ -86,8 +87,9 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 
 	/**
 	 * The longest protocol period that any member has used since the cluster last
-	 * converged. The current options are not enough, because a long period that has
-	 * already started still runs to its end.
+	 * converged. This can exceed the period in the current options. When a member
+	 * switches to a shorter period, it first finishes the long period that it has already
+	 * begun.
 	 */
 	private Duration period = Duration.ZERO;
 
@@ -106,8 +108,9 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Sets the minimum number of members for owning keys to a majority of the current
-	 * cluster, as an operator would.
+	 * Updates the quorum, as an operator would after the cluster size has changed. The
+	 * quorum is the minimum number of members that must be reachable for keys to be
+	 * assigned. It is set to a majority of the running members.
 	 */
 	@Override
 	public void exercise(SplittableRandom random) {
@@ -274,9 +277,9 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	private void awaitOneOwnerEach() {
 		this.cluster.run((this.cluster.running().size() == 1) ? JOIN_TIME : Duration.ZERO);
 		this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
-		// A member without protocol extensions may have a stale payload. The update can
-		// arrive at any time and change the key owners, so check the owners only once all
-		// payloads are current.
+		// A member without protocol extensions may still hold a stale payload. When the
+		// current payload arrives, the key owners can change. Skip the checks below
+		// unless all payloads are current.
 		if (!this.cluster.isStandardSetup()) {
 			if (!Agreement
 				.of(this.cluster.running().stream().map(FaultScenarioNode::membership).toArray(Membership[]::new))

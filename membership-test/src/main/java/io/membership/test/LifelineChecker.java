@@ -11,9 +11,10 @@ import io.membership.MemberStatus;
 
 /**
  * Checks the guarantees of lifelines, the idle TCP connections for crash detection
- * (docs/extensions.md). Each member keeps lifelines to four other members, and has no
- * lifeline sockets if the feature is disabled. All members detect a killed process
- * quickly. No member is suspected merely because its lifelines break or close.
+ * (docs/extensions.md). If lifelines are enabled, each member keeps lifelines to four
+ * other members. If they are disabled, a member has no lifeline sockets. All members
+ * detect a killed process quickly. No member is suspected merely because its lifelines
+ * break or close.
  *
  * @param cluster the cluster to check
  */
@@ -60,7 +61,8 @@ record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker
 		if (this.cluster.isStandardSetup() && running.size() > 2
 				&& running.stream().allMatch(LifelineChecker::hasLifelines)) {
 			FaultScenarioNode node = kill(this.cluster.randomNode(random));
-			// Kill the restarted process too, to check that it has lifelines again
+			// The first call kills and restarts the node. Kill the node a second time, to
+			// check that it has opened new lifelines after the restart
 			closeConnections(kill(node));
 		}
 	}
@@ -88,9 +90,10 @@ record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker
 				&& !wasUdpBlocked();
 		this.cluster.log("lifelines: " + node + " is killed");
 		this.cluster.crash(node);
-		// A member verifies a broken lifeline with a ping, which can take an ack timeout.
-		// If the host answers with ICMP port unreachable, the node is declared dead
-		// quickly. Otherwise, the full suspect timeout must pass.
+		// Wait as long as the detection may take. A member whose lifeline breaks pings
+		// the node, which can take one ack timeout. If the node's host answers with ICMP
+		// port unreachable, the member declares the node dead quickly. Otherwise, the
+		// member waits for the full suspect timeout.
 		this.cluster
 			.run(sendsPortUnreachable ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
 					: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
@@ -109,9 +112,9 @@ record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker
 	}
 
 	/**
-	 * Returns whether the observer has detected the crash. This is also true if the
-	 * observer no longer lists the crashed member, because it may already have reaped the
-	 * dead entry.
+	 * Returns whether the observer lists the crashed member as dead, or no longer lists
+	 * it at all. A missing entry counts because the observer may already have reaped the
+	 * dead member.
 	 */
 	private static boolean knowsOfDeath(FaultScenarioNode observer, FaultScenarioNode dead) {
 		return observer.sees(dead, MemberStatus.DEAD) || observer.membership().member(dead.uri()).isEmpty();

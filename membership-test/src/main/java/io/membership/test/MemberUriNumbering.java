@@ -41,7 +41,7 @@ final class MemberUriNumbering {
 	private final Map<Rumor, Rumor> internedRumors = new HashMap<>();
 
 	/**
-	 * Creates the directory.
+	 * Assigns a URI to each member number.
 	 * @param size the number of members
 	 * @param uriLength the length of each URI, or 0 to use IP addresses
 	 */

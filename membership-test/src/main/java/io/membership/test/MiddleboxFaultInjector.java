@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import io.membership.test.MiddleboxRules.Verdict;
 
 /**
- * Injects random firewall and proxy faults into a {@link FaultScenarioCluster}. A
- * middlebox is in front of a machine, so it affects all members that share an address.
+ * Injects random faults of middleboxes (firewalls and proxies) into a
+ * {@link FaultScenarioCluster}. A middlebox serves a whole machine, so its fault affects
+ * all members with the same IP address.
  *
  * @param cluster the cluster
  */
@@ -45,7 +46,10 @@ record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 		}
 	}
 
-	/** Restarts the proxy in front of the machines of some members, up to three times. */
+	/**
+	 * Restarts the TCP proxy one to three times. The proxy serves the machines of the
+	 * given members.
+	 */
 	void restartProxy(List<FaultScenarioNode> targets, SplittableRandom random) {
 		List<VirtualHost> behind = machinesOf(targets);
 		for (int left = random.nextBoolean() ? 1 : random.nextInt(2, 4); left > 0; left--) {
@@ -100,9 +104,10 @@ record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 	}
 
 	/**
-	 * Returns a random fault duration. The upper bounds are chosen so that faults end
-	 * near the failure detector's timeouts (after ICMP port unreachable, and after a
-	 * suspicion), or long after them.
+	 * Returns a random fault duration, below one of four upper bounds. The three lower
+	 * bounds make faults end near a timeout of the failure detector: the short timeout
+	 * after ICMP port unreachable, or the suspect timeout. The highest bound lets a fault
+	 * outlast both timeouts.
 	 */
 	private static Duration randomDuration(SplittableRandom random) {
 		return FaultScenarioCluster.randomDuration(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);

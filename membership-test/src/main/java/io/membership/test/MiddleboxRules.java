@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 final class MiddleboxRules {
 
 	/**
-	 * The active rules. The key of a rule is the value that {@link #version} had when the
-	 * rule was added.
+	 * The active rules, by a unique rule number. Each new rule takes the current
+	 * {@link #version} as its number.
 	 */
 	private final Map<Integer, Rule> rules = new HashMap<>();
 
@@ -78,13 +78,18 @@ final class MiddleboxRules {
 		return copy;
 	}
 
-	/** Returns the paths between some hosts and all other hosts, in both directions. */
+	/**
+	 * Returns the paths between the given hosts and all other hosts, in both directions.
+	 */
 	static Paths acrossBoundaryOf(Collection<VirtualHost> hosts) {
 		Set<Integer> inside = numbers(hosts);
 		return (from, to) -> inside.contains(from) != inside.contains(to);
 	}
 
-	/** Returns the paths from some hosts to others. */
+	/**
+	 * Returns the paths from the first group of hosts to the second group, in that
+	 * direction only.
+	 */
 	static Paths from(Collection<VirtualHost> from, Collection<VirtualHost> to) {
 		Set<Integer> senders = numbers(from);
 		Set<Integer> recipients = numbers(to);
@@ -98,8 +103,8 @@ final class MiddleboxRules {
 	}
 
 	/**
-	 * Returns the paths between all pairs of the given hosts that have different
-	 * addresses.
+	 * Returns the paths between the given hosts. Paths between two hosts with the same IP
+	 * address are excluded, because such hosts are on one machine.
 	 */
 	static Paths betweenMachines(Collection<VirtualHost> hosts) {
 		Map<Integer, InetAddress> addresses = hosts.stream()

@@ -141,7 +141,10 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 		return this.settings.contains(setting);
 	}
 
-	/** Returns the options of a process, given its position in the start order. */
+	/**
+	 * Returns the options of a node. The nodes are numbered from 0, in the order in which
+	 * they start.
+	 */
 	MembershipOptions options(int number) {
 		MembershipOptions preset = (has(FaultScenarioSetting.WAN) ? MembershipPreset.WAN
 				: has(FaultScenarioSetting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)

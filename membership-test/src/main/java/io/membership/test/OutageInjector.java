@@ -57,9 +57,12 @@ record OutageInjector(FaultScenarioCluster cluster) {
 	}
 
 	/**
-	 * Drops UDP between two groups of nodes, usually in both directions. If the cluster
-	 * has the standard configuration, half of the calls also test the TCP fallback: they
-	 * first let the cluster converge, and then fail if blocking UDP causes any suspicion.
+	 * Drops UDP between two groups of nodes, usually in both directions, and runs the
+	 * cluster for a random time.
+	 * <p>
+	 * If all members use all protocol extensions and the standard settings, half of the
+	 * calls also test the fallback to TCP. Such a call lets the cluster converge before
+	 * it blocks UDP. It fails the scenario if any member is then suspected.
 	 */
 	void blockUdp(List<FaultScenarioNode> targets, List<FaultScenarioNode> others, SplittableRandom random) {
 		boolean expectsNoSuspicion = random.nextBoolean() && this.cluster.isStandardSetup();
@@ -148,8 +151,9 @@ record OutageInjector(FaultScenarioCluster cluster) {
 	}
 
 	/**
-	 * Returns the node and all nodes that it can exchange packets with, directly or
-	 * indirectly.
+	 * Returns the network partition that contains the node. It consists of the node
+	 * itself and all nodes that can exchange packets with it, directly or through other
+	 * nodes.
 	 */
 	Set<FaultScenarioNode> partitionOf(FaultScenarioNode node) {
 		Network faults = this.cluster.network().faults();

@@ -21,11 +21,12 @@ import io.membership.test.FaultScenarioStep.Kind;
  * invariants throughout and converge afterwards. The text form is {@code
  * seed/size/step,step,…}.
  * <p>
- * The random seed also selects the configuration. Its value modulo 4 decides which
- * protocol extensions are used: none (0), all (1), all at every second member (2), or a
- * random subset at each member (3). If its value modulo 8 is 4 or more, the members join
- * through member 1 instead of starting as a formed cluster, and they reap dead members
- * quickly.
+ * The random seed also selects the protocol extensions. If {@code seed % 4} is 0, no
+ * member uses any. If it is 1, all members use all extensions. If it is 2, every second
+ * member uses all extensions. If it is 3, each member uses a random subset.
+ * <p>
+ * If {@code seed % 8} is 4 or more, the members join through member 1 and reap dead
+ * members quickly. Otherwise, they start as an already formed cluster.
  *
  * @param seed the random seed of the simulation
  * @param size the number of members
@@ -137,10 +138,11 @@ record ProtocolFaultScenario(long seed, int size, List<FaultScenarioStep> steps)
 	}
 
 	/**
-	 * Returns whether the cluster can still converge if this step is applied. The only
-	 * exception is a payload change at a member that also restarts and lacks the {@code
-	 * IDENTITY} extension. Such a member restarts with a low incarnation instead of a
-	 * clock-based one. Members that still see it alive then ignore its new payload.
+	 * Returns whether the cluster can still converge if this step is applied. Only one
+	 * kind of step prevents convergence: a payload change at a member that lacks the
+	 * {@code IDENTITY} extension and that also restarts in this scenario. Without that
+	 * extension, the restarted member begins with a low incarnation. The other members
+	 * still hold its higher, earlier incarnation, so they ignore its new payload.
 	 */
 	private boolean allowsConvergence(FaultScenarioStep step) {
 		return step.kind() != Kind.PAYLOAD || extensions(step.member()).contains(MembershipExtension.IDENTITY)

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 
 	/**
-	 * The time allowed for delivering an event. A cluster with a longer protocol period
-	 * is allowed one period instead.
+	 * The time allowed for delivering an event. If the protocol period is longer than
+	 * this, one protocol period is allowed instead.
 	 */
 	private static final Duration DELIVERY_TIMEOUT = Duration.ofMillis(1500);
 
@@ -52,16 +52,16 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	private static final int MAX_DELIVERIES = 1000;
 
 	/**
-	 * How long before a member's start an event may have been published and still be
-	 * delivered to that member. Some tolerance is needed because a receiver cannot
-	 * measure how long a packet was in transit, and so underestimates the event's age.
+	 * The tolerance for the rule that a member must not receive events that were
+	 * published before it started. A receiver cannot measure how long a packet was in
+	 * transit. It therefore underestimates the event's age, and may accept an event that
+	 * is slightly too old.
 	 */
 	private static final Duration TRANSIT_TOLERANCE = Duration.ofMillis(10);
 
 	/**
-	 * How long before a member's start an event may have been published and still be
-	 * delivered, if the network is slow. The transit times of several hops add up, and a
-	 * receiver cannot measure them.
+	 * Replaces {@link #TRANSIT_TOLERANCE} while the network is slow. An event may travel
+	 * over several hops, and their transit times add up.
 	 */
 	private static final Duration SLOW_TRANSIT_TOLERANCE = Duration.ofSeconds(10);
 
@@ -70,8 +70,9 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	private final List<SentEvent> sent = new ArrayList<>();
 
 	/**
-	 * For each event name, how long hosts were stopped, together with their clocks, since
-	 * the event was published. Members underestimate the event's age by up to this time.
+	 * The total time for which hosts were paused after an event was published, by event
+	 * name. The clocks of a paused host stand still, so members may underestimate the
+	 * event's age by up to this time.
 	 */
 	private final Map<String, Duration> hiddenAge = new HashMap<>();
 
@@ -80,8 +81,9 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	private Duration slowUntil = Duration.ZERO;
 
 	/**
-	 * The description of the first violation. It is stored and thrown later, because a
-	 * node catches exceptions from its listeners.
+	 * The description of the first violation. A listener detects the violation but cannot
+	 * throw it, because the node would catch the exception. {@link #checkInvariants}
+	 * throws it later.
 	 */
 	private @Nullable String violation;
 
@@ -132,10 +134,10 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Checks that a stopped host does not deliver expired events when it resumes. One
-	 * node restarts, and another host is stopped for longer than events are kept. That
-	 * host needs a correct wall clock to notice how long it was stopped, so scenarios
-	 * that manipulate clocks skip this check.
+	 * Checks that a paused host does not pass on expired events when it resumes. This
+	 * method restarts one node, and pauses the host of another node for longer than
+	 * {@link #RETENTION}. The paused node can notice the pause only from its wall clock.
+	 * The check is therefore skipped if the scenario makes wall clocks wrong.
 	 */
 	private void stopHostBeyondRetention(SplittableRandom random) {
 		List<FaultScenarioNode> two = FaultScenarioCluster.sample(this.cluster.running(), 2, random);
@@ -227,9 +229,10 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Publishes events and checks that the other members receive them in time. Member
-	 * lists may be incomplete, so a member is checked only if its allowlist accepts the
-	 * publisher, and it and the publisher see each other alive.
+	 * Publishes events from a random member, and checks that the other members receive
+	 * them in time. Some members are not expected to receive the events, because member
+	 * lists may be incomplete. A member is checked only if its allowlist accepts the
+	 * publisher, and the two see each other as alive.
 	 */
 	private void assertDelivered(String description, int count, Duration within, SplittableRandom random) {
 		FaultScenarioNode origin = this.cluster.randomNode(random);
@@ -258,9 +261,10 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Returns whether gossip can be expected to reach the node. If the cluster exceeds
-	 * the maximum member list size, gossip can miss a node that is absent from many
-	 * lists. At least three quarters of the members must then know the node.
+	 * Returns whether gossip can be expected to reach the node. This is true if the whole
+	 * cluster fits into a member list, or if at least three quarters of the members see
+	 * the node as alive. Otherwise, gossip may miss the node, because too few members
+	 * know it.
 	 */
 	private boolean isWidelyKnown(FaultScenarioNode node) {
 		List<FaultScenarioNode> all = this.cluster.running();

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records the injected faults of a {@link FaultScenarioCluster}, to determine whether two
- * members could exchange packets directly during a given time. A pair is evaluated only
- * on request, so the cost does not grow with the square of the cluster size.
+ * Records the faults that were injected into a {@link FaultScenarioCluster}. Checkers use
+ * this history to ask whether two members could exchange packets directly during a time
+ * interval. The answer is computed on request. Tracking it for all pairs would cost time
+ * proportional to the square of the cluster size.
  */
 final class ReachabilityHistory {
 
@@ -19,8 +20,9 @@ final class ReachabilityHistory {
 	private final List<State> history = new ArrayList<>();
 
 	/**
-	 * For each member, the end time of the last fault of the member itself, such as a
-	 * pause or a wrong DNS record.
+	 * For each member, the time at which its last individual fault ended. An individual
+	 * fault, such as a pause or a wrong DNS record, affects the member instead of a
+	 * network path.
 	 */
 	private final Map<FaultScenarioNode, Duration> impairedUntil = new HashMap<>();
 
@@ -29,10 +31,10 @@ final class ReachabilityHistory {
 	}
 
 	/**
-	 * Records the faults that are in effect before virtual time advances. They cannot
-	 * change until {@code end}, because scenarios inject faults only while time stands
-	 * still.
-	 * @param end the time until which the network is about to run
+	 * Records the current faults. The caller invokes this method just before it advances
+	 * virtual time. The faults count as active until {@code end}, because a scenario
+	 * injects faults only between such advances.
+	 * @param end the time to which the caller is about to advance
 	 */
 	void record(List<FaultScenarioNode> running, Duration end) {
 		Network faults = this.network.faults();
@@ -69,7 +71,8 @@ final class ReachabilityHistory {
 		}
 		int here = one.host().number();
 		int there = other.host().number();
-		// A TCP connection that has lost a packet stays stalled after the fault has ended
+		// A simulated TCP connection stalls permanently when it loses a packet, so it can
+		// still drop packets after the fault has ended
 		if (this.network.hasStalled(here, there, since) || this.network.hasStalled(there, here, since)) {
 			return false;
 		}
@@ -93,9 +96,10 @@ final class ReachabilityHistory {
 	private record State(Duration begin, Network faults, MiddleboxRules middleboxes) {
 
 		/**
-		 * Returns whether packets are delivered reliably over UDP or TCP. Rejected UDP
-		 * counts as a fault even if TCP works, because a sender cannot distinguish a
-		 * firewall's "port unreachable" from that of the recipient's host.
+		 * Returns whether packets are delivered reliably over UDP or TCP. If a firewall
+		 * rejects UDP, this method returns {@code false} even if TCP works. The firewall
+		 * answers with ICMP port unreachable, which looks to the sender as if the
+		 * recipient had crashed.
 		 */
 		boolean delivers(int from, int to) {
 			if (this.faults.isCut(from, to) || !this.faults.link(from, to).equals(Link.LAN)

@@ -146,8 +146,8 @@ final class SimulatedMember implements ProtocolEnvironment {
 	}
 
 	/**
-	 * Sets a payload entry. Before the member has started, this does nothing, because the
-	 * start sets the whole initial payload.
+	 * Sets a payload entry. The call is ignored if the member has not started yet,
+	 * because {@code start} sets the whole payload.
 	 */
 	void setPayload(String key, Object value) {
 		if (this.started) {
@@ -156,8 +156,9 @@ final class SimulatedMember implements ProtocolEnvironment {
 	}
 
 	/**
-	 * Publishes an application event. If the protocol rejects the event, the exception
-	 * reaches the caller unchanged instead of failing the simulation.
+	 * Publishes an application event. If the protocol rejects the event, the caller
+	 * receives the original exception. The exception is not wrapped in a
+	 * {@link SimulationError}.
 	 */
 	void publish(String name, @Nullable Object value) {
 		EventBroadcaster.of(this.protocol).publish(PacketCodec.encodeEvent(name, value));
@@ -276,9 +277,9 @@ final class SimulatedMember implements ProtocolEnvironment {
 	}
 
 	/**
-	 * Wraps the callback for ICMP port unreachable, so that it runs at most once and
-	 * never after this member has stopped. A real node behaves the same way, because it
-	 * closes the probe's socket after the first such message and when it stops.
+	 * Wraps the callback for ICMP port unreachable. The wrapped callback runs at most
+	 * once, and never after this member has stopped. This imitates a real node, which
+	 * closes the probe's socket after the first ICMP message and at shutdown.
 	 */
 	private Runnable once(Runnable onRefused) {
 		AtomicBoolean refused = new AtomicBoolean();

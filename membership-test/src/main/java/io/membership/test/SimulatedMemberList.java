@@ -66,7 +66,7 @@ final class SimulatedMemberList {
 	}
 
 	/**
-	 * Updates the entry of a member and returns its previous state, or {@code null} if
+	 * Removes the entry of a member and returns its previous state, or {@code null} if
 	 * the member was unknown.
 	 */
 	@Nullable Rumor remove(int member) {

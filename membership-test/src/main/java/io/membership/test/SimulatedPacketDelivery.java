@@ -7,10 +7,11 @@ import io.membership.test.Traffic.Fate;
 
 /**
  * Delivers packets over a simulated {@link Network} and applies its faults: latency,
- * loss, duplication, reordering, corruption, the MTU and partitions. {@code
- * SimulatedMesh}, {@code VirtualNetwork} and the tests of membership-core all use this
- * class. To share it, the test build of membership-core compiles this source file and its
- * dependencies directly.
+ * loss, duplication, reordering, corruption, the MTU and partitions.
+ * <p>
+ * {@code SimulatedMesh} and {@code VirtualNetwork} use this class. The tests of the
+ * membership-core module use it too, so the test build of that module also compiles this
+ * source file and the files that it depends on.
  */
 final class SimulatedPacketDelivery {
 
@@ -37,8 +38,8 @@ final class SimulatedPacketDelivery {
 	}
 
 	/**
-	 * Sends a packet. Depending on the link, it arrives never, once or twice, and may be
-	 * corrupted.
+	 * Sends a packet. The link may lose, duplicate or corrupt the packet. The callback
+	 * runs once for each copy that arrives.
 	 */
 	void send(int from, int to, byte[] packet, Consumer<byte[]> onArrival) {
 		Link link = this.network.link(from, to);

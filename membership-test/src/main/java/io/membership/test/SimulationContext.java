@@ -197,7 +197,10 @@ final class SimulationContext {
 		}
 	}
 
-	/** Records a change in a member list that does not affect a status. */
+	/**
+	 * Records that a member's entry in some member list has changed while its status
+	 * stayed the same.
+	 */
 	void changed() {
 		this.dirty = true;
 	}

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * java io.membership.test.Swarm replay SCENARIO  # one scenario, as a failure prints it
  * </pre>
  * <p>
- * The time that a cluster is given to converge has three parts. An isolated node contacts
- * its seeds at least every 30 s, a suspect member has up to six times the suspect timeout
- * to refute, and gossip needs a number of rounds proportional to log(N). The limit is
- * higher if some members do not use anti-entropy.
+ * A scenario fails if the cluster does not converge in time. The time limit is the sum of
+ * three delays. First, an isolated node may wait 30 s before it contacts its seed nodes
+ * again. Second, a suspicion may last six times the suspect timeout. Third, gossip needs
+ * O(log N) rounds. The limit is higher if some members do not use anti-entropy.
  */
 public final class Swarm {
 

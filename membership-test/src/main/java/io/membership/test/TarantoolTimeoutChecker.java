@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * (docs/tarantool.md). A Tarantool member must not see another Tarantool member dead
  * earlier than it could in a cluster without Java members.
  * <p>
- * Without Java members, every death starts the same way: one member suspects the subject
- * for the whole timeout and then declares that incarnation dead. The other members accept
- * the death immediately, even if the gossip arrives late or they can reach the subject. A
- * {@code DEAD} event at a Tarantool member is therefore a violation unless the suspicion
- * of that incarnation has timed out at some Tarantool member. This rule holds under every
- * fault, even if the subject has really crashed.
+ * In a pure Tarantool cluster, every death begins when some member's suspicion times out.
+ * That member declares the suspect's incarnation dead and gossips the death. The other
+ * members accept the death immediately, even if the gossip arrives late or they can reach
+ * the suspect.
  * <p>
- * A URI that a Java member has used is not checked, because the death may refer to the
- * Java process.
+ * This class therefore checks each {@code DEAD} event at a Tarantool member. Some
+ * Tarantool member must have suspected that incarnation for the whole timeout. The rule
+ * holds under every fault, even if the suspect has really crashed.
+ * <p>
+ * The check is skipped if a Java member has ever used the dead member's URI, because the
+ * death may then refer to the Java process.
  */
 final class TarantoolTimeoutChecker implements GuaranteeChecker {
 
@@ -43,8 +45,9 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 	private final Set<Verdict> verdicts = new HashSet<>();
 
 	/**
-	 * The description of the first violation. It is stored and thrown later, because a
-	 * node catches exceptions from its listeners.
+	 * The description of the first violation. A listener detects the violation but cannot
+	 * throw it, because the node would catch the exception. {@link #checkInvariants}
+	 * throws it later.
 	 */
 	private @Nullable String violation;
 

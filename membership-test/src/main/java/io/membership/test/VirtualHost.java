@@ -162,8 +162,8 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Calls listeners in virtual time instead of on real threads; see
-	 * {@link VirtualListenerExecutor}.
+	 * Makes this host call listeners on the thread that advances virtual time, instead of
+	 * on a separate thread; see {@link VirtualListenerExecutor}.
 	 */
 	void useDeterministicListeners() {
 		this.deterministicListeners = true;
@@ -214,7 +214,8 @@ public final class VirtualHost implements Platform {
 			}).get(nanos, TimeUnit.NANOSECONDS);
 		}
 		catch (RejectedExecutionException | ExecutionException ex) {
-			// The node was closed, and closing already waits for the listeners
+			// The executor is shut down because the node was closed. Closing the node has
+			// already waited for the listeners
 		}
 	}
 
@@ -271,8 +272,8 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Binds the first port that is free on both this host's own address and the requested
-	 * address.
+	 * Binds the first free port in the given range. The port is bound on two addresses,
+	 * this host's own address and the requested address, so it must be free on both.
 	 */
 	@Override
 	public DatagramPort bind(@Nullable InetAddress address, int firstPort, int attempts) throws IOException {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Simulates lifelines (idle TCP connections for crash detection) on a
  * {@link VirtualNetwork}. A frozen node keeps its lifelines open. If one endpoint is
  * unplugged or partitioned, the other endpoint notices only through TCP keep-alive. That
- * takes four minutes on the connecting side and two hours on the accepting side, unless
- * the node asks for the connection to be checked.
+ * takes four minutes on the connecting side and two hours on the accepting side. A node
+ * can notice it sooner by calling {@link LifelinePort#check}.
  */
 final class VirtualLifelines {
 
@@ -33,8 +33,9 @@ final class VirtualLifelines {
 	private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(40);
 
 	/**
-	 * The port on which every node accepts lifelines. One port is enough, because a
-	 * connection is matched to its listener by a token instead of by the port.
+	 * The port on which every node accepts lifelines. All lifelines can share this port,
+	 * because the simulation identifies each lifeline by a token that both endpoints
+	 * know.
 	 */
 	private static final int PORT = 40_000;
 
@@ -177,8 +178,8 @@ final class VirtualLifelines {
 		private final InetSocketAddress address;
 
 		/**
-		 * The UDP port of the node that owns this endpoint. It identifies the node better
-		 * than the address, which another node may reuse later.
+		 * The UDP port of the node that owns this endpoint. The port object serves as the
+		 * node's identity. The address cannot, because another node may reuse it later.
 		 */
 		private final @Nullable VirtualUdpPort port;
 

@@ -8,9 +8,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls listeners on the thread that advances virtual time, after the protocol task that
- * caused the event. Listeners therefore receive each event at the same virtual time in
- * every run. They must not block.
+ * Calls a node's listeners on the thread that advances virtual time. The calls happen
+ * after the protocol task that caused the event has finished. Listeners therefore receive
+ * each event at the same virtual time in every run. A listener must not block, because
+ * that would stop the whole simulation.
  */
 final class VirtualListenerExecutor extends AbstractExecutorService {
 

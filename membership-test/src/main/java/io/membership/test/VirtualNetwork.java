@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An in-memory network with virtual time, on which complete {@link Membership} nodes run
  * without sockets. The nodes use the real engine and exchange real packets. Use this
- * class to test code that calls or listens to a node, and {@link SimulatedMesh} to study
- * the protocol in large clusters. <pre class="code">
+ * class to test code that calls or listens to a node. To study the protocol in large
+ * clusters, use {@link SimulatedMesh}, whose members run only the protocol and do not
+ * implement {@link Membership}. <pre class="code">
  * VirtualNetwork network = new VirtualNetwork(42);
  * Membership a = Membership.builder().platform(network.host("a")).start();
  * Membership b = Membership.builder().platform(network.host("b")).seeds("a:3301").start();
@@ -43,11 +44,10 @@ import org.jspecify.annotations.Nullable;
  * day. Every host name resolves unless {@link #name} overrides it. Packets to an address
  * that no node has ever bound are lost.
  * <p>
- * The network replaces the machine instead of the node, because a mocked node produces
- * only the event sequences that its author expects. It is separate from
- * {@link SimulatedMesh}, whose members run only the protocol and would have to duplicate
- * the whole {@link Membership} implementation. Listeners run on a real thread, as in
- * production, so they do not see the test's transaction or security context.
+ * Prefer this class to a mocked {@link Membership}. A mock produces only the event
+ * sequences that its author expects, whereas real nodes also produce unexpected ones.
+ * Listeners run on a separate thread, as in production, so they do not see the test's
+ * transaction or security context.
  * <p>
  * This class is thread-safe. Calls to a node block while another thread advances the
  * time.
@@ -82,9 +82,10 @@ public final class VirtualNetwork {
 	private final Map<InetSocketAddress, VirtualUdpPort> ports = new HashMap<>();
 
 	/**
-	 * The state of the ICMP rate limit for each pair of host and peer. Each ICMP message
-	 * moves the stored time one second forward. A message is suppressed if that would
-	 * move the time into the future.
+	 * The token buckets of the ICMP rate limit, one for each pair of sending host and
+	 * peer. Each bucket is stored as a timestamp, and holds one token for each second
+	 * between that timestamp and now. Sending an ICMP message takes a token by adding one
+	 * second to the timestamp.
 	 */
 	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
@@ -202,10 +203,10 @@ public final class VirtualNetwork {
 	/**
 	 * Rejects packets from some hosts to others until {@link #heal}, as a firewall with
 	 * the nftables verdict {@code reject} does. The firewall answers UDP with "port
-	 * unreachable", without a rate limit, and refuses new TCP connections. An open
-	 * connection stalls when it sends in that direction. Open lifelines (idle TCP
-	 * connections for crash detection) stay intact. The opposite direction is not
-	 * affected.
+	 * unreachable", without a rate limit, and refuses new TCP connections. An open TCP
+	 * connection stalls as soon as it sends data through the firewall. Open lifelines
+	 * (idle TCP connections for crash detection) send no data, so they stay intact. The
+	 * opposite direction is not affected.
 	 * @param from the senders
 	 * @param to the recipients
 	 */
@@ -473,7 +474,8 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Records that a stalled connection has lost a packet. The caller must hold the lock.
+	 * Records that a TCP connection between the two addresses has lost a packet. The
+	 * caller must hold the lock.
 	 */
 	void recordStall(InetSocketAddress from, InetSocketAddress to) {
 		VirtualUdpPort sender = port(from);
@@ -507,9 +509,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Returns whether the host can still answer every peer with a burst of ICMP port
-	 * unreachable messages. This is true if at most one message of each peer's rate limit
-	 * is used up.
+	 * Returns whether the host is far from its ICMP rate limit toward every peer. The
+	 * limit allows a burst of six "port unreachable" messages per peer. This method
+	 * returns {@code true} if at least five remain for each peer.
 	 */
 	boolean hasRefusalsLeft(InetAddress host) {
 		long fullBucketTime = nanos() - (REFUSAL_BURST - 1) * NANOS_PER_REFUSAL;
@@ -520,8 +522,8 @@ public final class VirtualNetwork {
 
 	/**
 	 * Returns whether the rate limit allows the host to send ICMP port unreachable to the
-	 * peer, and if so, counts the message. Every packet to a closed port counts, even if
-	 * its sender does not listen for ICMP messages.
+	 * peer. If so, this method also takes one token from the rate limit. Every packet to
+	 * a closed port uses a token, even if its sender ignores ICMP messages.
 	 */
 	private boolean mayRefuse(InetAddress host, InetAddress peer) {
 		if (!this.limitsRefusals || host.equals(peer)) {

@@ -59,8 +59,8 @@ final class VirtualProtocolThread implements ProtocolThread {
 	}
 
 	/**
-	 * Runs the task immediately, or after the current task if the caller is already
-	 * running a node's task.
+	 * Runs the task immediately on the calling thread. If that thread is already running
+	 * a task of any node, the new task is queued and runs afterwards.
 	 */
 	@Override
 	public void execute(Runnable task) {
@@ -89,8 +89,10 @@ final class VirtualProtocolThread implements ProtocolThread {
 	}
 
 	/**
-	 * Runs a timer that is due. If the host was suspended meanwhile, its monotonic clock
-	 * lags behind, and the timer is rescheduled.
+	 * Runs a timer whose due time has come on the network's clock. If the host is frozen,
+	 * the timer waits until the host resumes. If the host was suspended earlier, its own
+	 * clock stood still and has not reached the due time. The timer is then rescheduled
+	 * for the remaining time.
 	 */
 	private void expire(Timer timer, long due) {
 		long left = due - this.host.nanoTime();

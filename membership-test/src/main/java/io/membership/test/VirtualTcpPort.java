@@ -110,9 +110,10 @@ final class VirtualTcpPort implements StreamPort {
 		}
 
 		/**
-		 * Completes the TCP handshake with the SYN-ACK and the final ACK. Only then does
-		 * the accepting node send its protocol header, which the connecting node waits
-		 * for. Opening a connection therefore takes two round trips.
+		 * Simulates the SYN-ACK and the final ACK of the TCP handshake, and then runs the
+		 * callback. The callback sends the accepting node's protocol header. The
+		 * connecting node waits for that header, so opening a connection takes two round
+		 * trips in total.
 		 */
 		private void finishHandshake(Runnable accept) {
 			VirtualNetwork network = VirtualTcpPort.this.network;

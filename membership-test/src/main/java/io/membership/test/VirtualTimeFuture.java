@@ -9,12 +9,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * A future of a node on a {@link VirtualNetwork}. A thread that waits for this future, or
- * for a future derived from it, advances virtual time until the result is available.
+ * The future that a node on a {@link VirtualNetwork} returns from an asynchronous call,
+ * such as a probe. The node makes progress only while virtual time advances, so an
+ * ordinary future would block forever. In this class, {@code get} and {@code join}
+ * advance virtual time until the node has produced the result. Dependent futures, such as
+ * the result of {@code thenApply}, do the same.
  */
 final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 
-	/** The maximum virtual time to advance, which is longer than any probe takes. */
+	/**
+	 * The maximum virtual time by which {@code get()} and {@code join()} advance the
+	 * network. Every probe finishes within this time.
+	 */
 	private static final Duration LIMIT = Duration.ofMinutes(10);
 
 	private final VirtualNetwork network;
@@ -34,8 +40,10 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 	}
 
 	/**
-	 * Completes this future on a real thread. From now on, waiting threads no longer
-	 * advance virtual time, because the result is already known.
+	 * Records that the node has produced the result, and then completes this future on
+	 * the given executor. The executor runs in real time, so the future completes a
+	 * moment later. During that moment, {@code get} and {@code join} wait without
+	 * advancing virtual time.
 	 */
 	@Override
 	public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {

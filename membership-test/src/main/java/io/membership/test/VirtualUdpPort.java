@@ -50,7 +50,8 @@ final class VirtualUdpPort implements DatagramPort {
 	}
 
 	/**
-	 * Buffers an arriving packet, unless the host is suspended or the buffer is full.
+	 * Buffers an arriving packet. Drops the packet instead if the host is suspended or
+	 * the buffer is full.
 	 */
 	void arrive(byte[] packet, InetSocketAddress from) {
 		if (!this.host.isSuspended() && this.queuedBytes + packet.length <= RECEIVE_BUFFER) {
@@ -71,8 +72,8 @@ final class VirtualUdpPort implements DatagramPort {
 	}
 
 	/**
-	 * Returns the TCP port that the node has bound to the same port number, even if it is
-	 * closed, or {@code null} if there is none.
+	 * Returns the node's TCP port with the same port number, or {@code null} if the node
+	 * has never bound it. The returned port may be closed.
 	 */
 	@Nullable VirtualTcpPort streams() {
 		return this.streams;

@@ -13,33 +13,37 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Lets a test stop the application from owning any job, and undo that. A member lists the
- * jobs that it can own, each with a weight, in an entry of its payload. This class
- * removes and restores that entry.
+ * Lets a test make the application ineligible to own any job, and eligible again. A
+ * member is eligible for the jobs that it lists in one entry of its payload. This class
+ * removes and restores that entry. Each listed job has a weight, which determines the
+ * member's share of that job's work.
  * <p>
- * Jobs that a test method registers are forgotten after the method. Jobs that a lazily
- * created bean registers are kept, because the bean also outlives the method.
- * Thread-safe, because any thread may create a bean.
+ * This class also decides which jobs stay listed after a test method. A job that the test
+ * method itself registered is removed. A job that a lazy bean registered during the
+ * method stays, because the bean is reused by later methods and will not register the job
+ * again. This class is a bean post-processor so that it can detect those jobs.
+ * <p>
+ * This class is thread-safe, because any thread may create a bean.
  */
 final class JobOwnershipTestSwitch implements BeanPostProcessor {
 
 	/**
-	 * The format version, which is the first element of the payload entry. The ID and the
-	 * weight of each job follow it.
+	 * The format version of the payload entry. The entry is a list of the form {@code
+	 * [version, jobId, weight, jobId, weight, ...]}.
 	 */
 	private static final Long VERSION = 1L;
 
 	private final Membership application;
 
 	/**
-	 * The weight of each job that stays registered after the current test method, by job
-	 * ID.
+	 * Maps job IDs to weights, for the jobs that outlast the current test method. These
+	 * jobs were registered before the method began, or by a lazy bean.
 	 */
 	private final Map<Object, Object> persistentWeights = new LinkedHashMap<>();
 
 	/**
-	 * The weight of each job that is registered now, by job ID. This includes jobs that
-	 * last only for the current test method.
+	 * Maps job IDs to weights, for all known jobs, including those that the current test
+	 * method registered. {@link #restore()} rebuilds the payload entry from this map.
 	 */
 	private final Map<Object, Object> currentWeights = new LinkedHashMap<>();
 
@@ -88,8 +92,8 @@ final class JobOwnershipTestSwitch implements BeanPostProcessor {
 	}
 
 	/**
-	 * Ends the test method, and returns the payload entry with which the next test method
-	 * starts.
+	 * Records that the test method has ended. Returns the payload entry for the next test
+	 * method, or {@code null} if no job stays registered.
 	 */
 	synchronized @Nullable List<Object> endTestMethod() {
 		this.inTestMethod = false;

@@ -51,8 +51,8 @@ public final class TestMesh {
 	private static final int TIMEOUT_PERIODS = 100;
 
 	/**
-	 * How long a node that finds no other member waits before it makes itself the owner
-	 * of its jobs.
+	 * How long a node searches for other members after startup. If it finds none in this
+	 * time, it takes ownership of its jobs.
 	 */
 	private static final Duration HANDOVER_DELAY = Duration.ofSeconds(10);
 
@@ -212,8 +212,9 @@ public final class TestMesh {
 	// Ownership
 
 	/**
-	 * Makes the application eligible for all of its jobs and locks again, as at the start
-	 * of each test method. If peers can also own a job, they still own their part of it.
+	 * Undoes {@link #ownNothing()}: the application can own all of its jobs and locks
+	 * again, as at the start of each test method. If peers are also eligible for a job,
+	 * the job's keys are still divided between the application and those peers.
 	 * @see Ownership
 	 */
 	public void ownAll() {
@@ -224,7 +225,8 @@ public final class TestMesh {
 
 	/**
 	 * Makes the application give up all jobs and locks until {@link #ownAll()} is called
-	 * or the test method ends. An exclusive job that is running can no longer commit.
+	 * or the test method ends. A running exclusive job loses its lock, so its transaction
+	 * can no longer commit.
 	 */
 	public void ownNothing() {
 		this.candidacy.withdraw();

@@ -12,9 +12,10 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 final class TestMeshTestExecutionListener extends AbstractTestExecutionListener {
 
 	/**
-	 * The order of this listener, which is lower than that of Spring's dependency
-	 * injection listener. After a test method, listeners run in reverse order, so the
-	 * cluster is reset after the test's transaction has ended.
+	 * The order of this listener. The value is lower than those of Spring's listeners for
+	 * dependency injection and transactions. Spring calls listeners in reverse order
+	 * after a test method, so this listener resets the cluster after the test's
+	 * transaction has ended.
 	 */
 	private static final int ORDER = 1900;
 

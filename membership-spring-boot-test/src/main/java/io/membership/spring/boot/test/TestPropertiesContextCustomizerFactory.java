@@ -11,8 +11,9 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
  * Overrides membership properties in every Spring test, so that a test node cannot join a
- * real cluster. On real sockets the node binds a random port, so cached contexts do not
- * conflict. In an in-memory cluster, the production network settings are cleared.
+ * real cluster. If the test uses real sockets, the node binds a random port, so that the
+ * nodes of cached contexts do not compete for one port. If the test uses an in-memory
+ * cluster, the production network settings are cleared.
  */
 final class TestPropertiesContextCustomizerFactory implements ContextCustomizerFactory {
 
@@ -30,9 +31,9 @@ final class TestPropertiesContextCustomizerFactory implements ContextCustomizerF
 	private static final Map<String, Object> SOCKET_OVERRIDES = Map.of("membership.port", "0", "membership.seeds", "");
 
 	/**
-	 * The overrides for tests in an in-memory cluster. The port is fixed instead of 0,
-	 * because a seed address without a port uses the node's own port, and 0 would be
-	 * invalid there.
+	 * The overrides for tests in an in-memory cluster. The port is 3301 instead of 0 (any
+	 * free port). A seed address that has no port inherits the value of {@code
+	 * membership.port}, and 0 is not a valid port for a seed.
 	 */
 	private static final Map<String, Object> IN_MEMORY_OVERRIDES = Map.of("membership.port", "3301",
 			"membership.port-auto-increment", "true", "membership.address", "", "membership.advertise.host", "",

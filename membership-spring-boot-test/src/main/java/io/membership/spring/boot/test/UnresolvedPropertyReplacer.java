@@ -22,17 +22,21 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Supplies test values for the encryption key, the cluster names, the allowed members and
- * the seeds when they are blank or contain an unresolved placeholder, such as a variable
- * that exists only in production. Other values are kept. Runs after configuration classes
- * and dynamic properties have added their property sources.
+ * Replaces missing values of some membership properties with values that work in a test.
+ * A value is missing if it is blank or contains an unresolved placeholder, such as a
+ * variable that exists only in production. This applies to the encryption key, the
+ * cluster names, the allowed members and the seeds.
+ * <p>
+ * This class is a bean factory post-processor, so it also sees the property sources that
+ * configuration classes and dynamic properties add.
  */
 final class UnresolvedPropertyReplacer implements BeanFactoryPostProcessor {
 
 	/**
-	 * The encryption key to use if the configured key is missing. Encryption is not
-	 * simply turned off, because the Spring Cloud Bus integration requires it. The key is
-	 * random, because a test may use real sockets.
+	 * The encryption key to use if the configured key is missing. Turning encryption off
+	 * instead would break the Spring Cloud Bus integration, which requires encryption.
+	 * The key is random, because a test may open real sockets, and a well-known key would
+	 * not protect them.
 	 */
 	private static final String KEY = randomKey();
 
@@ -80,7 +84,8 @@ final class UnresolvedPropertyReplacer implements BeanFactoryPostProcessor {
 				.ofNullable(MembershipPropertyBinder.bind(Binder.get(this.environment), name, type).orElse(null));
 		}
 		catch (BindException ex) {
-			// If the test starts a node, the node reports the binding error
+			// Ignore the invalid value here. If the test starts a node, the node's
+			// configuration binds the property again and reports the error
 			return Optional.empty();
 		}
 	}

@@ -54,8 +54,9 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 
 	/**
 	 * The events that describe the current state. They are replayed to contexts that
-	 * start later. The key is the member URI for a membership event, and the event class
-	 * for any other event.
+	 * start later. The map holds one membership event per member, keyed by the member's
+	 * URI. For other events, it holds the latest event of each class, keyed by that
+	 * class.
 	 */
 	private final Map<Object, Object> replayEvents = Collections.synchronizedMap(new LinkedHashMap<>());
 
@@ -112,9 +113,9 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	}
 
 	/**
-	 * Publishes a membership event and records the member's state for replay. The
-	 * replayed event has no previous status, because every member is new to a context
-	 * that starts later.
+	 * Publishes a membership event, and records the member's current state for replay to
+	 * contexts that start later. The recorded event has {@code null} as its previous
+	 * status, because such a context has never seen the member before.
 	 */
 	@Override
 	public synchronized void onEvent(MembershipEvent event) {
@@ -223,9 +224,10 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 
 	/**
 	 * Delivers events to the listeners of one context, and continues if a listener
-	 * throws. The context's own multicaster would stop at the first exception. Giving it
-	 * an error handler would change how all of the application's events are handled. The
-	 * context's listeners are therefore also registered with this separate multicaster.
+	 * throws. The context's own multicaster is not used, because it stops at the first
+	 * exception. An error handler would prevent that, but would also affect all other
+	 * events of the application. This class therefore keeps its own copy of the context's
+	 * listeners.
 	 */
 	private final class ContextMulticaster extends SimpleApplicationEventMulticaster {
 
@@ -262,8 +264,9 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
 			if (this.targetContext.containsBeanDefinition(name)
 					&& !canBypass(this.targetContext.getBean(name), event)) {
-				// The application defines its own multicaster bean (the default one has
-				// no bean definition), so that bean delivers the event
+				// The application has defined its own multicaster, so let that
+				// multicaster deliver the event. Spring's default multicaster never gets
+				// here, because it has no bean definition
 				this.targetContext.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
 				return;
 			}
@@ -278,11 +281,12 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 		}
 
 		/**
-		 * Returns whether this class may call the listeners directly although the
-		 * application has its own multicaster. That is allowed only for Spring Modulith's
-		 * multicaster, which cannot be given an error handler. It behaves like the
-		 * default multicaster unless a listener is transactional, so bypassing it then
-		 * changes nothing else.
+		 * Returns whether this class may bypass a custom multicaster and call the
+		 * listeners directly. This is true if the multicaster is Spring Modulith's and
+		 * the event has no transactional listener. Without transactional listeners,
+		 * Modulith's multicaster behaves like the default one, so bypassing it is safe.
+		 * Bypassing it is useful because it stops at the first exception and accepts no
+		 * error handler.
 		 */
 		private boolean canBypass(Object multicaster, ApplicationEvent event) {
 			return multicaster.getClass().getSimpleName().equals("PersistentApplicationEventMulticaster")

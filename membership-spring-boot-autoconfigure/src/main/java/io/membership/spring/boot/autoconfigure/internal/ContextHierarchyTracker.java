@@ -19,10 +19,11 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * Tracks the application contexts that share one node: the context that contains the
- * node, its ancestors, and its started descendants that have no node of their own. A
- * Spring context has no references to its children, so this class discovers them through
- * the events that they propagate to their parent. Thread-safe.
+ * Tracks the application contexts that share one membership node. These are the context
+ * that contains the node, its ancestors, and its started descendants. A descendant with
+ * its own node is excluded. A Spring context has no references to its children, so this
+ * class discovers them through the events that they propagate to their parent. This class
+ * is thread-safe.
  */
 public final class ContextHierarchyTracker implements ApplicationListener<ApplicationContextEvent>, Ordered {
 

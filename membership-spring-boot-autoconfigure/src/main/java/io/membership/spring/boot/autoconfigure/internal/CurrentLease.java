@@ -3,12 +3,12 @@ package io.membership.spring.boot.autoconfigure.internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores, in a thread-local variable, the lease (time-limited lock) under which the
- * current thread runs an exclusive job.
+ * Holds the current thread's lease in a thread-local variable. A lease is the
+ * time-limited lock under which a thread runs an exclusive job.
  * <p>
- * The lease is stored as an {@code Object}, and callers pass the type that they expect.
- * {@code Lease.current()} calls this class, so importing {@code Lease} here would create
- * a package cycle.
+ * The variable has the type {@code Object}, and callers pass the type that they expect.
+ * This avoids a package cycle: {@code Lease.current()} calls this class, so this class
+ * must not import {@code Lease}.
  */
 public final class CurrentLease {
 

@@ -25,9 +25,10 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Returns whether a transaction is active for an event source. A reactive transaction
-	 * is not bound to the thread, so Spring passes its context as the source of the
-	 * event.
+	 * Returns whether an event with the given source is being published inside a
+	 * transaction. This is true if the current thread has a transaction, or if the source
+	 * is a reactive {@code TransactionContext}. Reactive transactions are not bound to a
+	 * thread, so Spring passes them as the event's source.
 	 */
 	public static boolean existsFor(Object source) {
 		return SPRING_TX_PRESENT && SpringTxDelegate.isActive(source);
@@ -51,8 +52,9 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Runs a task if the commit of the current transaction fails. The outcome is then
-	 * unknown: the database may have committed, and only its response was lost.
+	 * Registers a task that runs if the commit of the current transaction fails. After
+	 * such a failure, the outcome is unknown: the database may have committed, and its
+	 * response may have been lost. Does nothing if no transaction is active.
 	 */
 	public static void ifOutcomeUnknown(Runnable task) {
 		if (exists()) {
@@ -61,10 +63,11 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Detects a commit with an unknown outcome. After most commit failures, Spring tries
-	 * a rollback and reports the transaction as rolled back. That rollback may run on a
-	 * new connection and undo nothing. This class therefore trusts a reported rollback
-	 * only if no commit was attempted.
+	 * Detects a commit with an unknown outcome. After most commit failures, Spring
+	 * attempts a rollback and reports the transaction as rolled back. That report can be
+	 * wrong: the commit may have succeeded, and the rollback may have run on a new
+	 * connection. This class therefore treats a rollback that follows a commit attempt as
+	 * an unknown outcome.
 	 */
 	private static final class UnknownOutcomeSynchronization implements TransactionSynchronization {
 
@@ -88,10 +91,12 @@ public final class CurrentTransaction {
 		}
 
 		/**
-		 * Records whether the transaction is rolling back without a commit attempt.
-		 * Spring skips this method if this synchronization was registered during the
-		 * commit, for example by a JPA flush. A reported rollback then counts as an
-		 * unknown outcome.
+		 * Records whether this is an ordinary rollback, that is, one without a preceding
+		 * commit attempt.
+		 * <p>
+		 * This synchronization may be registered in the middle of a commit, for example
+		 * during a JPA flush. Spring then never calls this method, and the flag stays
+		 * {@code false}. A later rollback thus correctly counts as an unknown outcome.
 		 */
 		@Override
 		public void beforeCompletion() {

@@ -12,8 +12,9 @@ import java.util.function.Function;
  * Runs each delayed task on a new daemon thread. Pending tasks are discarded when the
  * application context closes.
  * <p>
- * The common {@code ForkJoinPool} is avoided because the application may block all of its
- * threads for a long time, for example with calls to an instance that hangs.
+ * This class does not use the common {@code ForkJoinPool}, because the application can
+ * block all threads of that pool, for example with calls to a hanging server. The delayed
+ * tasks would then run late.
  */
 public final class DelayedTaskScheduler implements AutoCloseable {
 

@@ -19,10 +19,10 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes a {@link JsonMapper} reject Kotlin classes if it lacks Jackson's Kotlin module.
- * Without the module, the mapper applies the JavaBeans conventions and silently loses
- * values. For example, it writes {@code val isEnabled} as {@code enabled}, but reads it
- * as {@code isEnabled}.
+ * Makes a {@link JsonMapper} reject Kotlin classes if the mapper lacks Jackson's Kotlin
+ * module. Without the module, the mapper applies the JavaBeans conventions and silently
+ * loses values. For example, it writes {@code val isEnabled} to the JSON field {@code
+ * enabled}, but tries to read it from the field {@code isEnabled}.
  * <p>
  * The check runs whenever Jackson is about to map a class by its properties, so it covers
  * nested classes at any depth. It does not apply to enums, collections, or classes that
@@ -56,9 +56,11 @@ public final class KotlinTypeGuard {
 	}
 
 	/**
-	 * Checks a type and the declared types of its properties, without creating a value.
+	 * Checks in advance that the mapper accepts a type and the declared types of its
+	 * properties. No instance of the type is needed.
 	 * @param mapper a result of {@link #guard}
-	 * @throws IllegalStateException if the mapper refuses one of these types
+	 * @throws IllegalStateException if one of these types is a Kotlin class that the
+	 * mapper rejects
 	 */
 	public static void check(JsonMapper mapper, Class<?> type) {
 		if (mapper.registeredModules().stream().noneMatch((module) -> NAME.equals(module.getModuleName()))) {
@@ -68,12 +70,14 @@ public final class KotlinTypeGuard {
 			mapper.readerFor(type);
 		}
 		catch (RuntimeException ex) {
-			// Other mapping problems are reported when a value is converted
+			// Fail only for a rejected Kotlin class. Other mapping problems are reported
+			// later, when a value is converted
 			throwIfRefused(ex);
 		}
 		catch (LinkageError ex) {
-			// A shared jar may contain a type that needs a library which this application
-			// lacks. That matters only if the application converts such a value.
+			// The type depends on a library that this application lacks, which can happen
+			// if several applications share a jar. Ignore the error, because this
+			// application may never convert a value of this type.
 		}
 	}
 

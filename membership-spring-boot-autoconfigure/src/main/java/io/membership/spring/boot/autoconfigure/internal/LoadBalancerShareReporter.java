@@ -31,14 +31,14 @@ public interface LoadBalancerShareReporter {
 	CompletableFuture<List<InstanceShare>> sharesOf(String service);
 
 	/**
-	 * The share of the traffic that one instance receives. An affinity key, such as a
-	 * customer ID, routes all calls with that key to the same instance.
+	 * The share of the traffic that one instance receives. A call may carry an affinity
+	 * key, such as a customer ID. All calls with the same key go to the same instance.
 	 *
 	 * @param instance the instance's member URI, or its address
-	 * @param calls the fraction of the calls without an affinity key that the instance
-	 * receives, from 0 to 1
-	 * @param keys the fraction of the affinity keys that are routed to the instance, or
-	 * {@code null} if calls have no keys
+	 * @param calls this instance's share of the calls that carry no affinity key, from 0
+	 * to 1
+	 * @param keys this instance's share of the affinity keys, or {@code null} if calls
+	 * carry no keys
 	 * @param reason a human-readable explanation of the share
 	 */
 	record InstanceShare(String instance, double calls, @Nullable Double keys, String reason) {

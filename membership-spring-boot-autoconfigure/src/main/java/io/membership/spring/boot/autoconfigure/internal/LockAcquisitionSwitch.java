@@ -7,9 +7,9 @@ package io.membership.spring.boot.autoconfigure.internal;
 public interface LockAcquisitionSwitch {
 
 	/**
-	 * Allows or forbids this instance to hold locks, and returns once the change is
-	 * stored in the database. When locks are forbidden, running jobs lose their locks
-	 * too.
+	 * Sets whether this instance may hold locks. Passing {@code false} releases all
+	 * locks, including those of running jobs. The method returns once the change is
+	 * stored in the database.
 	 */
 	void setAllowed(boolean allowed);
 

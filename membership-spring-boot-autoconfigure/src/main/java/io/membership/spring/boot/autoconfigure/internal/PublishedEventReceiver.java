@@ -33,9 +33,10 @@ public abstract class PublishedEventReceiver
 	}
 
 	/**
-	 * Returns whether this receiver handles the event. Accept only event names that the
-	 * application knows. The name becomes a Micrometer tag, and arbitrary names would
-	 * create unlimited tag values.
+	 * Returns whether this receiver handles the event. Implementations must accept only
+	 * event names that the application knows. The name of each accepted event becomes a
+	 * Micrometer tag value, so arbitrary names would create an unlimited number of
+	 * meters.
 	 */
 	protected abstract boolean accepts(PublishedEvent event);
 
@@ -77,8 +78,9 @@ public abstract class PublishedEventReceiver
 	}
 
 	/**
-	 * Unregisters this receiver. This method does not wait for a running delivery to end:
-	 * a listener may itself be closing the application, and would then wait for itself.
+	 * Unregisters this receiver, without waiting for a running listener to return.
+	 * Waiting could deadlock, because a listener that closes the application calls this
+	 * method on its own thread.
 	 */
 	@Override
 	public void destroy() {

@@ -101,9 +101,10 @@ public abstract class SkippableMethodPostProcessor<A extends Annotation>
 	}
 
 	/**
-	 * Rejects a method on which the annotation cannot work. If the proxy cannot intercept
-	 * the method, it would run on every instance. If the method returns a primitive, a
-	 * skipped call would have no value to return.
+	 * Rejects a method on which the annotation cannot work. A method that the proxy
+	 * cannot intercept is rejected, because it would run on every instance. A method that
+	 * returns a primitive is rejected, because a skipped call would have no value to
+	 * return.
 	 */
 	private void validate(Method method) {
 		String reason = Modifier.isFinal(method.getModifiers()) ? "is final" : Modifier.isPrivate(method

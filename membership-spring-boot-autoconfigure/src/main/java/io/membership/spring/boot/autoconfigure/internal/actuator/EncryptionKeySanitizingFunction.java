@@ -26,9 +26,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * Hides encryption keys from actuator endpoints that show property values. It sanitizes
  * every {@code membership.encryption.*} property.
  * <p>
- * It also sanitizes any other value that contains an encryption key. The key usually
- * comes from an environment variable or the command line, and the endpoints show those
- * values under other names.
+ * It also sanitizes any other value that contains an encryption key. This is needed
+ * because the key usually comes from an environment variable or a command-line argument.
+ * The endpoints would show that variable or argument under its own name.
  */
 public final class EncryptionKeySanitizingFunction implements SanitizingFunction {
 
@@ -43,9 +43,9 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 	private static final String ALPHANUMERIC = "[A-Za-z0-9]";
 
 	/**
-	 * An encryption key of at least this length is searched for anywhere in a value. A
-	 * shorter key is matched only as a whole word, because it could be part of unrelated
-	 * text by chance.
+	 * The minimum length at which an encryption key is matched as a substring of a value.
+	 * A shorter key is matched only as a whole word, because it could be part of
+	 * unrelated text by chance.
 	 */
 	private static final int MIN_SUBSTRING_KEY_LENGTH = 12;
 
@@ -61,8 +61,8 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 	private volatile long lastReadNanos;
 
 	/**
-	 * The search pattern for each key. Replaced keys are kept, because other members may
-	 * still use them.
+	 * The search pattern for each encryption key that has ever been configured. A key
+	 * stays in this map after a rotation, because other members may still use it.
 	 */
 	private final Map<String, Pattern> keyPatterns = new ConcurrentHashMap<>();
 

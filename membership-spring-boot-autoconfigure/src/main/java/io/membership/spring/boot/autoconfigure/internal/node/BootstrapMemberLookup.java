@@ -94,9 +94,9 @@ public final class BootstrapMemberLookup {
 	}
 
 	/**
-	 * Passes the value of a property to a setter, if the property is set and valid. At
-	 * this early stage, the value may still refer to configuration that has not been
-	 * imported.
+	 * Passes the value of a property to a setter. A missing or invalid value is skipped.
+	 * An invalid value is not an error yet, because it may refer to configuration that
+	 * Spring imports later, for example from a Config Server.
 	 */
 	private <T> void applyIfKnown(String name, Class<T> type, Consumer<T> setter) {
 		try {
@@ -109,8 +109,9 @@ public final class BootstrapMemberLookup {
 	}
 
 	/**
-	 * Binds only the properties that the lookup requires. Other properties may refer to
-	 * values that have not been imported yet.
+	 * Binds only the properties that the lookup requires. Binding the other properties
+	 * could fail, because they may refer to configuration that Spring imports after the
+	 * lookup.
 	 */
 	private static final class RequiredPropertiesBindHandler extends AbstractBindHandler {
 

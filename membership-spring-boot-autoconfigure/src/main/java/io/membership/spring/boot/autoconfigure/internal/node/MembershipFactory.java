@@ -98,10 +98,12 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Logs a hint if this node has no way to find other members. The hint is not a
-	 * warning, because a seed node that all other members contact needs no seeds itself.
-	 * Seed provider beans are only counted and not created, because they may depend on
-	 * the node that is being built.
+	 * Logs a hint if this node has no way to find other members. The level is INFO
+	 * because this setup can be correct: the node may be the seed node that all other
+	 * members contact.
+	 * <p>
+	 * This method looks up seed provider beans by name and does not create them, because
+	 * they may depend on the node that is being built.
 	 */
 	private void logIfNoSeedSource() {
 		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
@@ -123,9 +125,10 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Returns the transport to use. With {@code auto}, the node also binds its port
-	 * number for TCP. If one of the application's servers is configured for that TCP
-	 * port, this method returns UDP instead.
+	 * Returns the configured transport, unless that transport would cause a port
+	 * conflict. With the transport {@code auto}, the node binds the same port number for
+	 * UDP and TCP. If a server of the application is configured for that TCP port, this
+	 * method returns the UDP-only transport.
 	 */
 	private MembershipTransport transport() {
 		Environment environment = this.beans.getBeanProvider(Environment.class).getIfUnique();

@@ -11,14 +11,14 @@ import org.springframework.core.env.Environment;
  * Applies changed properties to the running node. If any property is invalid, none is
  * applied, because the options depend on each other.
  * <p>
- * All properties are read again. Spring Cloud's list of changed keys is incomplete: it
- * omits a property whose placeholder refers to a changed property. Only values that
- * differ from the previous read are applied. This preserves changes that application code
- * or operators made at runtime.
+ * Each refresh reads all properties again, because Spring Cloud's list of changed keys is
+ * incomplete. For example, if {@code a=${b}} and {@code b} changes, the list omits {@code
+ * a}. The refresh then applies only the values that differ from the previous read. This
+ * preserves changes that application code or operators made at runtime.
  * <p>
  * Seed addresses are not refreshed, because a node that has joined learns about members
  * through gossip. Settings that all members would have to change simultaneously are not
- * refreshable either.
+ * refreshed either.
  */
 public final class NodePropertyRefresher {
 

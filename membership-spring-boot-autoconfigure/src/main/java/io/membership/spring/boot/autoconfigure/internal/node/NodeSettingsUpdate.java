@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * Unchanged settings are not applied again, so changes that the application made at
  * runtime are preserved.
  * <p>
- * A payload entry is updated only if it still has the previous property value. Otherwise,
- * a refresh could overwrite a value that the application set, such as "draining".
+ * The application may also have overwritten a payload entry at runtime, for example with
+ * the value "draining". The update leaves such an entry unchanged, even if its property
+ * has changed.
  */
 final class NodeSettingsUpdate {
 
@@ -135,11 +136,12 @@ final class NodeSettingsUpdate {
 	}
 
 	/**
-	 * Applies the update steps (payload, options, encryption). The node rejects a step
-	 * after which the payload would not fit in a packet, so a rejected step is retried
-	 * after the others. For example, a larger payload succeeds once the packet size has
-	 * been raised. All steps succeed eventually, because the caller has checked that the
-	 * final result fits.
+	 * Applies the update steps (payload, options, encryption) in an order that the node
+	 * accepts. The node rejects a step if the payload would no longer fit in a packet.
+	 * This method then applies another step and retries the rejected one. For example, a
+	 * larger payload is accepted once the options step has raised the packet size. All
+	 * steps succeed eventually, because the caller has checked that the final payload
+	 * fits.
 	 */
 	private static void applyInValidOrder(List<Runnable> steps) {
 		while (!steps.isEmpty()) {
@@ -151,8 +153,8 @@ final class NodeSettingsUpdate {
 	}
 
 	/**
-	 * Applies and removes the first step that succeeds. Returns the last failure if all
-	 * steps fail, or {@code null} otherwise.
+	 * Tries the steps in order until one succeeds, and removes that step. Returns {@code
+	 * null} if a step succeeded. Otherwise, returns the exception of the last step.
 	 */
 	private static @Nullable IllegalArgumentException applyNext(Iterator<Runnable> steps) {
 		IllegalArgumentException failure = null;

@@ -15,9 +15,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Logs a warning when a refresh changes a property that is read only at startup. These
- * are the properties whose description in the configuration metadata does not end with
- * "Refreshable."
+ * Logs a warning when a refresh changes a property that takes effect only at startup. The
+ * configuration metadata identifies these properties. A description that ends with
+ * "Refreshable." marks a property that can change at runtime, and all other properties
+ * require a restart.
  */
 final class NonRefreshablePropertyMonitor {
 
@@ -39,8 +40,9 @@ final class NonRefreshablePropertyMonitor {
 	}
 
 	/**
-	 * Logs a warning if a property differs both from its startup value and from its value
-	 * at the previous call.
+	 * Logs a warning that lists the properties that differ from their startup values. To
+	 * avoid repeated warnings, this method logs only if one of those properties has
+	 * changed since the previous call.
 	 */
 	void warnIfChanged() {
 		Map<String, Object> currentValues = read();

@@ -20,8 +20,9 @@ import org.springframework.util.StringUtils;
  * Calls the {@link Participant} beans of its context when Spring Cloud reports changed
  * properties. Each participant applies either all of its properties or none.
  * <p>
- * The keys in the event are ignored, because a property also changes when a property that
- * it refers to changes. Each participant therefore reads all of its properties again.
+ * Each participant reads all of its properties again, because the event's list of changed
+ * keys is incomplete. For example, if {@code a=${b}} and {@code b} changes, the list
+ * omits {@code a}.
  */
 public final class PropertyRefreshListener implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
 
@@ -45,8 +46,8 @@ public final class PropertyRefreshListener implements ApplicationListener<Enviro
 
 	/**
 	 * Returns the highest precedence, so that this listener runs before Spring Cloud
-	 * rebinds the {@code @ConfigurationProperties} beans. If that rebinding fails, later
-	 * listeners do not receive the event.
+	 * rebinds the {@code @ConfigurationProperties} beans. An exception during that
+	 * rebinding would prevent all later listeners from receiving the event.
 	 */
 	@Override
 	public int getOrder() {

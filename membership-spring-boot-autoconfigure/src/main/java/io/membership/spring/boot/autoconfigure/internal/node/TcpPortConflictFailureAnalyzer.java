@@ -15,8 +15,9 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /**
- * Explains that a server of the application could not bind a TCP port because the node
- * held it. Runs before Spring Boot's analyzer, which would blame another process.
+ * Explains a startup failure in which a server of the application could not bind its TCP
+ * port, because the membership node had already bound that port. This analyzer runs
+ * before Spring Boot's analyzer, which would blame another process.
  */
 final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 

@@ -43,8 +43,9 @@ final class InvalidMembershipPropertyFailureAnalyzer
 		if (origin != null) {
 			description.append(String.format("    Origin: %s%n", origin));
 		}
-		// If the value has an unresolved placeholder or a wrong encoding, report that
-		// instead, because it explains why the value is invalid
+		// An unresolved placeholder or a wrong file encoding is the root cause of an
+		// invalid value. If the value shows either problem, report that problem instead
+		// of the exception's reason
 		PropertyValueInspector.Problem corruption = (value != null) ? PropertyValueInspector.findCorruption(value)
 				: null;
 		description.append("    Reason: ").append((corruption != null) ? corruption.reason() : cause.getReason());

@@ -21,8 +21,8 @@ public final class ListPropertyParser {
 	private static final String DEFAULT_PORT_HINT = " If the port is omitted, this node's port is used, unless it is 0.";
 
 	/**
-	 * Matches a host without a port. A plain number, which is probably a port, and an
-	 * incomplete IPv4 address do not match.
+	 * Matches a host without a port. The pattern does not match an incomplete IPv4
+	 * address. Nor does it match a plain number, which is probably a port without a host.
 	 */
 	private static final Pattern HOST_WITHOUT_PORT = Pattern.compile("(?![\\d.]+$)[\\w.-]+|\\d+(?:\\.\\d+){3}|\\[.*]");
 

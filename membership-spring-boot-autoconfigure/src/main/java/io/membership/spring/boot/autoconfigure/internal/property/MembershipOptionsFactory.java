@@ -41,11 +41,11 @@ public final class MembershipOptionsFactory {
 			+ " The default unit is milliseconds.";
 
 	/**
-	 * The threshold for suspecting a missing unit. A number without a unit means
-	 * milliseconds, so "3" is 1,000 times shorter than the intended "3s". A duration is
-	 * suspicious if it is more than 32 times shorter than its default. 32 is about the
-	 * square root of 1,000, so it lies halfway between the two units on a logarithmic
-	 * scale.
+	 * The factor for detecting a duration whose unit was forgotten. A number without a
+	 * unit means milliseconds, so "3" is 1,000 times shorter than the intended "3s". A
+	 * duration is reported if the preset's value is more than 32 times longer. The factor
+	 * 32 is about the square root of 1,000, so it lies halfway between a correct value
+	 * and a forgotten unit on a logarithmic scale.
 	 */
 	private static final int IMPLAUSIBLE_FACTOR = 32;
 
@@ -86,9 +86,10 @@ public final class MembershipOptionsFactory {
 	}
 
 	/**
-	 * Translates an invalid option into an exception that names a property. If options
-	 * conflict, the exception names a property that the user set and whose removal would
-	 * resolve the conflict.
+	 * Translates an invalid option into an exception that names a property. When two
+	 * options conflict, the rejected option may be one that the user never set. The
+	 * exception then names the property that the user did set, if removing that property
+	 * would resolve the conflict.
 	 */
 	private static InvalidMembershipPropertyException invalidOption(MembershipProtocolProperties properties,
 			MembershipOptions.Builder options, InvalidOptionException ex) {

@@ -60,12 +60,13 @@ public final class MembershipPropertyBinder implements ConfigurationPropertiesBi
 	}
 
 	/**
-	 * Reads a properties class again for a configuration refresh.
+	 * Binds a properties class again for a configuration refresh.
 	 * <p>
-	 * A map entry such as {@code ${random.uuid}} has a new value on each read, which must
-	 * not count as a change. This method therefore reads the properties twice. An entry
-	 * that differs between the two reads keeps its value from before the refresh.
-	 * @param entries returns the map to check from the bound properties object
+	 * The class contains a map, whose entries may have random values such as
+	 * {@code ${random.uuid}}. Such a value differs on each read, but must not count as a
+	 * change. This method detects random values by binding the class twice. An entry that
+	 * differs between the two results keeps its value from before the refresh.
+	 * @param entries the getter for that map
 	 * @param previousEntries the content of that map before the refresh
 	 */
 	public static <T> T rebind(Environment environment, String prefix, Class<T> type,

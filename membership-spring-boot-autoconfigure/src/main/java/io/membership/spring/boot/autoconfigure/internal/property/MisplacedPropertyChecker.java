@@ -21,9 +21,9 @@ final class MisplacedPropertyChecker {
 	private static final Logger logger = LoggerFactory.getLogger(MisplacedPropertyChecker.class);
 
 	/**
-	 * Matches the name of a misplaced property or environment variable. After a syntax
-	 * error, the name may also contain the value. The match excludes that value, so that
-	 * it is not logged.
+	 * Matches the name of a misplaced property or environment variable. A syntax error in
+	 * a configuration file can make the value part of the name. The pattern stops before
+	 * such a value, so that the value is not logged.
 	 */
 	private static final Pattern MISPLACED = Pattern
 		.compile("(?i)\ufeff?(spring[._](?:cloud[._])?(membership(?:[._][\\w.\\[\\]/-]+|(?![\\w-]))))");

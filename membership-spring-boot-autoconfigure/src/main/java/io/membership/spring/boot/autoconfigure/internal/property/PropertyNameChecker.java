@@ -60,8 +60,9 @@ public final class PropertyNameChecker {
 		.compile(".*_(?:service_host|service_port.*|port|port_\\d+_.*)");
 
 	/**
-	 * A name of at least this length counts as a typo of a known name if it differs by up
-	 * to two edits. A shorter name may differ by only one edit.
+	 * The name length from which the typo detection becomes more tolerant. A name of at
+	 * least this length may differ from a known name by two edits and still count as a
+	 * typo. A shorter name may differ by only one edit.
 	 */
 	private static final int LONG_NAME_LENGTH = PREFIX.length() + 8;
 
@@ -78,8 +79,9 @@ public final class PropertyNameChecker {
 	private static final Pattern UNPARSED_YAML_ENTRY = Pattern.compile("\\h*([\\w.-]+)\\h*[:=\uff1a]");
 
 	/**
-	 * Matches a value that a syntax error has made part of a property name. The value is
-	 * removed from warnings, because it may be secret.
+	 * Matches the value in a malformed property name such as {@code port:3301}. A syntax
+	 * error in a configuration file produces such names. Warnings omit the value, because
+	 * it may be secret.
 	 */
 	private static final Pattern EMBEDDED_VALUE = Pattern.compile("(?s)(?<=\\H)[\\h:=].*");
 
@@ -211,9 +213,10 @@ public final class PropertyNameChecker {
 	}
 
 	/**
-	 * Throws if the text starts with the name of a known property. That happens when YAML
-	 * reads a key and its value as one string. The exception omits the text, because the
-	 * text includes the following lines of the file, which may contain an encryption key.
+	 * Throws if the text looks like {@code name:value} or {@code name=value} and the name
+	 * is a known property or group. Such a text means that YAML has read a key and its
+	 * value as one string. The exception omits the text, because the text also includes
+	 * the next lines of the file, which may contain an encryption key.
 	 */
 	private void rejectUnparsedEntry(String prefix, @Nullable Object text) {
 		Matcher entry = UNPARSED_YAML_ENTRY.matcher(String.valueOf(text));
@@ -342,8 +345,9 @@ public final class PropertyNameChecker {
 		}
 
 		/**
-		 * Returns whether a name consists of this property's name and further segments.
-		 * Service variables of Kubernetes never match.
+		 * Returns whether the given name starts with this property's name and has further
+		 * segments. Returns {@code false} for the environment variables that Kubernetes
+		 * injects for a service.
 		 */
 		boolean isPrefixOf(String lowerCase, boolean isVariable) {
 			return isVariable

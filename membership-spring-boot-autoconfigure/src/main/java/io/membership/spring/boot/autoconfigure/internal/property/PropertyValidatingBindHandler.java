@@ -37,9 +37,10 @@ import org.springframework.util.ClassUtils;
 
 /**
  * A {@link BindHandler} that normalizes and checks the values of this library's
- * properties. It strips stray quotes and whitespace where they cannot be intended, and
- * rejects unparsable values with a suggested fix. A value that is valid but probably a
- * mistake causes only a warning, because a running cluster may depend on it.
+ * properties. It strips surrounding quotes and whitespace from values that can never
+ * contain them, such as addresses. It rejects unparsable values and suggests a fix. A
+ * value that is valid but probably a mistake causes only a warning, because a running
+ * cluster may depend on that value.
  */
 public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 
@@ -53,8 +54,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	private static final ConfigurationPropertyName ENCRYPTION = ROOT.append("encryption");
 
 	/**
-	 * The properties in which surrounding whitespace and quotes are never significant.
-	 * The code that uses these properties validates them.
+	 * The properties from which surrounding whitespace and quotes are stripped, because
+	 * these characters are never significant there. This class does not check their
+	 * values further; the code that uses each property does that.
 	 */
 	private static final List<ConfigurationPropertyName> STRIPPED_PROPERTIES = List.of(ROOT.append("address"),
 			ROOT.append("advertise"), ROOT.append("allowed-members"), ROOT.append("allowed-networks"),
@@ -62,9 +64,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 			ROOT.append("jdbc.data-source"));
 
 	/**
-	 * The list of accepted cluster names. Quotes and whitespace are not stripped from its
-	 * elements, because a running cluster may have such characters in its name by
-	 * mistake, and the list must still match that name.
+	 * The name of the property that lists the accepted cluster names. Its elements keep
+	 * their quotes and whitespace. A running cluster may have such characters in its name
+	 * by mistake, and an element must be able to match that name exactly.
 	 */
 	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
 
@@ -99,9 +101,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * Returns a handler that logs no warnings. Use it to read properties that are also
-	 * bound to a properties bean. Binding the bean logs the warnings, and they should not
-	 * appear twice.
+	 * Returns a handler that logs no warnings. Use it to read properties that Spring also
+	 * binds to a {@code @ConfigurationProperties} bean. That binding already logs the
+	 * warnings, so they would otherwise appear twice.
 	 */
 	public static PropertyValidatingBindHandler withoutWarnings(BindHandler parent) {
 		PropertyValidatingBindHandler handler = new PropertyValidatingBindHandler(parent, (warning) -> {
@@ -160,8 +162,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 
 	/**
 	 * Normalizes a list of names, such as cache names, and checks it for syntax mistakes.
-	 * Only this method can detect such mistakes, because the code that uses the list
-	 * accepts any string as a name.
+	 * A mistake would go unnoticed later, because the code that uses the list accepts any
+	 * string as a name.
 	 */
 	private List<String> normalizeNames(ConfigurationPropertyName list, List<?> elements, BindContext context) {
 		boolean isCommaSeparated = sourceIndex(list, context) <= sourceIndex(list.append("[0]"), context);
@@ -215,8 +217,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * Treats {@code key} and {@code keys} as one setting: if both are set, the property
-	 * from the source with the higher precedence wins.
+	 * Resolves a conflict between {@code key} and {@code keys}. If both are set, this
+	 * method keeps the one whose property source has the higher precedence, and clears
+	 * the other. A blank {@code key} is always cleared.
 	 */
 	private static void resolveKeyPrecedence(MembershipEncryptionProperties encryption, BindContext context) {
 		if (encryption.getKey() == null || encryption.getKeys().isEmpty()) {
@@ -309,8 +312,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 		if (isOwnedByLibrary(name) && error instanceof ConverterNotFoundException && type != null
 				&& type.getName().startsWith(PACKAGE)) {
 			if (context.getDepth() == 0) {
-				// The prefix "membership" itself has a value. Ignore the value, as Spring
-				// Boot does. The property name check has already logged a warning
+				// A value was assigned to the prefix "membership" itself. Ignore the
+				// value, as Spring Boot does. PropertyNameChecker has already logged any
+				// necessary warning
 				return null;
 			}
 			throw new InvalidMembershipPropertyException(name.toString(), null, PropertyNameChecker.GROUP_REASON,

@@ -37,8 +37,9 @@ public final class PropertyValueInspector {
 	private static final Pattern BASE64_OF_32_BYTES = Pattern.compile("[A-Za-z0-9+/]{43}=?|[A-Za-z0-9_-]{43}=?");
 
 	/**
-	 * Matches brackets, separators or comments in a list element. They remain when a list
-	 * in another syntax, such as the JSON {@code ["a","b"]}, is split at commas.
+	 * Matches brackets, separators or comments in a list element. They indicate that the
+	 * list was written in an unsupported syntax. For example, Spring splits the JSON list
+	 * {@code ["a","b"]} at the comma, which leaves a bracket in each element.
 	 */
 	private static final Pattern FOREIGN_LIST_SYNTAX = Pattern
 		.compile("^(?:[\\[{(]|- )|[;,|\\n\\r\\t\uff0c\uff1b]|\\s#");
@@ -106,11 +107,12 @@ public final class PropertyValueInspector {
 	}
 
 	/**
-	 * Returns why an encryption key probably differs from the intended key, or {@code
-	 * null} if it looks correct. Any text that does not start with
-	 * {@value EncryptionKey#BASE64} is a passphrase, including its surrounding quotes and
-	 * whitespace. Blank keys and placeholders are not reported here, because they make
-	 * startup fail.
+	 * Checks an encryption key for a probable mistake. Returns a description of the
+	 * mistake, or {@code null} if the key looks correct. Surrounding quotes and
+	 * whitespace count as a mistake, because they become part of the passphrase. Every
+	 * key that does not start with {@value EncryptionKey#BASE64} is a passphrase. Blank
+	 * keys and unresolved placeholders return {@code null}, because another check makes
+	 * startup fail for them.
 	 */
 	static @Nullable String findKeyProblem(String key, MembershipCipher cipher) {
 		if (key.isBlank() || UnresolvedPlaceholderDetector.containsPlaceholder(key)) {

@@ -32,12 +32,12 @@ import org.springframework.util.StringUtils;
 
 /**
  * Warns if YAML's implicit typing changed the value of one of this library's string
- * properties. For example, YAML reads {@code 1.10} as the number 1.1. Properties that
- * such a value refers to through placeholders are checked too.
+ * properties. For example, YAML reads {@code 1.10} as the number 1.1. If a value contains
+ * a placeholder, the property that the placeholder refers to is checked too.
  * <p>
- * This class is a {@link BindHandler}, so it checks only the values that take effect. It
- * does not restore the original text, because a running cluster may already use the
- * changed text as its name or encryption key.
+ * This class is a {@link BindHandler}, so it sees only the values that take effect, and
+ * no overridden values. It does not restore the original text, because a running cluster
+ * may already use the changed text as its name or encryption key.
  */
 final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 
@@ -124,9 +124,9 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 	}
 
 	private void warnAboutChanges(ConfigurationProperty property, boolean isSecret) {
-		// Skip ordinary strings, which YAML did not change. Still check empty strings,
-		// which may come from a YAML null, and names with brackets, which may come from a
-		// numeric or boolean key
+		// Skip string values, because YAML has not converted them. There are two
+		// exceptions. An empty string may have been a YAML null. A property name with
+		// brackets may contain a key that YAML converted to a number or a boolean
 		if (property.getValue() instanceof CharSequence text && !text.isEmpty()
 				&& !property.getName().toString().contains("[")) {
 			return;
@@ -150,15 +150,18 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * A properties file with colons may parse as YAML, but its values are never typed.
+	 * Returns whether the file is a {@code .properties} file. The caller skips such
+	 * files, because Spring Boot reads all of their values as strings. Parsing one as
+	 * YAML could succeed and cause false warnings.
 	 */
 	private static boolean isPropertiesFile(Resource file) {
 		return "properties".equals(StringUtils.getFilenameExtension(file.getFilename()));
 	}
 
 	/**
-	 * Returns whether a YAML null clears a setting, which is what its author means. In a
-	 * map of free text, such as the payload, the author may have meant the word instead.
+	 * Returns whether the change is a YAML null that deliberately clears a setting. Such
+	 * a change needs no warning. Returns {@code false} for entries of free-text maps such
+	 * as the payload, because the user may have meant the literal text "null" there.
 	 */
 	private static boolean unsetsASetting(ConfigurationProperty property, Change change) {
 		return !change.isKey() && change.read().isEmpty()

@@ -70,10 +70,11 @@ final class YamlTypeCoercionFinder {
 	}
 
 	/**
-	 * Returns how YAML's implicit typing changed the keys and the value of a property.
-	 * The lookup needs the position, because several documents in one file may define the
-	 * same name. It also needs the name, because YAML aliases let several properties
-	 * share the value at one position.
+	 * Returns the changes that YAML's implicit typing made to a property's keys and
+	 * value. The property is identified by both its name and its position in the file.
+	 * The name alone is ambiguous, because several documents in one file may define it.
+	 * The position alone is ambiguous, because YAML aliases let several properties share
+	 * one value.
 	 */
 	List<Change> changes(ConfigurationPropertyName name, Location location) {
 		return this.properties.stream()
@@ -84,7 +85,10 @@ final class YamlTypeCoercionFinder {
 			.orElse(List.of());
 	}
 
-	/** Flattens a node into property names in the same way as Spring Boot. */
+	/**
+	 * Visits a YAML node and its children, and records the properties whose text was
+	 * changed. The property names are built in the same way as in Spring Boot.
+	 */
 	private void visit(Node node, String name, List<Change> changes) {
 		if (node instanceof MappingNode mapping) {
 			mapping.getValue().forEach((entry) -> visitEntry(entry, name, changes));
