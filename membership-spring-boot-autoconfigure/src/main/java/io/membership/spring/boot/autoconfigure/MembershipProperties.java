@@ -67,9 +67,9 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	private List<String> seeds = new ArrayList<>();
 
 	/**
-	 * Members to keep in the member list when they are not alive, each as host:port.
-	 * Other members can still join, but are removed as soon as they are not alive. When
-	 * empty, all members are kept. Refreshable.
+	 * Members to keep in the member list when they are not alive, each as host:port. This
+	 * is not access control: other members can still join, but are removed as soon as
+	 * they are not alive. When empty, all members are kept. Refreshable.
 	 */
 	private List<String> allowedMembers = new ArrayList<>();
 

@@ -105,8 +105,8 @@ public class MembershipDiscoveryProperties {
 	private @Nullable Duration warmUp;
 
 	/**
-	 * Whether to keep calls in this application's zone as far as an even load on all
-	 * instances allows.
+	 * Whether to keep as many calls as possible in this application's zone without
+	 * loading the instances unevenly.
 	 */
 	private boolean balanceZones;
 

@@ -36,9 +36,9 @@ public class MembershipOwnershipProperties {
 	private List<String> roles = new ArrayList<>();
 
 	/**
-	 * How long after startup calls of owner-only methods wait for an owner to be known.
-	 * If a duration suffix is not specified, seconds are used. With 0, such calls are
-	 * skipped.
+	 * How long a call of an owner-only method waits for the owner to become known,
+	 * counted from startup. If a duration suffix is not specified, seconds are used. With
+	 * 0, such calls are skipped.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration startupTimeout = Duration.ofSeconds(15);
