@@ -59,8 +59,9 @@ public final class CidrBlock {
 		CidrBlock block = new CidrBlock(masked(address, length), length);
 		if (!Arrays.equals(address, block.networkAddress)) {
 			throw new IllegalArgumentException(
-					"'" + text + "' has host bits set after the prefix of " + length + " bits: use '" + block
-							+ "' for the network, or '" + new CidrBlock(address, bits) + "' for the single address");
+					"'" + text + "' is not a valid network. Its address has host bits set beyond the first " + length
+							+ " bits. For the whole network, use '" + block + "'. For the single address, use '"
+							+ new CidrBlock(address, bits) + "'");
 		}
 		return block;
 	}

@@ -53,7 +53,9 @@ public final class Encryption {
 		EnumSet<MembershipCipher> all = EnumSet.of(cipher);
 		all.addAll(accepted);
 		if (keys.isEmpty() && !all.equals(EnumSet.of(MembershipCipher.NONE))) {
-			throw new IllegalArgumentException("A cipher other than 'none' needs a key, but no encryption key is set");
+			throw new IllegalArgumentException(
+					"No encryption key is set, but the selected cipher needs a key. Set a key, or select the "
+							+ "cipher 'none'");
 		}
 		if (keys.size() > MOST_KEYS) {
 			throw new IllegalArgumentException(
@@ -160,8 +162,8 @@ public final class Encryption {
 	public Encryption remove(String fingerprint) {
 		EncryptionKey key = requireKey(fingerprint);
 		if (key.equals(this.keys.get(0))) {
-			throw new IllegalArgumentException("The key " + fingerprint
-					+ " is the primary key and cannot be removed: use another one first (make another encryption key the primary key)");
+			throw new IllegalArgumentException("The encryption key " + fingerprint
+					+ " is the primary key and cannot be removed. Make another key the primary key first");
 		}
 		List<EncryptionKey> newKeys = new ArrayList<>(this.keys);
 		newKeys.remove(key);

@@ -149,9 +149,9 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * Pings a URI once. If a node that is not yet a member responds, it is added to the
 	 * member list.
 	 * @param uri the URI to ping
-	 * @return a future that completes within the ack timeout, which includes the DNS
-	 * lookup. The result is {@link ProbeResult.NotSent} if this node is not running. The
-	 * future completes on a thread of the common pool, and never exceptionally.
+	 * @return a future that completes within the ack timeout, including the time for a
+	 * DNS lookup. The result is {@link ProbeResult.NotSent} if this node is not running.
+	 * The future completes on a thread of the common pool, and never exceptionally.
 	 */
 	CompletableFuture<ProbeResult> probeUri(MemberUri uri);
 
@@ -251,8 +251,8 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 
 	/**
 	 * Sets the members that this node keeps in its member list even when they are not
-	 * alive. All other members are removed immediately. Those members can rejoin, but
-	 * this node removes them again as soon as they stop being alive.
+	 * alive. Members that are not in {@code uris} are removed now. A removed member can
+	 * rejoin, but is removed again as soon as it is no longer alive.
 	 * @param uris the members to keep, or an empty collection to keep all members
 	 */
 	void setAllowedMembers(Collection<MemberUri> uris);

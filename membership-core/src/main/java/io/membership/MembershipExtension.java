@@ -63,8 +63,9 @@ public enum MembershipExtension {
 	VIEW_DIGEST,
 
 	/**
-	 * Members that have been dead or left for {@link MembershipOptions#forgetAfter()} are
-	 * reaped from the member list. A tombstone prevents stale gossip from reviving them.
+	 * A member is removed from the member list once its status has been dead or left for
+	 * the time {@link MembershipOptions#forgetAfter()}. A tombstone prevents stale gossip
+	 * from adding it again.
 	 */
 	FORGETTING,
 

@@ -113,8 +113,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 				"use a duration from the protocol period to 1 day");
 		checkRange("suspectTimeout", suspectTimeout, MIN_PERIOD, "use a duration from the protocol period to 1 day");
 		if (ackTimeout.compareTo(protocolPeriod) > 0) {
-			throw new InvalidOptionException("ackTimeout", ackTimeout, "a probe ends after one protocol period ("
-					+ formatMillis(protocolPeriod) + "), so the ack timeout must not be longer");
+			throw new InvalidOptionException("ackTimeout", ackTimeout,
+					"the ack timeout must not be longer than the protocol period (" + formatMillis(protocolPeriod)
+							+ "), because each check of a member ends after one period");
 		}
 		if (antiEntropyPeriod.compareTo(protocolPeriod) < 0) {
 			throw new InvalidOptionException("antiEntropyPeriod", antiEntropyPeriod,
@@ -123,7 +124,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		if (suspectTimeout.compareTo(protocolPeriod) < 0) {
 			throw new InvalidOptionException("suspectTimeout", suspectTimeout,
 					"must not be shorter than the protocol period (" + formatMillis(protocolPeriod)
-							+ "), or a suspected member has no time to refute the suspicion and is declared dead");
+							+ "). A member that is suspected of having failed needs this time to show that it is alive");
 		}
 		if (indirectProbes < 0) {
 			throw new InvalidOptionException("indirectProbes", indirectProbes, "must not be negative");
@@ -135,12 +136,12 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		checkRange("refusedTimeout", refusedTimeout, MIN_PERIOD, "use a duration from 1ms to 1 day");
 		checkRange("gossipPeriod", gossipPeriod, MIN_PERIOD, "use a duration from 1ms to 1 day");
 		if (forgetAfter.compareTo(suspectTimeout) < 0 || forgetAfter.compareTo(MAX_FORGET_AFTER) > 0) {
-			throw new InvalidOptionException("forgetAfter", forgetAfter,
-					"use a duration from the suspect timeout (" + formatMillis(suspectTimeout) + ") to 365 days");
+			throw new InvalidOptionException("forgetAfter", forgetAfter, "must be at least the suspect timeout ("
+					+ formatMillis(suspectTimeout) + "), and at most 365 days");
 		}
 		if (maxMembers < MIN_MEMBERS) {
 			throw new InvalidOptionException("maxMembers", maxMembers,
-					"use " + MIN_MEMBERS + " or more, this node included");
+					"use " + MIN_MEMBERS + " or more. This node counts as one member");
 		}
 		if (maxDatagramsPerSource != 0 && maxDatagramsPerSource < MIN_PACKETS_PER_SOURCE) {
 			throw new InvalidOptionException("maxDatagramsPerSource", maxDatagramsPerSource,

@@ -77,7 +77,7 @@ class EncryptionTests {
 	@Test
 	void primaryKeyCannotBeRemoved() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.encryption.install(TWO).remove(ONE.fingerprint()))
-			.withMessageContaining("use another one first");
+			.withMessageContaining("Make another key the primary key first");
 	}
 
 	@Test

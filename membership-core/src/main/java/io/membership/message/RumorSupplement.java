@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * about. One of the fields is the <em>boot id</em>, a random number that changes whenever
  * the subject restarts.
  * <p>
- * Immutable and thread-safe. The boot id is passed as a {@code long} but stored as an
- * {@code int}, which a record could not do. This reduces the object from 48 to 40 bytes,
- * which matters because one is allocated for every packet.
+ * Immutable and thread-safe. This is a class rather than a record, so that it can store
+ * the boot id as an {@code int} but expose it as a {@code long}. That reduces each
+ * instance from 48 to 40 bytes, and every packet allocates an instance.
  */
 public final class RumorSupplement {
 
@@ -117,9 +117,9 @@ public final class RumorSupplement {
 	}
 
 	/**
-	 * Returns the subject's boot id, or {@link #UNKNOWN}. Prefer {@link Rumor#bootId()}:
-	 * a rumor in the member table stores its boot id outside the supplement, where this
-	 * method cannot see it.
+	 * Returns the boot id that is stored in this supplement, or {@link #UNKNOWN}. Prefer
+	 * {@link Rumor#bootId()}, which also works for entries of the member table. Those
+	 * entries store the id in the rumor itself.
 	 */
 	long bootId() {
 		return (this.bootId != 0) ? Integer.toUnsignedLong(this.bootId) : UNKNOWN;

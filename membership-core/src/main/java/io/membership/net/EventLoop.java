@@ -103,12 +103,13 @@ final class EventLoop implements AutoCloseable {
 	void execute(Task task) {
 		if (this.closed) {
 			throw new RejectedExecutionException(
-					"The event loop is closed, so this membership network thread accepts no more tasks");
+					"The task was rejected, because the membership network thread has stopped");
 		}
 		this.tasks.add(task);
 		if (this.closed && withdraw(task)) {
 			throw new RejectedExecutionException(
-					"The event loop was closed while the task was being submitted, so this membership network thread will not run the task");
+					"The task will not run, because the membership network thread stopped while the task was "
+							+ "being submitted");
 		}
 		this.selector.wakeup();
 	}

@@ -59,7 +59,8 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	public ProtocolThread createProtocolThread(String name, Runnable afterEachTurn, Consumer<Throwable> onError) {
 		EventLoop loop = this.loops.get(Math.floorMod(this.tenants.getAndIncrement(), this.loops.size()));
 		if (loop.isClosed()) {
-			throw new MembershipException("The event loop group of this node is closed", null);
+			throw new MembershipException(
+					"The node cannot start, because its shared network threads (EventLoopGroup) are closed", null);
 		}
 		return EventLoopTenant.shared(loop, afterEachTurn, onError);
 	}

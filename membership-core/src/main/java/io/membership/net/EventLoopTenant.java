@@ -120,8 +120,7 @@ final class EventLoopTenant implements ProtocolThread {
 	public void execute(Runnable action) {
 		EventLoop.Task task = new EventLoop.Task(this, action);
 		if (this.closed) {
-			throw new RejectedExecutionException(
-					"This node is closed, so its network thread accepts no more tasks for it");
+			throw new RejectedExecutionException("This node is closed, so it accepts no more tasks");
 		}
 		if (queueIfNotStarted(task)) {
 			return;

@@ -178,8 +178,10 @@ public final class NodeAddressManager {
 			if (remainingAttempts > 0) {
 				return bind(portInUse + 1, remainingAttempts);
 			}
-			throw new MembershipException("membership.transport is tcp, but TCP port " + portInUse
-					+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
+			throw new MembershipException(
+					"membership.transport is tcp, but TCP port " + portInUse + " cannot be bound (" + ex.getMessage()
+							+ "). Free that port, or set membership.port to another port",
+					ex);
 		}
 	}
 
@@ -323,9 +325,8 @@ public final class NodeAddressManager {
 			.orElse(advertised);
 		if (!current.equals(advertised)) {
 			this.networkInterface = interfaceOf(current);
-			logger.warn(
-					"This host lost the address {}, so this node now advertises {}. Update any seed lists that contain the old address",
-					advertised.host(), current);
+			logger.warn("This host lost the address {}. This node now tells other members to reach it at {}. "
+					+ "Update any seed lists that contain the old address", advertised.host(), current);
 		}
 		return current;
 	}

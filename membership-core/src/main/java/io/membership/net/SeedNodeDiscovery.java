@@ -163,7 +163,9 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 		}
 		source.lastFailureType = failure.getClass();
 		if (failure instanceof UnknownHostException) {
-			logger.warn("No seeds from {} because the name does not resolve: {}. Check the DNS record. Still retrying",
+			logger.warn(
+					"No seeds from {} because the name does not resolve: {}. Seeds are the addresses that "
+							+ "this node contacts to join the cluster. Check the DNS record. Still retrying",
 					source.name, failure.getMessage());
 		}
 		else {

@@ -119,7 +119,8 @@ final class Sockets {
 				// (RFC 9293 §3.5)
 				if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
 					throw new ConnectException(
-							"Nothing listens on the destination port, and the TCP socket connected to itself instead");
+							"The TCP connection failed, because nothing listens on the destination port. The socket "
+									+ "connected to itself instead");
 				}
 				onConnected.handle(channel);
 			}

@@ -179,7 +179,9 @@ final class TcpPacketTransport implements StreamPort {
 
 	private static void checkHandshake(ByteBuffer handshake) throws IOException {
 		if (handshake.getInt(0) != MAGIC) {
-			throw new IOException("The peer is not a membership node: its handshake is invalid");
+			throw new IOException(
+					"The program at the other end of the TCP connection sent an invalid handshake, so it is "
+							+ "not a membership node");
 		}
 	}
 
@@ -347,7 +349,7 @@ final class TcpPacketTransport implements StreamPort {
 			}
 			else if (++this.invalidFrames == MAX_INVALID_FRAMES) {
 				throw new IOException(
-						"The peer sent too many invalid frames (messages that this node cannot accept) over TCP, so the connection is closed");
+						"This node closed a TCP connection, because the peer sent too many invalid messages");
 			}
 		}
 

@@ -127,9 +127,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 		try {
 			this.loop = Platform.REAL.createProtocolThread("membership-lookup", () -> {
 			}, (error) -> logger
-				.warn("Failed to handle a packet while querying the seeds before joining. The member list fetched at"
-						+ " startup may be incomplete until this node has joined; see the stack trace for the cause",
-						error));
+				.warn("Failed to handle a packet while asking the seed nodes for the member list at startup. "
+						+ "That list may be incomplete until this node joins the cluster. The stack trace shows the"
+						+ " cause", error));
 		}
 		catch (RuntimeException ex) {
 			socket.close();

@@ -177,13 +177,15 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	private void admit(Payload content) {
 		if (!this.cluster.settings().uses(MembershipExtension.GOSSIP)) {
 			throw new EventRejectedException(
-					"Events require the gossip extension, which is disabled on this node. Enable membership.extensions.gossip");
+					"This node cannot publish events, because the gossip extension is disabled. Set "
+							+ "membership.extensions.gossip to true");
 		}
 		if (!this.rateLimiter.tryAcquireLocal(this.cluster.aliveCount(),
 				content.toMap().containsKey(CACHE_EVICTION_EVENT))) {
-			throw new EventRejectedException("Too many events: the whole cluster may publish "
-					+ EventRateLimiter.PER_SECOND + " events per second, in bursts of up to "
-					+ EventRateLimiter.MAX_BURST + ". This event was not published");
+			throw new EventRejectedException(
+					"Too many events: this event was not published. All members together may publish "
+							+ EventRateLimiter.PER_SECOND + " events per second, in bursts of up to "
+							+ EventRateLimiter.MAX_BURST);
 		}
 	}
 

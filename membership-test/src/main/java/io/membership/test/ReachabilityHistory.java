@@ -71,8 +71,8 @@ final class ReachabilityHistory {
 		}
 		int here = one.host().number();
 		int there = other.host().number();
-		// A simulated TCP connection stalls permanently when it loses a packet, so it can
-		// still drop packets after the fault has ended
+		// After one lost packet, a simulated TCP connection never delivers again. The
+		// members may therefore stay unreachable after the fault has ended.
 		if (this.network.hasStalled(here, there, since) || this.network.hasStalled(there, here, since)) {
 			return false;
 		}

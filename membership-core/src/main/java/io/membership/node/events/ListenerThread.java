@@ -325,9 +325,10 @@ public final class ListenerThread {
 			Throwable stackTrace = (slow != null) ? slow.stackTrace() : null;
 			int lost = dropBacklog();
 			stopping.shutdownNow();
-			logger
-				.warn("A listener did not return within the shutdown timeout. It was interrupted, and {} pending events"
-						+ " were discarded. Move long-running work to an executor.", lost, stackTrace);
+			logger.warn(
+					"A listener did not return within the shutdown timeout. This node interrupted the "
+							+ "listener, and {} pending events were discarded. Move long-running work to an executor.",
+					lost, stackTrace);
 		}
 		else if (last != null) {
 			Uninterruptibles.join(last, timeout);

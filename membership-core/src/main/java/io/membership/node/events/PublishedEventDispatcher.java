@@ -168,10 +168,9 @@ public final class PublishedEventDispatcher {
 			PublishedEventDispatcher.this.observer.eventRefused();
 			if (!this.isDropping) {
 				this.isDropping = true;
-				logger.warn(
-						"Dropping published events because the listener queue is full: thread={} waiting={} bytes={}."
-								+ " An event listener on this node is too slow and will not receive the dropped events"
-								+ " (metrics count them as refused). Move long-running work to an executor.",
+				logger.warn("Dropping published events because the listener queue is full: thread={} waiting={} "
+						+ "bytes={}. An event listener on this node is too slow, and will not receive the dropped "
+						+ "events. Move long-running work to an executor.",
 						(this.name != null) ? this.name : "published", size(), this.bytes);
 			}
 		}

@@ -54,8 +54,9 @@ public final class SnapshotFile {
 	public @Nullable NodeSnapshot read() {
 		if (!this.failing && isMountPoint()) {
 			this.failing = true;
-			logger.warn("Snapshots cannot be saved because the file is a mount point and cannot be replaced: file={}."
-					+ " Mount the directory of membership.snapshot-file instead.", this.file);
+			logger.warn("This node cannot save its member list, because the snapshot file is a mount point and "
+					+ "cannot be replaced: file={}. Mount the directory that contains membership.snapshot-file,"
+					+ " instead of the file itself.", this.file);
 		}
 		if (Files.notExists(this.file)) {
 			logger.debug("The snapshot file does not exist yet: file={}", this.file);
@@ -63,8 +64,10 @@ public final class SnapshotFile {
 		}
 		try {
 			NodeSnapshot snapshot = SnapshotFormat.parse(text());
-			logger.info("Loaded the snapshot: file={} self={} incarnation={} members={}", this.file, snapshot.self(),
-					snapshot.incarnation(), snapshot.members().size());
+			logger.info(
+					"Loaded the snapshot of the member list from before the restart: file={} self={} "
+							+ "incarnation={} members={}",
+					this.file, snapshot.self(), snapshot.incarnation(), snapshot.members().size());
 			return snapshot;
 		}
 		catch (IOException | RuntimeException ex) {
@@ -147,8 +150,9 @@ public final class SnapshotFile {
 			if (!this.failing) {
 				this.failing = true;
 				logger.warn(
-						"The snapshot was not written: file={} reason=\"{}\". Check that the directory of"
-								+ " membership.snapshot-file exists and is writable. Still retrying (logged once)",
+						"The snapshot was not written: file={} reason=\"{}\". This node saves its member list "
+								+ "there, to find the cluster after a restart. Check that the directory of "
+								+ "membership.snapshot-file exists and is writable. Still retrying (logged once)",
 						this.file, reason(ex));
 			}
 			return false;

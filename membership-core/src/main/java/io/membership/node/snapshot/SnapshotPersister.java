@@ -171,8 +171,8 @@ public final class SnapshotPersister {
 		void await() {
 			if (!Uninterruptibles.join(this.thread, SHUTDOWN_TIMEOUT)) {
 				logger.warn(
-						"The final snapshot was not written in time: file={} timeout={}. The disk may be slow; the next"
-								+ " start uses the previous snapshot.",
+						"At shutdown, this node could not save its member list in time: file={} timeout={}. The "
+								+ "disk may be slow. The next start uses the list that was saved before.",
 						this.file, SHUTDOWN_TIMEOUT);
 				this.abandoned = true;
 				this.thread.interrupt();

@@ -158,10 +158,9 @@ public final class LifelineHandshake {
 		catch (UnsupportedOperationException ex) {
 			if (!this.failureLogged) {
 				this.failureLogged = true;
-				logger.warn(
-						"The platform does not support lifelines (TCP crash detection): implement LifelinePort.invite and connect in {},"
-								+ " or set membership.lifelines.enabled=false (logged once)",
-						this.port.getClass().getName());
+				logger.warn("The platform does not support lifelines, which are TCP connections for crash detection. "
+						+ "Implement LifelinePort.invite and connect in {}, or set "
+						+ "membership.lifelines.enabled=false (logged once)", this.port.getClass().getName());
 			}
 			return () -> {
 			};
@@ -310,10 +309,10 @@ public final class LifelineHandshake {
 		private void recordFailure() {
 			if (++this.failures == FAILURES_BEFORE_LOG && !LifelineHandshake.this.failureLogged) {
 				LifelineHandshake.this.failureLogged = true;
-				logger.info("Cannot open a lifeline (TCP connection for crash detection) between {} and {}. Probes will"
-						+ " still detect a crash, but later. Allow TCP to the ephemeral ports of members and"
-						+ " check for free file descriptors, or set membership.lifelines.enabled=false"
-						+ " (logged once)", self(), this.member);
+				logger.info("Cannot open a lifeline (TCP connection for crash detection) between {} and {}. A crash "
+						+ "is still detected, but it takes longer. Allow TCP connections to the ephemeral ports of "
+						+ "members, and check that file descriptors are available. To turn these connections off, "
+						+ "set membership.lifelines.enabled=false (logged once)", self(), this.member);
 			}
 		}
 

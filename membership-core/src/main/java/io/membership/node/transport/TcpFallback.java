@@ -347,8 +347,9 @@ public final class TcpFallback {
 		if (!members.isEmpty()) {
 			this.isLogged = true;
 			logger.warn(
-					"UDP appears to be blocked. Using TCP to reach {}{}: open UDP port {} on this node and the UDP ports"
-							+ " of those members in both directions, or set membership.transport=tcp (logged once)",
+					"UDP appears to be blocked. Using TCP to reach {}{}. To fix this, open UDP port {} on "
+							+ "this node and the UDP ports of those members, in both directions. To keep using TCP, set"
+							+ " membership.transport=tcp (logged once)",
 					members.stream().limit(MAX_LOGGED_MEMBERS).toList(),
 					(members.size() > MAX_LOGGED_MEMBERS) ? " and others" : "", localAddress().getPort());
 		}

@@ -231,8 +231,10 @@ public final class TcpPortBinder {
 		}
 		catch (IOException ex) {
 			if (this.transport == MembershipTransport.TCP) {
-				throw new MembershipException("membership.transport is tcp, but TCP port " + own.getPort()
-						+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
+				throw new MembershipException(
+						"membership.transport is tcp, but TCP port " + own.getPort() + " cannot be bound ("
+								+ ex.getMessage() + "). Free that port, or set membership.port to another port",
+						ex);
 			}
 			enterMode(Mode.UNAVAILABLE);
 			logger.info(

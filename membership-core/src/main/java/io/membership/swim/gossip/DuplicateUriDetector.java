@@ -87,8 +87,10 @@ public final class DuplicateUriDetector {
 		if (!this.observations.isEmpty() && (!this.capabilities.usesBootIds()
 				|| this.scheduler.nanoTime() - this.lastObservedNanos > QUIET_PERIOD.toNanos())) {
 			if (this.hasDuplicate) {
-				logger.info("The other process that used this node's URI {} has not been observed for {} minutes."
-						+ " It has probably stopped", this.table.selfUri(), QUIET_PERIOD.toMinutes());
+				logger.info(
+						"Another process used this node's URI {} earlier. There has been no sign of that process "
+								+ "for {} minutes, so it has probably stopped",
+						this.table.selfUri(), QUIET_PERIOD.toMinutes());
 			}
 			this.hasDuplicate = false;
 			this.observations.clear();
@@ -154,8 +156,9 @@ public final class DuplicateUriDetector {
 			this.hasDuplicate = true;
 			this.refutationBackoff.reset().next();
 			logger.error(
-					"Another process uses this node's URI {}: otherBootId={} ownBootId={} reporter={}. Give each"
-							+ " process a unique membership.advertise.host or membership.port",
+					"Another process uses this node's URI {}, so other members cannot tell the two apart. "
+							+ "Give each process a unique membership.advertise.host or membership.port. otherBootId={} "
+							+ "ownBootId={} reporter={}",
 					this.table.selfUri(), bootId, this.capabilities.bootId(), reporter);
 		}
 		this.lastObservedNanos = this.scheduler.nanoTime();

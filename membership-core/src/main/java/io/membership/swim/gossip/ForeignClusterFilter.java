@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * announces itself in a message without a tag is pinged too. Reports from members with
  * extensions are trusted, because those members have already made this check.
  * <p>
- * If the cluster has the default name, this node starts sending these pings after it has
- * encountered another cluster. Authenticated packets always identify their cluster, so
- * they need no extra pings.
+ * A node in a named cluster always checks new nodes with such a ping. A node with the
+ * default cluster name does so only after it has seen another cluster. No check is needed
+ * if packets are authenticated, because such packets already identify their cluster.
  */
 public final class ForeignClusterFilter {
 

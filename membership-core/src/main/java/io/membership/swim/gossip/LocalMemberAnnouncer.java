@@ -123,7 +123,8 @@ public final class LocalMemberAnnouncer {
 			checkFits(after);
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
-						"Cannot change the payload because this node has reached the maximum incarnation number (the version counter of its member state), which every payload change must increase");
+						"This node cannot change its metadata (payload). Every change must increase the node's "
+								+ "incarnation number, a version counter, and that number has reached its maximum");
 			}
 			announce(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
 		}
@@ -217,12 +218,10 @@ public final class LocalMemberAnnouncer {
 	private void logIrrefutable(Rumor rumor, Evidence evidence) {
 		if (!this.irrefutableLogged) {
 			this.irrefutableLogged = true;
-			logger.error(
-					"Member {} reports this node as {} with the highest possible incarnation number, so this node cannot"
-							+ " refute the report. The report is probably forged or corrupt."
-							+ " Restart this node with a different URI,"
-							+ " and set membership.encryption.key to authenticate packets",
-					evidence.reporter(), rumor.status());
+			logger.error("Member {} reports this node as {}. The report has the highest possible version "
+					+ "(incarnation number), so this node cannot refute it. The report is probably forged or "
+					+ "corrupt. Restart this node with a different host or port, and set "
+					+ "membership.encryption.key to authenticate packets", evidence.reporter(), rumor.status());
 		}
 	}
 

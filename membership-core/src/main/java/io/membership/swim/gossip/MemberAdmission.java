@@ -197,10 +197,11 @@ public final class MemberAdmission {
 		this.events.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
-			logger.warn("Dropped a payload because the memory for oversized payloads is exhausted: member={} bytes={}"
-					+ " maxPacketSize={}. That member's payload (its metadata) exceeds this node's packet"
-					+ " size limit, so this node does not see its current content. Set membership.max-packet-size to the same value on all members."
-					+ " This warning is logged once", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
+			logger.warn("This node dropped a member's metadata (payload): member={} bytes={} maxPacketSize={}. "
+					+ "The metadata is larger than this node's packet size limit, and the memory for such "
+					+ "oversized metadata is full. This node therefore does not see that member's current "
+					+ "metadata. Set membership.max-packet-size to the same value on all members. This warning "
+					+ "is logged once", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
 		}
 		return rumor.withoutPayload();
 	}
@@ -253,10 +254,10 @@ public final class MemberAdmission {
 				.addKeyValue("membership.uri", candidate.uri()::toString)
 				.addKeyValue("membership.status", candidate.status()::displayName)
 				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
-				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. Remove"
-						+ " members or increase membership.max-members. This warning is not repeated until"
-						+ " an eighth of the list is free", candidate.uri(), candidate.status(),
-						this.options.get().maxMembers());
+				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. "
+						+ "Increase membership.max-members, or remove members. This warning appears again only "
+						+ "after the list has shrunk to seven eighths of the limit", candidate.uri(),
+						candidate.status(), this.options.get().maxMembers());
 		}
 		if (candidate.isGone()) {
 			this.table.departed().addTombstone(candidate);

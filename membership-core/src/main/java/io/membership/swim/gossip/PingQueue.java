@@ -13,10 +13,9 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
 
 /**
- * Pings queued addresses at a limited rate. The pings find members that are missing from
- * the member list, or that are listed as not alive. A member that responds announces
- * itself, or refutes its death. An address is skipped if its member is no longer missing
- * when the ping is due.
+ * Pings missing members at a limited rate. A member is missing if it is unknown or not
+ * listed as alive. Its reply adds it to the member list, or refutes its death. A member
+ * that reappears before its turn is skipped.
  * <p>
  * Each component that sends such pings has its own queue. Forged gossip can therefore
  * fill one queue without delaying the pings to seed nodes, which use another queue.

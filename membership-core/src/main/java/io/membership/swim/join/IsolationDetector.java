@@ -77,7 +77,7 @@ public final class IsolationDetector {
 	public void recordResponse() {
 		long now = this.scheduler.nanoTime();
 		if (this.isolated) {
-			logger.info("This node is receiving responses again after {} s without any from other members or seeds",
+			logger.info("This node is receiving responses again. No other member or seed had responded for {} s",
 					secondsSinceResponse(now));
 		}
 		this.isolated = false;

@@ -104,12 +104,13 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns the two members that witnessed the target's crash, or {@code null} if no
-	 * crash is proven. The gossip about the death names these witnesses.
+	 * Returns two witnesses of the target's crash, to be named in the gossip about its
+	 * death. Returns {@code null} if the crash is not proven.
 	 * <p>
-	 * The parameter {@code prober} is the member that started the probe. Call this method
-	 * only after that member's lifeline (idle TCP connection) to the target broke. The
-	 * broken lifeline makes that member a witness, even if it received no refusal.
+	 * Call this method only after the prober's lifeline (idle TCP connection) to the
+	 * target has broken. That makes the prober a witness, even if the prober received no
+	 * refusal.
+	 * @param prober the member that started the probe
 	 */
 	@Nullable RumorSupplement proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
 		if (areRefusalsConclusive(target, witnesses)) {

@@ -66,10 +66,10 @@ public final class SelfReachabilityCheck {
 		String consequence = this.table.isTarantoolMode()
 				? "With extensions off (Tarantool-compatible mode), it therefore reports itself as suspect and then dead."
 				: "It stays alive, but other members can join it only if they reach that address.";
-		logger.warn("This node cannot reach its own advertised address {}. {} Likely causes are a wrong address, a"
-				+ " firewall, or NAT without hairpinning. Check that membership.advertise.host and"
-				+ " membership.advertise.port lead to this node. Behind NAT, forward the UDP port and enable"
-				+ " hairpinning (NAT loopback).", self, consequence);
+		logger.warn("This node cannot reach its own advertised address {}. {} The address may be wrong, a "
+				+ "firewall may block it, or NAT loopback may be off. Check that membership.advertise.host "
+				+ "and membership.advertise.port lead to this node. Behind NAT, forward the UDP port and "
+				+ "enable NAT loopback (hairpinning).", self, consequence);
 	}
 
 }

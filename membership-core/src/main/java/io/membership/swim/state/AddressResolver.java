@@ -44,9 +44,8 @@ public interface AddressResolver {
 	}
 
 	/**
-	 * Confirms that a member's current address is correct. Call this method when the
-	 * member answers the most recent message from this node, while that answer is being
-	 * processed.
+	 * Confirms a member's address. Call this while processing the member's reply to the
+	 * last message that this node sent to it.
 	 * @param member the member
 	 */
 	default void confirmAddress(MemberUri member) {

@@ -194,8 +194,8 @@ public final class PauseAwareClock {
 		recordElapsed(idle, Math.min(suspended, MAX_SUSPENSION_NANOS));
 		long maxIdle = (this.health.multiplier() + 1) * period();
 		if (suspended > maxIdle) {
-			logger.warn("This machine was suspended for {}, or its clock jumped ahead. If it was not suspended,"
-					+ " check its time synchronization", formatSeconds(suspended));
+			logger.warn("This machine was suspended for {}, or its clock jumped ahead. If the machine was not "
+					+ "suspended, check its time synchronization", formatSeconds(suspended));
 			compensate(suspended);
 		}
 		MembershipOptions current = this.options.get();
@@ -227,8 +227,10 @@ public final class PauseAwareClock {
 				&& dueNanos - this.loggedAtNanos >= ((late > this.loggedPauseNanos) ? 0 : LOG_INTERVAL_NANOS)) {
 			this.loggedPauseNanos = late;
 			this.loggedAtNanos = this.tickNanos;
-			logger.warn("This process was paused for {}, so other members may have suspected it. Check for long"
-					+ " garbage collections, CPU starvation or a suspended machine", formatSeconds(late));
+			logger.warn(
+					"This process was paused for {}. Other members may have suspected that it had failed. "
+							+ "Check for long garbage collections, CPU starvation or a suspended machine",
+					formatSeconds(late));
 		}
 		long ackTimeout = this.options.get().ackTimeout().toNanos();
 		if (ackTimeout > 0 && 2 * late > ackTimeout) {

@@ -251,7 +251,8 @@ class SnapshotFileTests {
 		assertThat(inside.write(OLD)).isFalse();
 		assertThat(warnings()).containsExactly("The snapshot was not written: file=" + missing.resolve("snapshot")
 				+ " reason=\"NoSuchFileException: " + missing.resolve("snapshot.tmp")
-				+ "\". Check that the directory of membership.snapshot-file exists and is writable."
+				+ "\". This node saves its member list there, to find the cluster after a restart."
+				+ " Check that the directory of membership.snapshot-file exists and is writable."
 				+ " Still retrying (logged once)");
 		Files.createDirectory(missing);
 		assertThat(inside.write(NEW)).isTrue();

@@ -133,7 +133,7 @@ class DroppedPacketLogTests {
 			.extracting(ILoggingEvent::getFormattedMessage)
 			.asString()
 			.startsWith("Ignoring " + PEER + " because it belongs to another cluster: " + expected
-					+ ", and this node's is '" + own.replace("\n", "\\n") + "'");
+					+ ". This node's cluster name is '" + own.replace("\n", "\\n") + "'");
 	}
 
 	@Test

@@ -64,8 +64,8 @@ class LargePacketLossDetectorTests {
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
 			.containsExactly(
 					"Large packets to or from peer:3301 seem to be lost while small ones arrive. The network's MTU is"
-							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, now 1472 B) on all members,"
-							+ " and keep payloads within it (logged at most every 10 min)");
+							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, now 1472 B) on all members."
+							+ " Member metadata and events must then fit into the new size (logged at most every 10 min)");
 	}
 
 	@Test

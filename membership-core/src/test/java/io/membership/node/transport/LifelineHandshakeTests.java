@@ -70,7 +70,7 @@ class LifelineHandshakeTests {
 			logger.detachAppender(log);
 		}
 		assertThat(log.list.toString())
-			.containsOnlyOnce("implement LifelinePort.invite and connect in " + outdated.getClass().getName());
+			.containsOnlyOnce("Implement LifelinePort.invite and connect in " + outdated.getClass().getName());
 	}
 
 	@Test

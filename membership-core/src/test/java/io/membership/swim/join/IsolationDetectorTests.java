@@ -65,7 +65,9 @@ class IsolationDetectorTests {
 		assertThat(logLines()).singleElement().asString().startsWith("No member has responded for 10 s: [");
 		this.nodes.forEach((other) -> this.cluster.heal(one.uri(), other.uri()));
 		this.cluster.until("the isolation ends", Duration.ofSeconds(60), () -> !isUnanswered(one));
-		assertThat(logLines()).last().asString().startsWith("This node is receiving responses again after ");
+		assertThat(logLines()).last()
+			.asString()
+			.startsWith("This node is receiving responses again. No other member or seed had responded for ");
 	}
 
 	@Test

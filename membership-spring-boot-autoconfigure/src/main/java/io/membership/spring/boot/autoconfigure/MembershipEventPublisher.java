@@ -54,9 +54,8 @@ public final class MembershipEventPublisher {
 
 	private void listenerFailed(Throwable failure) {
 		this.observer.listenerFailed();
-		logger.error(
-				"A listener of membership events failed with an exception, so it may not have processed the event. Fix the listener named in the stack trace.",
-				failure);
+		logger.error("A listener of membership events failed with an exception. The listener may not have "
+				+ "processed the event. Fix the listener that the stack trace names.", failure);
 	}
 
 	/**

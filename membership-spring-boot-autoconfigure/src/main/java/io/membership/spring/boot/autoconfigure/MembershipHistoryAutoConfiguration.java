@@ -34,7 +34,7 @@ public final class MembershipHistoryAutoConfiguration {
 		int size = properties.getSize();
 		if (size < 1) {
 			throw new InvalidMembershipPropertyException("membership.history.size", String.valueOf(size),
-					"The history must hold at least 1 change",
+					"The membership history must hold at least 1 change",
 					"Use 1 or more, or remove the property to use the default.");
 		}
 		MembershipHistory history = new MembershipHistory(size, Clock.systemUTC(), ServiceDescription::nameOf);

@@ -89,8 +89,8 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		catch (RuntimeException ex) {
 			// This happens if an application's test replaces the Membership bean with a
 			// mock
-			logger.info("Membership node started, but reading its address and settings for this log line failed."
-					+ " Startup continues. Enable DEBUG logging for this logger to see the exception.");
+			logger.info("Membership node started. The node could not read its address and settings to log them. "
+					+ "Startup continues. To see the exception, enable DEBUG logging for this logger.");
 			logger.debug("Failed to read the state of the membership node", ex);
 		}
 	}
@@ -123,10 +123,10 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		logger.info("Membership node started: bound={} advertised={} resolved={} seeds={} cipher={}", bound, self,
 				resolved.stream().map(InetAddress::getHostAddress).toList(), this.connectionDetails.getSeeds(), cipher);
 		if (!resolved.isEmpty() && resolved.stream().noneMatch(check::isOwn)) {
-			logger
-				.warn("The advertised host {} does not resolve to an address of this host. Other members can reach this"
-						+ " node only if that host forwards UDP port {} here, as with NAT or a container's port mapping."
-						+ " Otherwise, correct 'membership.advertise.host'.", self.host(), self.port());
+			logger.warn("The advertised host {} does not resolve to an address of this host. Other members can "
+					+ "reach this node only if the advertised host forwards UDP port {} to this machine. NAT or"
+					+ " a container's port mapping can do that. If nothing forwards the port, correct "
+					+ "'membership.advertise.host'.", self.host(), self.port());
 		}
 		if (cipher == MembershipCipher.NONE && address != null && !address.getAddress().isLoopbackAddress()) {
 			logger.warn("Packets are not encrypted: any host that can reach {}/udp can read membership data and"
@@ -135,9 +135,9 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		}
 		if (cipher == MembershipCipher.AES_256_CBC) {
 			logger.warn(
-					"Packets are encrypted with {}, which does not authenticate them, so they can be replayed and"
-							+ " altered. Unless the cluster has Tarantool members, set"
-							+ " 'membership.encryption.cipher' to {}.",
+					"Packets are encrypted with {}, which does not authenticate them. An attacker can replay "
+							+ "or alter packets. If no cluster member is a Tarantool server, set "
+							+ "'membership.encryption.cipher' to {}.",
 					MembershipCipher.AES_256_CBC, MembershipCipher.AES_256_GCM);
 		}
 	}

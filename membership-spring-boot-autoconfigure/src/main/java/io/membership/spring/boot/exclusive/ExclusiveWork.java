@@ -90,8 +90,8 @@ public interface ExclusiveWork {
 	 * does not override the method
 	 */
 	default String requestRun(String name, @Nullable String job) {
-		throw new UnsupportedOperationException(getClass().getName()
-				+ " cannot request a run of an exclusive job on demand, because it does not implement this operation");
+		throw new UnsupportedOperationException(
+				getClass().getName() + " does not support on-demand runs of exclusive jobs");
 	}
 
 }

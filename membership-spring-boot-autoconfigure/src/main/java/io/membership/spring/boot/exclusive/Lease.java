@@ -23,7 +23,8 @@ public interface Lease {
 		Lease lease = CurrentLease.get(Lease.class);
 		if (lease == null) {
 			throw new IllegalStateException(
-					"This thread is not running an exclusive job. @Exclusive applies only to calls through the bean's proxy.");
+					"This thread is not running an exclusive job. @Exclusive applies only to calls through "
+							+ "the bean's Spring proxy. Call the method on the injected bean, not on 'this'.");
 		}
 		return lease;
 	}
@@ -62,8 +63,8 @@ public interface Lease {
 	 * does not override the method
 	 */
 	default Instant triggerTime() {
-		throw new UnsupportedOperationException(getClass().getName()
-				+ " has no trigger time: this Lease implementation does not know when the job's run was scheduled");
+		throw new UnsupportedOperationException("The Lease implementation " + getClass().getName()
+				+ " does not know the scheduled start time of the job's run");
 	}
 
 	/**

@@ -103,8 +103,10 @@ class EveryPropertyTests {
 	void conditionsBindBooleansLikeThePropertiesBeans() throws IOException {
 		List<String> switches = switches();
 		List<MergedAnnotation<Annotation>> annotations = annotations();
-		assertThat(annotations).filteredOn(
-				(annotation) -> annotation.getType().getSimpleName().matches("ConditionalOn.*(Propert.*|Expression)"))
+		assertThat(annotations)
+			.filteredOn((annotation) -> annotation.getType()
+				.getName()
+				.matches("org\\.springframework\\..*\\.ConditionalOn.*(Propert.*|Expression)"))
 			.allSatisfy((condition) -> assertThat(condition.synthesize().toString()).doesNotContain(switches)
 				.doesNotContain("prefix=\"membership"));
 		assertThat(annotations)

@@ -77,7 +77,7 @@ class StartupFailureTests {
 			int port = web.getLocalPort();
 			var runner = this.contextRunner.withPropertyValues("membership.port=" + port, "server.port=" + port);
 			runner.run((context) -> assertThat(context).hasNotFailed());
-			assertThat(output).contains("TCP port " + port + " is configured for a server of the application");
+			assertThat(output).contains("TCP port " + port + " is configured for another server in this application");
 			runner.withPropertyValues("membership.transport=tcp")
 				.run((context) -> assertThat(context).getFailure()
 					.hasStackTraceContaining("membership.transport is tcp, but TCP port " + port));
@@ -287,7 +287,7 @@ class StartupFailureTests {
 			FailureAnalysis analysis = failureOf("membership.encryption." + property + "=${NO_SUCH_KEY}");
 			assertThat(analysis.getDescription()).contains(
 					"Property 'membership.encryption." + property + "' is invalid",
-					"The placeholder could not be resolved, and its literal text");
+					"The placeholder could not be resolved. The text of the placeholder");
 			assertThat(analysis.getAction()).contains("Set the environment variable");
 		}
 	}
@@ -296,7 +296,7 @@ class StartupFailureTests {
 	void clusterNameWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.cluster-name=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.cluster-name'",
-				"The placeholder could not be resolved, and its literal text");
+				"The placeholder could not be resolved. The text of the placeholder");
 		assertThat(analysis.getAction()).contains("Set the environment variable");
 	}
 
@@ -391,7 +391,8 @@ class StartupFailureTests {
 	void bothKeyAndKeyring() {
 		FailureAnalysis analysis = failureOf("membership.encryption.key=a-secret",
 				"membership.encryption.keys=another-secret");
-		assertThat(analysis.getDescription()).contains("ambiguous which key encrypts").doesNotContain("secret");
+		assertThat(analysis.getDescription()).contains("cannot tell which key to use for encryption")
+			.doesNotContain("secret");
 		assertThat(analysis.getAction()).contains("Remove 'membership.encryption.key'");
 	}
 
@@ -420,7 +421,7 @@ class StartupFailureTests {
 	void acceptedClusterNameWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.accept-cluster-names=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.accept-cluster-names'",
-				"The placeholder could not be resolved, and its literal text");
+				"The placeholder could not be resolved. The text of the placeholder");
 	}
 
 	@Test

@@ -197,7 +197,8 @@ public class MembershipEndpoint {
 	public boolean remove(@Selector String uri) {
 		Optional<Member> member = find(uri);
 		if (member.isPresent() && member.get().uri().equals(this.membership.myself().uri())) {
-			throw new InvalidEndpointRequestException("A node cannot remove itself", "Use the 'leave' action instead");
+			throw new InvalidEndpointRequestException("A node cannot remove itself from the cluster",
+					"Use the 'leave' action instead");
 		}
 		member.ifPresent((known) -> this.membership.removeMember(known.uri()));
 		return member.isPresent();

@@ -147,10 +147,10 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 		}
 		catch (InvalidPayloadException ex) {
 			if (this.unpublished.isEmpty()) {
-				logger.warn(
-						"Cannot advertise which services this instance calls: the member payload is full. Zone-aware load balancing (membership.discovery.balance-zones) is off for newly called services."
-								+ " Shorten the payload, or raise 'membership.max-packet-size' on all members: {}",
-						ex.getMessage());
+				logger.warn("This instance cannot tell other members which services it calls. Its cluster metadata "
+						+ "('membership.payload') has reached the size limit. Calls to any further service will not"
+						+ " use zone-aware load balancing. Remove metadata entries, or raise "
+						+ "'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
 			}
 		}
 		this.unpublished = services.stream()

@@ -68,7 +68,8 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 		if (duration != null && !duration.isZero()
 				&& (duration.toSeconds() < 1 || duration.compareTo(Duration.ofDays(1)) > 0)) {
 			throw new InvalidMembershipPropertyException("membership.discovery.warm-up", duration,
-					"It must be between one second and one day.", "Add a unit, as in 30s, or remove the property.");
+					"The warm-up must be between one second and one day.",
+					"Set a duration in this range, with a unit, as in 30s. Or remove the property.");
 		}
 		this.durationMillis = (duration != null) ? duration.toMillis() : 0;
 		this.membership = membership;
@@ -156,10 +157,10 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 				this.membership.setPayload(PAYLOAD_KEY, List.of(VERSION, nowMillis()));
 			}
 			catch (InvalidPayloadException ex) {
-				logger
-					.warn("Cannot advertise when this instance became ready: the member payload is full. Load balancers will time"
-							+ " its warm-up from process start, so it may get full traffic too early. Shorten the payload, or raise 'membership.max-packet-size'"
-							+ " on all members: {}", ex.getMessage());
+				logger.warn("This instance cannot tell other members when it became ready. Its cluster metadata "
+						+ "('membership.payload') has reached the size limit. Load balancers will count its warm-up"
+						+ " from the start of the process, so it may get full traffic too early. Remove metadata "
+						+ "entries, or raise 'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
 			}
 		}
 	}

@@ -84,7 +84,8 @@ public final class MembershipBalanceAutoConfiguration {
 			if ("zone-preference"
 				.equalsIgnoreCase(environment.getProperty("spring.cloud.loadbalancer.configurations"))) {
 				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true,
-						"The zone-preference configuration hides instances in other zones from the load balancer.",
+						"This property conflicts with the zone-preference configuration of Spring Cloud "
+								+ "LoadBalancer. That configuration hides the instances in other zones.",
 						"Remove 'spring.cloud.loadbalancer.configurations'.");
 			}
 			return new CallerZoneTracker(membership, environment.getProperty("spring.application.name", "application"),

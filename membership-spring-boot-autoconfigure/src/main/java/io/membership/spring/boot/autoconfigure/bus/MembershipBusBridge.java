@@ -101,9 +101,10 @@ final class MembershipBusBridge implements BusBridge {
 		}
 		catch (InvalidPayloadException ex) {
 			throw new BusDeliveryException("Cannot send " + event.getClass().getSimpleName()
-					+ " to other instances, because its JSON has " + json.getBytes(StandardCharsets.UTF_8).length
-					+ " bytes. Split it into several events, or change the configuration source and call busrefresh. "
-					+ ex.getMessage(), ex);
+					+ " to other instances. The event is too large: its JSON has "
+					+ json.getBytes(StandardCharsets.UTF_8).length
+					+ " bytes. Split it into several events. Or change the values in the configuration source, "
+					+ "and then call the actuator endpoint busrefresh. Cause: " + ex.getMessage(), ex);
 		}
 	}
 

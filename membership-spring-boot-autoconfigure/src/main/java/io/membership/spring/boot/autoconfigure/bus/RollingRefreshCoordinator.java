@@ -70,7 +70,8 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 		super("membership-bus-turns", transport.node(), transport.tracing());
 		if (timeout.toSeconds() < 1 || timeout.compareTo(Duration.ofDays(1)) > 0) {
 			throw new InvalidMembershipPropertyException(MembershipBusProperties.PREFIX + ".turn-timeout", timeout,
-					"It must be between one second and one day.", "Add a unit, as in 60s, or remove the property.");
+					"The timeout must be between one second and one day.",
+					"Set a duration in this range, with a unit, as in 60s. Or remove the property.");
 		}
 		this.transport = transport;
 		this.timeout = timeout;

@@ -97,9 +97,9 @@ final class RollingRefreshParticipant {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.error(
-					"This instance failed to reload its configuration during a rolling refresh (Spring Cloud Bus), and reports the failure to the instance that started the refresh. Fix the cause below, then refresh again.",
-					ex);
+			logger.error("This instance failed to reload its configuration during a rolling refresh (Spring Cloud "
+					+ "Bus). It reports the failure to the instance that started the refresh. Fix the cause "
+					+ "that the exception below shows, then start the refresh again.", ex);
 			onListenerFailure(ex);
 		}
 		Throwable thrown = this.failure;

@@ -40,7 +40,8 @@ final class CacheKeyCodec {
 		Field field = ReflectionUtils.findField(SimpleKey.class, null, Object[].class);
 		if (field == null) {
 			throw new IllegalStateException(
-					"Cannot send cache evictions for composite keys to other instances: Spring's SimpleKey class has no Object[] field in this Spring version");
+					"Cache evictions with a composite key (SimpleKey) cannot be sent to other instances. The "
+							+ "membership library does not support the SimpleKey class of this Spring version.");
 		}
 		ReflectionUtils.makeAccessible(field);
 		return field;
@@ -81,8 +82,8 @@ final class CacheKeyCodec {
 		Function<String, Object> parser = PARSERS.get(text.charAt(0));
 		if (parser == null) {
 			throw new IllegalArgumentException(
-					"A cache eviction from another instance has a key of a type that this version cannot decode: "
-							+ text);
+					"Another instance sent a cache eviction whose key this instance cannot decode. This "
+							+ "version of the membership library does not support the key's type. Key: " + text);
 		}
 		return parser.apply(text.substring(1));
 	}

@@ -146,10 +146,10 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 		// creates this cache when asked for it.
 		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
 				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
-			logger
-				.warn("No CacheManager bean has the cache '{}' listed in 'membership.cache.evict'. Existing caches: {}."
-						+ " Unless a child context provides the cache, instances will keep stale values. Correct the name,"
-						+ " or add @EnableCaching and declare the cache's manager as a bean.", name, existing);
+			logger.warn("No CacheManager bean has the cache '{}' listed in 'membership.cache.evict'. Existing "
+					+ "caches: {}. Instances will keep stale values, unless a child application context "
+					+ "provides the cache. Correct the cache name in the property. Or add @EnableCaching and "
+					+ "declare the cache's CacheManager as a bean.", name, existing);
 		}
 	}
 
@@ -158,9 +158,10 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 		if (!BroadcastingCacheManagerPostProcessor.isProxied(manager)
 				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
 				&& this.completedChecks.add("announces " + type)) {
-			logger.warn("Evictions from the cache manager {} may not reach other instances, because it was not"
-					+ " post-processed by Spring, so its evictions cannot be intercepted. To use it with 'membership.cache.evict', define it in a context with"
-					+ " auto-configuration, and make sure that no BeanPostProcessor depends on it.", type);
+			logger.warn("Evictions from the cache manager {} may not reach other instances. Spring did not "
+					+ "post-process this bean, so 'membership.cache.evict' cannot intercept its evictions. "
+					+ "Declare the bean in the main Spring Boot context, and do not inject it into a "
+					+ "BeanPostProcessor.", type);
 		}
 	}
 

@@ -65,8 +65,8 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	private static Object createProxy(Class<?> type, EvictionBroadcastingCache cache) {
 		if (Modifier.isFinal(type.getModifiers())) {
 			logger.warn(
-					"Evictions through the class {} do not reach other instances, because the class is final."
-							+ " Get the cache '{}' through the CacheManager interface instead.",
+					"Evictions through the class {} do not reach other instances, because the class is final "
+							+ "and cannot be proxied. Get the cache '{}' through the CacheManager interface instead.",
 					type.getName(), cache.getName());
 			return cache.target();
 		}

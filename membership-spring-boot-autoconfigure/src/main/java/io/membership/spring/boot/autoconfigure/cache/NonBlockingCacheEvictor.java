@@ -237,10 +237,9 @@ final class NonBlockingCacheEvictor {
 
 		private void warnIfStillBlocked() {
 			if (this.finished.getCount() > 0) {
-				logger.warn(
-						"A cache eviction is blocked, probably by a hanging loader or @Cacheable method."
-								+ " Until the eviction finishes, reads of {} bypass the cache."
-								+ " Add a timeout to the code that loads the value: cache={}",
+				logger.warn("A cache eviction is blocked. A cache loader or a @Cacheable method is probably hanging. "
+						+ "Until the eviction finishes, reads of {} bypass the cache. Add a timeout to the code "
+						+ "that loads the cached value. cache={}",
 						(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());
 			}
 		}

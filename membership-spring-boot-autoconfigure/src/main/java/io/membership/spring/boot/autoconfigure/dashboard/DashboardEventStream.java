@@ -343,9 +343,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			logger.warn(
-					"Failed to publish an update to dashboard clients, so open membership dashboards may show outdated data. Reload the page if it stays outdated.",
-					ex);
+			logger.warn("This instance failed to send an update to open membership dashboards. The dashboards may"
+					+ " show outdated data. If a dashboard stays outdated, reload its page.", ex);
 		}
 	}
 

@@ -110,7 +110,8 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 			}
 			catch (RuntimeException ex) {
 				logger.warn(
-						"RegistrationLifecycle {} failed during deregistration of this instance from service discovery. Deregistration continues. Check that bean.",
+						"The RegistrationLifecycle bean {} failed while this instance was deregistering from "
+								+ "service discovery. Deregistration continues. The exception below shows the cause.",
 						lifecycle, ex);
 			}
 		}
@@ -158,7 +159,8 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		boolean isRestart = server.context() == this.describer.servingContext();
 		if (hasActiveServer() && !isRestart) {
 			logger.info(
-					"Not registering an additional web server for service discovery, because a membership node registers only one service: port={}",
+					"This application has an additional web server on port {}. That server is not registered "
+							+ "for service discovery, because each application registers only one service.",
 					server.port());
 			return;
 		}
@@ -178,9 +180,9 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		catch (RuntimeException ex) {
 			// The failure must not abort the startup or shutdown of the context
-			logger.warn(
-					"Failed to publish the readiness state {} to the cluster. Other instances keep routing requests by this instance's previous state.",
-					state, ex);
+			logger.warn("Failed to publish the readiness state {} to the cluster. Other instances still see the "
+					+ "previous state. They use that state to decide whether to send requests to this instance.", state,
+					ex);
 		}
 	}
 

@@ -129,11 +129,11 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 			.sorted()
 			.toList();
 		if (!missed.isEmpty() && !listener.supportsEventType(ResolvableType.forClass(Object.class))) {
-			logger
-				.warn("{} does not receive {} from other instances, because remote events arrive outside a transaction."
-						+ " Use @TransactionalEventListener(fallbackExecution = true). To replace @ApplicationModuleListener,"
-						+ " also add @Async and @Transactional(propagation = REQUIRES_NEW).", listener.getListenerId(),
-						missed);
+			logger.warn("{} does not receive {} from other instances. This listener needs a transaction, but "
+					+ "events from other instances arrive outside a transaction. Use "
+					+ "@TransactionalEventListener(fallbackExecution = true). If that replaces "
+					+ "@ApplicationModuleListener, also add @Async and @Transactional(propagation = "
+					+ "REQUIRES_NEW).", listener.getListenerId(), missed);
 		}
 	}
 

@@ -111,8 +111,10 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	private Object serialize(Object payload) {
 		PayloadMapper payloadMapper = this.mapper.getIfAvailable();
 		if (payloadMapper == null) {
-			throw new IllegalStateException("@ClusterEvent requires Jackson. Add"
-					+ " org.springframework.boot:spring-boot-starter-jackson, and define only one JsonMapper bean.");
+			throw new IllegalStateException(
+					"@ClusterEvent requires Jackson and exactly one JsonMapper bean. If Jackson is missing, "
+							+ "add org.springframework.boot:spring-boot-starter-jackson. If there are several "
+							+ "JsonMapper beans, keep only one.");
 		}
 		Object value = payloadMapper.toValue(payload);
 		if (value instanceof Map<?, ?> map && map.isEmpty() && !payload.getClass().isRecord()) {
@@ -120,8 +122,8 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 				if (isSilentlyOmitted(field) && field.trySetAccessible() && field.get(payload) != null) {
 					throw new IllegalStateException(
 							"Jackson serializes the @ClusterEvent " + payload.getClass().getName()
-									+ " as an empty JSON object, so other instances would not receive its field '"
-									+ field.getName() + "'. Make it a record, or add public getters.");
+									+ " as an empty JSON object. Other instances would not receive its field '"
+									+ field.getName() + "'. Make the event class a record, or add public getters.");
 				}
 			});
 		}
@@ -162,9 +164,9 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	 */
 	private void discard(ClusterEventName name) {
 		count(name, "refused");
-		logger.warn("An event was not sent to other instances, because the commit of its transaction failed."
-				+ " If the database applied the commit despite the error, other instances have missed this change:"
-				+ " event={}", name);
+		logger.warn("An event was not sent to other instances, because the commit of its transaction failed. "
+				+ "The database may have saved the changes despite the error. In that case, the data has "
+				+ "changed and other instances have not been told. event={}", name);
 	}
 
 	/**
@@ -195,7 +197,8 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 			if (ex instanceof InvalidPayloadException || node.state().running()) {
 				throw ex;
 			}
-			logger.info("An event was delivered only locally, because the node is not running: {}", name);
+			logger.info("An event was delivered only locally, because this instance's membership node is not "
+					+ "running. Other instances did not receive it. event={}", name);
 		}
 	}
 

@@ -56,8 +56,9 @@ final class ExclusiveChildContextInitializer implements ApplicationContextInitia
 				List<String> beans = SkippableMethodPostProcessor
 					.beanNamesWithAnnotatedMethods(event.getApplicationContext(), Exclusive.class);
 				Assert.state(beans.isEmpty(), () -> "@Exclusive has no effect on the beans " + beans
-						+ ", because their application context lacks the auto-configuration."
-						+ " Add @ImportAutoConfiguration(MembershipExclusiveAutoConfiguration.class) to that context.");
+						+ ". Their application context does not load the auto-configuration for exclusive jobs. Add"
+						+ " @ImportAutoConfiguration(MembershipExclusiveAutoConfiguration.class) to a configuration"
+						+ " class of that context.");
 			}
 		}
 

@@ -148,26 +148,28 @@ public class MembershipExclusiveProperties {
 
 	void validate() {
 		if (this.lease.compareTo(Duration.ofSeconds(3)) < 0 || this.lease.compareTo(Duration.ofDays(1)) > 0) {
-			throw new InvalidMembershipPropertyException(PREFIX + ".lease", this.lease, "It is out of range",
-					"Use 3s to 1d.");
+			throw new InvalidMembershipPropertyException(PREFIX + ".lease", this.lease,
+					"The lease duration is out of range", "Use 3s to 1d.");
 		}
 		if (this.commitTimeout.compareTo(Duration.ofSeconds(1)) < 0 || this.commitTimeout.compareTo(this.lease) >= 0) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".commit-timeout", this.commitTimeout,
-					"It is out of range", "Use 1s or more, and less than '" + PREFIX + ".lease'.");
+					"The commit timeout is out of range",
+					"Use 1s or more. The timeout must also be shorter than '" + PREFIX + ".lease'.");
 		}
 		if (this.historySize < 2 || this.historySize > 1_000_000) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".history-size", this.historySize,
-					"It is out of range", "Use 2 to 1000000.");
+					"The history size is out of range", "Use 2 to 1000000.");
 		}
 		if (this.overdueAfter.compareTo(Duration.ofSeconds(1)) < 0
 				|| this.overdueAfter.compareTo(Duration.ofDays(365)) > 0) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".overdue-after", this.overdueAfter,
-					"It is out of range", "Use 1s to 365d.");
+					"The duration is out of range", "Use 1s to 365d.");
 		}
 		if (!this.tablePrefix.matches("[\\p{L}_][\\p{L}\\w.]*")) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".table-prefix", this.tablePrefix,
 					"It is not a valid prefix for a table name",
-					"Use letters, digits and '_', and '.' after a schema.");
+					"Use only letters, digits and '_'. To include a schema, put the schema name and a '.' "
+							+ "before the prefix.");
 		}
 	}
 

@@ -88,8 +88,8 @@ final class MembershipNameResolverProvider<T extends ManagedChannelBuilder<T>> e
 				.newNameResolver(URI.create(registry.getDefaultScheme() + ":///" + target), args);
 		}
 		String service = StringUtils.trimLeadingCharacter(target.getSchemeSpecificPart(), '/');
-		Assert.hasText(service,
-				() -> "The gRPC target " + target + " has no service ID. Use the form membership:///orders.");
+		Assert.hasText(service, () -> "The gRPC target " + target
+				+ " has no service ID. For a service named 'orders', use membership:///orders.");
 		MembershipNameResolverProvider<?> owner = Objects.requireNonNullElse(args.getArg(OWNER_KEY), this);
 		return new MembershipNameResolver(service, owner.membership, owner.includeSuspects, args);
 	}

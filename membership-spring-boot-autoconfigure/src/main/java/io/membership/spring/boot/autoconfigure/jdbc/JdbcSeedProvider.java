@@ -113,8 +113,10 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			.flatMap(this::parse)
 			.toList();
 		if (previous == null) {
-			logger.info("Registered this node in the seed table {}: otherNodes={}", this.table.name(),
-					seeds.stream().filter((seed) -> !seed.equals(current)).count());
+			logger.info(
+					"Registered this node in the database table {}, which nodes use to find each other: "
+							+ "otherNodes={}",
+					this.table.name(), seeds.stream().filter((seed) -> !seed.equals(current)).count());
 		}
 		return seeds;
 	}

@@ -72,7 +72,8 @@ public final class MembershipJdbcAutoConfiguration {
 			if (name.chars().noneMatch(Character::isLetterOrDigit) || name.contains("${")) {
 				throw new InvalidMembershipPropertyException("membership.jdbc.table-name", name,
 						"It is not a valid table name",
-						"Name the table, or remove the property to use " + SeedTable.DEFAULT_NAME + ".");
+						"Set a valid table name. Or remove the property to use the default table "
+								+ SeedTable.DEFAULT_NAME + ".");
 			}
 			return name;
 		}

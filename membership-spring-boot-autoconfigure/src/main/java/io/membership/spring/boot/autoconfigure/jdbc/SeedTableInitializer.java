@@ -72,7 +72,7 @@ final class SeedTableInitializer {
 	private void run(SchemaScript script) {
 		try {
 			script.run(SeedTable.DEFAULT_NAME, this.table.name());
-			logger.info("Created the seed table {}", this.table.name());
+			logger.info("Created the database table {}, which nodes use to find each other", this.table.name());
 		}
 		catch (DataAccessException ex) {
 			// Another node that started at the same time may have created the table

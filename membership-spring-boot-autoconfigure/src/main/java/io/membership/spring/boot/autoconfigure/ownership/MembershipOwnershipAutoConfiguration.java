@@ -85,7 +85,8 @@ public final class MembershipOwnershipAutoConfiguration {
 		for (int i = 0; i < roles.size(); i++) {
 			if (roles.get(i).isBlank()) {
 				throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".roles[" + i + "]",
-						roles.get(i), "The role name is blank", "Use a name that is the same on all instances.");
+						roles.get(i), "The role name is blank",
+						"Enter a name for the role. Use the same name on all instances.");
 			}
 		}
 	}

@@ -133,9 +133,9 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 		}
 		this.roles.values().forEach(this::registerCandidate);
 		if (!this.roles.isEmpty() && node() == null) {
-			logger.warn(
-					"This application has no membership node, so it runs {} without coordination: every instance runs these @OwnerOnly jobs and leader roles. If several instances run, check membership.enabled.",
-					this.roles.keySet());
+			logger.warn("Cluster membership is not running in this application. Every instance therefore runs "
+					+ "these @OwnerOnly jobs and holds these leader roles: {}. If you run several instances, "
+					+ "make sure that membership.enabled is true.", this.roles.keySet());
 		}
 	}
 
@@ -203,10 +203,10 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	 */
 	private static void warnAboutUninterceptedBeans(ApplicationContext child) {
 		for (String name : SkippableMethodPostProcessor.beanNamesWithAnnotatedMethods(child, OwnerOnly.class)) {
-			logger.warn(
-					"@OwnerOnly has no effect on the bean '{}', which runs on every instance: its context has no auto-configuration."
-							+ " Add @ImportAutoConfiguration(MembershipOwnershipAutoConfiguration.class) there.",
-					name);
+			logger.warn("@OwnerOnly has no effect on the bean '{}', so every instance runs its methods. The "
+					+ "bean's application context has no auto-configuration. Add "
+					+ "@ImportAutoConfiguration(MembershipOwnershipAutoConfiguration.class) to a configuration "
+					+ "class of that context.", name);
 		}
 	}
 

@@ -167,7 +167,8 @@ final class OwnerOnlyStartupGate {
 	void warnSkipped(Method method) {
 		if (this.warnedMethods.add(method)) {
 			logger.warn(
-					"Skipped {}, because no owner of '{}' is known yet. {} The owner is the one instance chosen to run an @OwnerOnly method.",
+					"Skipped the @OwnerOnly method {}. Only one chosen instance, the owner, runs this method,"
+							+ " and no owner of '{}' is known yet. {}",
 					ClassUtils.getQualifiedMethodName(method), this.name, skipAdvice());
 		}
 	}

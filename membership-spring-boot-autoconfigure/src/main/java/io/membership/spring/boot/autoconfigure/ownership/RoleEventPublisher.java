@@ -26,9 +26,9 @@ final class RoleEventPublisher {
 
 	RoleEventPublisher(RoleOwnershipTracker role, AbstractApplicationContext context) {
 		this.role = role;
-		this.listeners = new ContextHierarchyEventPublisher(context,
-				(failure) -> logger.error("An ownership listener threw an exception: role={}", role, failure),
-				role::submit);
+		this.listeners = new ContextHierarchyEventPublisher(context, (failure) -> logger.error(
+				"A listener threw an exception while it handled a change of the leader or job owner: " + "role={}",
+				role, failure), role::submit);
 		this.observers = context.getBeanFactory().getBeanProvider(LeaderRoleListener.class);
 	}
 

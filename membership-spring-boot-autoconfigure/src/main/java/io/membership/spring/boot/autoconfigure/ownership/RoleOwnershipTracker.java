@@ -184,9 +184,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 		// runs. That listener may itself be stopping the application, and waiting for
 		// this thread.
 		if (this.granted && !tryRunLocked(revocation)) {
-			logger.warn(
-					"Timed out waiting for an ownership listener to stop an @OwnerOnly job or leader role. Another instance may start it while it still runs on this instance. Check for listeners that block: name={}",
-					this.name);
+			logger.warn("This instance is giving up an @OwnerOnly job or leader role, but a listener did not stop"
+					+ " the work in time. Another instance may start the same work while it still runs here. "
+					+ "Check whether a listener for ownership changes blocks. name={}", this.name);
 			submit(revocation);
 		}
 	}

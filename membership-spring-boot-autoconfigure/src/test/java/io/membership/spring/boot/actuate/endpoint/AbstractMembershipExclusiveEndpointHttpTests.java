@@ -226,7 +226,7 @@ abstract class AbstractMembershipExclusiveEndpointHttpTests {
 	void anImplementationWithoutRequestsIsNotImplemented() {
 		given(this.work.requestRun("payouts", null)).willCallRealMethod();
 
-		assertError(post(this.unrestricted, Map.of(), ROOT + "/payouts"), 501, "cannot request a run");
+		assertError(post(this.unrestricted, Map.of(), ROOT + "/payouts"), 501, "does not support on-demand runs");
 	}
 
 	@Test

@@ -97,7 +97,7 @@ class MembershipKeysEndpointTests {
 	void refusesToRemoveTheKeyInUse() {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.remove(OLD_FINGERPRINT))
-			.satisfies((ex) -> assertThat(ex.getReason()).contains("use another one first"));
+			.satisfies((ex) -> assertThat(ex.getReason()).contains("Make another key the primary key first"));
 	}
 
 	@Test

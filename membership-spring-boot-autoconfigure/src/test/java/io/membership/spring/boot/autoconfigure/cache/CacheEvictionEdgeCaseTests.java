@@ -120,7 +120,7 @@ class CacheEvictionEdgeCaseTests {
 		awaitCondition(() -> started.get() == NonBlockingCacheEvictor.MAX_OVERDUE + 1);
 		assertThat(evictor.findOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", 99))).isNotNull();
 		assertThat(evictor.findOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "another", 99))).isNull();
-		assertThat(output).contains("Add a timeout to the code that loads the value: cache=stuck");
+		assertThat(output).contains("Add a timeout to the code that loads the cached value. cache=stuck");
 		evictor.close();
 	}
 

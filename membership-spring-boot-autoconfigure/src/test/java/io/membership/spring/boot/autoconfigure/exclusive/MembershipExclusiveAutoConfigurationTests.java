@@ -397,13 +397,13 @@ class MembershipExclusiveAutoConfigurationTests {
 				this.runner.withBean(Payouts.class)
 					.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
 				"cannot be fenced with the transaction manager");
-		assertStartupFails(this.runner.withBean(ReactiveJob.class), "begins after it has returned");
+		assertStartupFails(this.runner.withBean(ReactiveJob.class), "returns before its work begins");
 	}
 
 	@Test
 	void contradictoryAttributesFailStartup() {
 		assertStartupFails(this.runner.withBean(NegativeRetries.class), "has retries = -1");
-		assertStartupFails(this.runner.withBean(NeverResumed.class), "catchUp = false forbids repeating");
+		assertStartupFails(this.runner.withBean(NeverResumed.class), "catchUp = false forbids that");
 	}
 
 	@Test

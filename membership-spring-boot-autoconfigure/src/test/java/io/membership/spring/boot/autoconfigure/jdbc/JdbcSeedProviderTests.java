@@ -73,11 +73,13 @@ class JdbcSeedProviderTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void logsTheNumberOfOtherNodesOnce(CapturedOutput output) {
 		provider("one:3301").seeds();
-		assertThat(output).contains("Registered this node in the seed table MEMBERSHIP_SEED: otherNodes=0");
+		assertThat(output).contains(
+				"Registered this node in the database table MEMBERSHIP_SEED, which nodes use to find each other: otherNodes=0");
 		JdbcSeedProvider provider = provider("other:3301");
 		provider.seeds();
 		provider.seeds();
-		assertThat(output).containsOnlyOnce("Registered this node in the seed table MEMBERSHIP_SEED: otherNodes=1");
+		assertThat(output).containsOnlyOnce(
+				"Registered this node in the database table MEMBERSHIP_SEED, which nodes use to find each other: otherNodes=1");
 	}
 
 	@Test

@@ -103,7 +103,7 @@ class OwnerOnlyJobRegistryTests {
 		Thread.interrupted();
 		listener.complete(null);
 		role.close();
-		assertThat(output).containsOnlyOnce("Check for listeners that block: name=endless");
+		assertThat(output).containsOnlyOnce("for ownership changes blocks. name=endless");
 	}
 
 	@Test

@@ -110,7 +110,8 @@ class OwnerOnlyStartupGateTests {
 	}
 
 	private static String skipped(String method) {
-		return "Jobs." + method + ", because no owner of 'first' is known yet. ";
+		return "Jobs." + method
+				+ ". Only one chosen instance, the owner, runs this method, and no owner of 'first' is known yet. ";
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -109,9 +109,10 @@ public final class MembershipFactory {
 		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
 				&& this.properties.getSnapshotFile() == null && BeanFactoryUtils
 					.beanNamesForTypeIncludingAncestors(this.beans, SeedProvider.class, true, false).length == 0) {
-			logger.info("No seeds, seed provider, broadcast or snapshot file is configured, so this node stays alone"
-					+ " until another member contacts it. To join a cluster, set 'membership.seeds' or"
-					+ " 'membership.jdbc.enabled'.");
+			logger.info("No seeds, seed provider, broadcast or snapshot file is configured, so this node cannot "
+					+ "find other members. It stays alone until another member contacts it. To join a cluster, "
+					+ "list the addresses of some members in 'membership.seeds', or set "
+					+ "'membership.jdbc.enabled' to true.");
 		}
 	}
 
@@ -136,9 +137,9 @@ public final class MembershipFactory {
 		if (this.properties.getTransport() == MembershipTransport.AUTO && environment != null && port != 0) {
 			for (String server : SERVER_PORT_PROPERTIES) {
 				if (environment.resolvePlaceholders("${" + server + "}").strip().equals(String.valueOf(port))) {
-					logger.info(
-							"This node uses UDP only, because TCP port {} is configured for a server of the application. To let the membership node use TCP too, set 'membership.port' to another port.",
-							port);
+					logger.info("This node uses UDP only, because TCP port {} is configured for another server in this "
+							+ "application. To let cluster membership use TCP too, set 'membership.port' to a different"
+							+ " port.", port);
 					return MembershipTransport.UDP;
 				}
 			}
@@ -152,9 +153,10 @@ public final class MembershipFactory {
 		}
 		if (broadcastPort(this.properties) == 0) {
 			throw new InvalidMembershipPropertyException("membership.broadcast.enabled", "true",
-					"A broadcast cannot be sent to port 0, which means any free port",
-					"Set 'membership.port' to a port that is the same on all hosts, set 'membership.broadcast.port'"
-							+ " to the port of the other members, or list members in 'membership.seeds' instead.");
+					"The broadcast port is 0. Port 0 means 'any free port', so a broadcast cannot be sent to " + "it",
+					"Set 'membership.port' to the same fixed port on all hosts. Or set "
+							+ "'membership.broadcast.port' to the port that the other members use. Or list members in "
+							+ "'membership.seeds' instead of broadcasting.");
 		}
 		apply("membership.broadcast.port", broadcastPort(this.properties), builder::broadcastPort,
 				"Use a port from 1 to 65535.");
@@ -186,8 +188,8 @@ public final class MembershipFactory {
 	 */
 	public static InvalidMembershipPropertyException invalidPayload(InvalidPayloadException ex) {
 		return new InvalidMembershipPropertyException("membership.payload", null, ex,
-				"Shorten 'membership.payload' or the entries that MembershipPayloadCustomizer beans add,"
-						+ " or raise 'membership.max-packet-size' on all members.");
+				"Shorten 'membership.payload', or the entries that your MembershipPayloadCustomizer beans"
+						+ " add. Alternatively, raise 'membership.max-packet-size' on all members.");
 	}
 
 	/**

@@ -93,17 +93,18 @@ final class NodeSettingsUpdate {
 		}
 		if (!this.updated.allowedMembers().equals(this.previous.allowedMembers())) {
 			this.membership.setAllowedMembers(this.updated.allowedMembers());
-			logger.info("The configuration refresh changed the members that are allowed in the cluster: {}",
+			logger.info("The configuration refresh changed 'membership.allowed-members'. The list is now: {}",
 					this.updated.allowedMembers());
 		}
 		if (!this.updated.allowedNetworks().equals(this.previous.allowedNetworks())) {
 			this.membership.setAllowedNetworks(this.updated.allowedNetworks());
-			logger.info("The configuration refresh changed the networks from which this node accepts packets: {}",
-					this.updated.allowedNetworks());
+			logger.info("The configuration refresh changed 'membership.allowed-networks'. This node now accepts "
+					+ "packets from: {}", this.updated.allowedNetworks());
 		}
 		if (!this.skippedKeys.isEmpty()) {
 			logger.info(
-					"The configuration refresh did not update the member payload keys {}, because application code has set them. The application's values are kept.",
+					"The configuration refresh did not update the keys {} in this node's metadata "
+							+ "('membership.payload'). Application code has set these keys, and its values are kept.",
 					this.skippedKeys);
 		}
 	}
@@ -173,7 +174,9 @@ final class NodeSettingsUpdate {
 
 	private void changePayload() {
 		this.membership.setPayload(this.payload);
-		logger.info("The configuration refresh changed these member payload keys: {}", this.payload.keySet());
+		logger.info(
+				"The configuration refresh changed these keys in this node's metadata " + "('membership.payload'): {}",
+				this.payload.keySet());
 	}
 
 	private void changeOptions() {

@@ -41,7 +41,7 @@ public final class EncryptionFactory {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidMembershipPropertyException(PREFIX + "keys", null, ex,
-					"Remove the keys that members no longer use for encryption.");
+					"Remove each key from the list that no member uses for encryption any more.");
 		}
 	}
 
@@ -49,7 +49,7 @@ public final class EncryptionFactory {
 		String single = properties.getKey();
 		if (single != null && !properties.getKeys().isEmpty()) {
 			throw new InvalidMembershipPropertyException(PREFIX + "keys", null,
-					"'" + PREFIX + "key' is set as well, so it is ambiguous which key encrypts",
+					"'" + PREFIX + "key' is set as well. The node cannot tell which key to use for encryption",
 					"Remove '" + PREFIX + "key' or '" + PREFIX + "keys'.");
 		}
 		List<EncryptionKey> keys = new ArrayList<>();

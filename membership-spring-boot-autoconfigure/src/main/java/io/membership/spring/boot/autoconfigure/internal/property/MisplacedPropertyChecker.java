@@ -53,8 +53,8 @@ final class MisplacedPropertyChecker {
 		Matcher misplaced = MISPLACED.matcher(name);
 		if (misplaced.lookingAt() && !KUBERNETES_VARIABLE.matcher(name + "=" + source.getProperty(name)).matches()) {
 			logger.warn(
-					"Property '{}' ({}) is ignored, because 'membership' is a top-level prefix and does not belong"
-							+ " below 'spring'. Rename it to '{}'.",
+					"Property '{}' ({}) is ignored. Membership properties must start with 'membership', "
+							+ "without 'spring' in front. Rename it to '{}'.",
 					misplaced.group(1), location(name, source), misplaced.group(2));
 		}
 	}

@@ -227,8 +227,9 @@ public final class PropertyNameChecker {
 		if (Stream.concat(this.known.stream(), this.groups.stream())
 			.anyMatch((property) -> property.matches(name.toLowerCase(Locale.ROOT), false))) {
 			throw new InvalidMembershipPropertyException(name, null, "YAML parsed the name and the value as one string",
-					"Put a colon and a regular space after the name. Text that was copied from a web page may contain a"
-							+ " no-break space (U+00A0), which YAML does not accept as a separator.");
+					"Put a colon and a regular space after the property name. If you copied the line from a "
+							+ "web page, retype that space. Copied text may contain a no-break space (U+00A0), which "
+							+ "YAML does not accept as a separator.");
 		}
 	}
 

@@ -196,7 +196,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 				: null;
 		if (problem != null) {
 			throw new InvalidMembershipPropertyException(property.toString(), name, problem.reason(),
-					problem.remedy() + " If the name is correct, use the indexed form '" + property + "'.");
+					problem.remedy()
+							+ " If the value shown is really what you meant, set it as a separate list element with the"
+							+ " property '" + property + "'.");
 		}
 		return name;
 	}
@@ -371,7 +373,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 			Exception error) {
 		if (KUBERNETES_SERVICE_URL.matcher(text).matches()) {
 			return new InvalidMembershipPropertyException(name, text,
-					"Kubernetes injected this value as an environment variable, because a service has a matching name",
+					"The name of a Kubernetes Service matches this property. Kubernetes injected this value "
+							+ "as an environment variable for that Service",
 					"Set 'enableServiceLinks: false' in the pod spec, or rename the service.", error);
 		}
 		return new InvalidMembershipPropertyException(name, text, "It is not " + expected,

@@ -26,7 +26,9 @@ public final class UnresolvedPlaceholderDetector {
 	public static void check(String property, String value) {
 		if (containsPlaceholder(value)) {
 			throw new InvalidMembershipPropertyException(property, null,
-					"The placeholder could not be resolved, and its literal text would be easy to guess", REMEDY);
+					"The placeholder could not be resolved. The text of the placeholder itself would become "
+							+ "the secret, and that text is easy to guess",
+					REMEDY);
 		}
 	}
 

@@ -214,8 +214,10 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 				.start();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Failed to start an observation, so the event is handled without tracing."
-					+ " Check the tracing configuration: name={} cause={}", name, ex.toString());
+			logger.warn(
+					"Failed to start a Micrometer observation for a cluster event. The event is handled "
+							+ "without tracing. Check the tracing configuration. name={} cause={}",
+					name, ex.toString());
 			return Observation.NOOP;
 		}
 	}

@@ -129,7 +129,7 @@ class NodePropertyRefresherTests {
 		assertThat(payload()).containsEntry("zone", "b");
 		assertThat(this.membership.options().indirectProbes()).isEqualTo(7);
 		assertThat(this.membership.encryptionKey()).contains(EncryptionKey.of(NEW));
-		assertThat(output).contains("changed these member payload keys: [zone]")
+		assertThat(output).contains("changed these keys in this node's metadata ('membership.payload'): [zone]")
 			.doesNotContain("changed the membership protocol options", "changed the encryption");
 	}
 
@@ -142,7 +142,7 @@ class NodePropertyRefresherTests {
 		assertThat(this.membership.options()).isEqualTo(options);
 		assertThat(payload()).containsOnly(Map.entry("zone", "a"));
 		assertThat(errors(output)).singleElement(STRING)
-			.contains(UNCHANGED, "membership.ack-timeout", "a probe ends after one protocol period");
+			.contains(UNCHANGED, "membership.ack-timeout", "each check of a member ends after one period");
 		change(Map.of("membership.ack-timeout", "1s"));
 		assertThat(this.membership.options().protocolPeriod()).hasSeconds(2);
 		assertThat(payload()).containsOnly(Map.entry("zone", "b"));
@@ -188,7 +188,7 @@ class NodePropertyRefresherTests {
 		change(Map.of("membership.payload.zone", "b", "membership.payload.mine", "6", "membership.payload.new", "7"));
 		assertThat(payload()).containsOnly(Map.entry("discovery", Map.of("s", "orders")), Map.entry("mine", 5L),
 				Map.entry("zone", "<a>"), Map.entry("gone", "<1>"), Map.entry("new", "7"));
-		assertThat(output).contains("did not update the member payload keys [")
+		assertThat(output).contains("did not update the keys [")
 			.containsPattern("\\[.*zone.*\\]")
 			.containsPattern("\\[.*mine.*\\]");
 	}

@@ -136,7 +136,9 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 			Throwable stackTrace = new Throwable("Current stack trace of the listener");
 			stackTrace.setStackTrace(this.publishingThread.getStackTrace());
 			logger.warn(
-					"A HeartbeatEvent listener is slow and delays further events: listener={} elapsed={}s waiting={} events. Listeners learn late of changed service instances. The stack trace shows where the listener is blocked.",
+					"A HeartbeatEvent listener is slow and delays further events: listener={} elapsed={}s "
+							+ "waiting={} events. All listeners therefore learn about changes to service instances "
+							+ "late. The stack trace shows where the slow listener is blocked.",
 					this.publisher.toString(), delay.toSeconds(), this.version - eventVersion, stackTrace);
 			scheduleSlowListenerWarning(eventVersion, delay.multipliedBy(2));
 		}

@@ -165,7 +165,8 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 			}
 			catch (RuntimeException ex) {
 				logger.warn(
-						"A listener failed to process a change of the services {} in service discovery, so it may keep using an outdated list of their instances",
+						"Service discovery reported a change to the services {}, but a listener failed to process"
+								+ " it. That listener may keep using an outdated list of service instances.",
 						change.services(), ex);
 			}
 		}

@@ -24,11 +24,10 @@ public final class MissingSpringCloudWarning implements MembershipListener {
 	public void onEvent(MembershipEvent event) {
 		if (event.member().payload().containsKey(ServiceDescription.PAYLOAD_KEY)
 				&& this.logged.compareAndSet(false, true)) {
-			logger.warn(
-					"Member {} is registered as a service, but this web application is not, because Spring Cloud is missing. "
-							+ "Add org.springframework.cloud:spring-cloud-commons to make it discoverable, "
-							+ "or set 'membership.discovery.register' to false.",
-					event.member().uri());
+			logger.warn("Member {} is registered as a service, but this web application is not. It cannot "
+					+ "register, because Spring Cloud is missing. Add "
+					+ "org.springframework.cloud:spring-cloud-commons to make this application discoverable, or"
+					+ " set 'membership.discovery.register' to false.", event.member().uri());
 		}
 	}
 

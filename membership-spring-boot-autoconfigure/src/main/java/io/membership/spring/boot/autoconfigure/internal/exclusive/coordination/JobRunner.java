@@ -79,10 +79,9 @@ public final class JobRunner {
 		}
 		if (outer != null) {
 			lock.counter(RunRecorder.MISSED).increment();
-			logger.warn(
-					"A call within another exclusive job was skipped, because its lock is not available: lock={} outerLock={}."
-							+ " Use the same lock name for both @Exclusive methods.",
-					lock.name(), outer.work());
+			logger.warn("An exclusive job called another @Exclusive method. The call was skipped, because the "
+					+ "lock of the called method is not available: lock={} outerLock={}. Use the same lock name"
+					+ " for both @Exclusive methods.", lock.name(), outer.work());
 		}
 		return false;
 	}

@@ -200,9 +200,9 @@ public final class LeaseCoordinator {
 			saveEndedRuns();
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.warn(
-					"The end of an exclusive job's run could not be recorded in the database, so the next instance that acquires the job's lock will report it as interrupted: {}",
-					LeaseSession.describe(ex));
+			logger.warn("A run of an exclusive job ended, but this instance could not record that in the "
+					+ "database. The next instance that acquires the job's lock will report the run as "
+					+ "interrupted. Error: {}", LeaseSession.describe(ex));
 		}
 		this.session.close();
 	}

@@ -116,9 +116,8 @@ public final class LeaseElection {
 			return false;
 		}
 		if (this.storage.endSession(other.id(), other.renewedAt(), endReason)) {
-			logger.info(
-					"Another process stopped renewing its lease, so its exclusive locks are now free: uri={} reason={} lastRenewal={}ms ago",
-					other.uri(), endReason, age);
+			logger.info("Another instance has stopped renewing its locks for exclusive jobs. Those locks are now "
+					+ "free: uri={} reason={} lastRenewal={}ms ago", other.uri(), endReason, age);
 		}
 		return true;
 	}
@@ -149,9 +148,8 @@ public final class LeaseElection {
 			this.blockedByCommit.remove(lockName);
 		}
 		else if (this.blockedByCommit.add(lockName)) {
-			logger.info(
-					"Waiting to acquire an exclusive job's lock until the instance that held it before finishes a database commit: lock={}",
-					lockName);
+			logger.info("This instance is waiting for the lock of an exclusive job. The previous lock holder is "
+					+ "still committing a database transaction. lock={}", lockName);
 		}
 		return isLocked;
 	}

@@ -61,15 +61,18 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 		Assert.state(this.beans.getBeanNamesForType(LockAcquisitionSwitch.class, true, false).length > 0,
 				() -> "@Exclusive on " + method
 						+ " needs a database. Add org.springframework.boot:spring-boot-starter-jdbc and a driver.");
-		Assert.state(Future.class.isAssignableFrom(method.getReturnType()) || ReactiveAdapterRegistry
-			.getSharedInstance()
-			.getAdapter(method.getReturnType()) == null, () -> "@Exclusive does not support the reactive method "
-					+ method
-					+ ", because its work begins after it has returned, when the lock no longer protects it. Do the work on the calling thread.");
+		Assert.state(
+				Future.class.isAssignableFrom(method.getReturnType())
+						|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) == null,
+				() -> "@Exclusive does not support the reactive method " + method
+						+ ". A reactive method returns before its work begins, so the lock would not protect that "
+						+ "work. Do the work on the calling thread.");
 		Assert.state(annotation(method).retries() >= 0, () -> "@Exclusive on " + method + " has retries = "
 				+ annotation(method).retries() + ". Use 0 or more.");
-		Assert.state(annotation(method).catchUp() || !annotation(method).resumable(), () -> "@Exclusive on " + method
-				+ " is resumable, but catchUp = false forbids repeating a run. Remove one of the two attributes.");
+		Assert.state(annotation(method).catchUp() || !annotation(method).resumable(),
+				() -> "@Exclusive on " + method
+						+ " is resumable, but catchUp = false. A resumable job may repeat a run, and catchUp = "
+						+ "false forbids that. Remove one of the two attributes.");
 		String name = LocalLockState.checkName(name(method));
 		List<Scheduled> annotations = this.annotationParser.annotations(method);
 		// Register only the locks of scheduled methods now. Other locks are registered at
@@ -88,8 +91,9 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 				: this.annotationParser.schedule(annotations, exclusiveWork().databaseClock());
 		if (schedule == null) {
 			Assert.state(!annotation(method).catchUp() || annotations.stream().noneMatch(this.annotationParser::isCron),
-					() -> "@Exclusive cannot match the calls of " + method + " to its cron times, because the method is"
-							+ " @Async or also has another schedule. Remove one of them, or set catchUp = false.");
+					() -> "@Exclusive cannot tell which cron time a call of " + method
+							+ " belongs to. The method is @Async, or it has a second schedule. Remove @Async or the "
+							+ "second schedule, or set catchUp = false.");
 			return;
 		}
 		Runnable task = new ScheduledMethodRunnable(proxy, AopUtils.selectInvocableMethod(method, proxy.getClass()),

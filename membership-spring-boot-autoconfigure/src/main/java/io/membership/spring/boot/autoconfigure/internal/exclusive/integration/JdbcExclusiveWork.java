@@ -150,8 +150,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		}
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
 			throw new IllegalStateException("The exclusive job with the lock '" + lock.name()
-					+ "' was called within a transaction,"
-					+ " which would commit after the run, without a fencing check that this instance still holds the lock. Begin the transaction inside the job.");
+					+ "' was called within a transaction. That transaction would commit after the job has "
+					+ "ended, and without a check that this instance still holds the lock. Begin the "
+					+ "transaction inside the job.");
 		}
 		LeaseCoordinator current = ensureCoordinator();
 		if (current != null && current.runner().run(lock, jobCall, body)) {
@@ -169,7 +170,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	public long processId() {
 		LeaseCoordinator current = ensureCoordinator();
 		Assert.state(current != null,
-				"The process id that identifies this instance in the exclusive job tables is available only while the application is running");
+				"The process id is available only while the application is running. This id identifies "
+						+ "the instance in the database tables of exclusive jobs.");
 		return current.session().id();
 	}
 
@@ -225,13 +227,15 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		DataSource dataSource = DataSourceResolver.resolve(this.beans, property, name)
 			.orElseThrow(() -> new InvalidMembershipPropertyException(property, name,
 					"The application has exclusive jobs but no DataSource",
-					"Set 'spring.datasource.url', or use @OwnerOnly for jobs that may run twice."));
+					"Set 'spring.datasource.url'. If an occasional duplicate run is acceptable, use "
+							+ "@OwnerOnly instead, which needs no database."));
 		DataSourcePoolMetadata pool = new CompositeDataSourcePoolMetadataProvider(
 				this.beans.getBeanProvider(DataSourcePoolMetadataProvider.class).stream().toList())
 			.getDataSourcePoolMetadata(dataSource);
 		if (pool != null && Objects.equals(pool.getMax(), 1)) {
 			throw new InvalidMembershipPropertyException(property, name,
-					"Its pool has only one connection, and the locks of exclusive jobs reserve one permanently",
+					"The DataSource's pool has only one connection. Exclusive jobs permanently reserve one "
+							+ "connection for their locks",
 					"Raise the maximum pool size to two or more.");
 		}
 		return dataSource;
@@ -246,8 +250,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
 			.forEach((name, manager) -> Assert.state(FencingTransactionListener.install(name, manager),
 					() -> "Exclusive jobs cannot be fenced with the transaction manager '" + name
-							+ "'. It cannot refuse a commit after this instance has lost the job's lock. Use a non-JTA ConfigurableTransactionManager,"
-							+ " such as JdbcTransactionManager or JpaTransactionManager."));
+							+ "'. That means that this manager cannot refuse a job's commit after the job's lock is "
+							+ "lost. Use a non-JTA ConfigurableTransactionManager, such as JdbcTransactionManager or "
+							+ "JpaTransactionManager."));
 	}
 
 	@Override
@@ -297,11 +302,14 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		Assert.state(current != null,
 				"An on-demand run of an exclusive job can be requested only while the application is running");
 		Assert.state(hasRunHistory(current),
-				"No on-demand run of an exclusive job can be requested, because the tables of the run history are missing."
-						+ " The warning at startup names the script that creates them.");
+				"An exclusive job cannot be started on demand, because the tables of the run history are "
+						+ "missing. A warning in the startup log names the script that creates these tables. Run "
+						+ "that script.");
 		String chosen = current.jobReport().resolveJobName(name, job);
 		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
-				"No on-demand run of an exclusive job can be requested, because the instance that holds the lock does not use the run history tables. Upgrade or restart that instance.");
+				"This exclusive job cannot be started on demand. That needs the tables of the run "
+						+ "history, and the instance that holds the job's lock does not use them. Upgrade or "
+						+ "restart that instance.");
 		try {
 			current.runs().request(name, chosen);
 		}
@@ -318,7 +326,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		String problem = coordinator.session().problem();
 		if (problem != null) {
 			throw new DataAccessResourceFailureException(
-					"No on-demand run of an exclusive job can be requested. The database cannot be used: " + problem);
+					"An exclusive job cannot be started on demand now. The database cannot be used: " + problem);
 		}
 		return coordinator.runs().isAvailable();
 	}

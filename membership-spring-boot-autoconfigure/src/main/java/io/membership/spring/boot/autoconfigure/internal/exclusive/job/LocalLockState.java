@@ -233,10 +233,11 @@ public final class LocalLockState {
 	public synchronized void onRunReturned(boolean fenced) {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
-			logger.warn(
-					"The first run under the lock '{}' had no fenced transaction (one that commits only while this instance holds the lock), so the job could still write after this instance has lost the lock."
-							+ " Use @Transactional on the job's own thread, or send Lease.epoch() as a fencing token.",
-					this.name);
+			logger.warn("The first run under the lock '{}' had no fenced transaction. A fenced transaction "
+					+ "commits only while this instance holds the lock. Without one, the exclusive job could "
+					+ "still write after the lock is lost. Use @Transactional on the job's own thread. Or send "
+					+ "Lease.epoch() with each write as a fencing token, so that the receiving system can "
+					+ "reject outdated writers.", this.name);
 		}
 		this.hasCheckedFencing = true;
 	}

@@ -85,8 +85,8 @@ public final class RunRecorder {
 		if (start.lostTriggers() > 0) {
 			lock.counter(MISSED).add(start.lostTriggers());
 			logger.warn(
-					"An exclusive job has missed scheduled runs, which will not be made up: lock={} job={} missed={}"
-							+ " nextRun={}. No instance could run it at those times.",
+					"An exclusive job has missed scheduled runs: lock={} job={} missed={} nextRun={}. No "
+							+ "instance could run the job when those runs were due. They will not be made up.",
 					lock.name(), name, start.lostTriggers(), triggerTime);
 		}
 		boolean isRoutine = run.trigger().attempt() == 1 && !run.trigger().cause().equals(RunTrigger.REQUEST)
@@ -195,10 +195,10 @@ public final class RunRecorder {
 		else {
 			lock.counter(ABANDONED).increment();
 			if (this.hasRestartableTask.test(lock.name())) {
-				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}."
-						+ " The instance that holds the lock restarts that Batch job once the interrupted process has ended."
-						+ " Check whether the method had other steps after the Batch job, because they do not run.",
-						details);
+				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}. "
+						+ "The instance that holds the lock restarts that Batch job once the interrupted process "
+						+ "has ended. Any code that follows the Batch job in the @Exclusive method will not run. "
+						+ "Check whether the method has such code.", details);
 			}
 			else {
 				logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,

@@ -128,9 +128,9 @@ public final class ClusterFailoverHints {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.warn(
-					"Could not publish the state of exclusive locks to the cluster. If this instance fails, a takeover may be delayed until its lease (membership.exclusive.lease) expires: {}",
-					ex.toString());
+			logger.warn("This instance could not tell the cluster which locks for exclusive jobs it holds. If it "
+					+ "fails, other instances may have to wait for membership.exclusive.lease before they take "
+					+ "over. Error: {}", ex.toString());
 		}
 	}
 

@@ -111,10 +111,9 @@ public final class LeaseSession {
 		this.storage.renew(this.id, profile);
 		if (read().openSession(this.id) == null) {
 			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
-				logger.warn(
-						"This process has lost its exclusive locks, because it did not renew its lease in time: silent={}ms."
-								+ " Check for long GC pauses and database outages, or raise membership.exclusive.lease.",
-						age());
+				logger.warn("This process has lost its exclusive locks, because it did not renew them in time. The "
+						+ "last renewal was {} ms ago. Check for long GC pauses and database outages, or raise "
+						+ "membership.exclusive.lease.", age());
 				this.id = newId();
 				this.opened = false;
 			}
@@ -209,9 +208,8 @@ public final class LeaseSession {
 			}
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.warn(
-					"Could not end the lease on this process's exclusive locks at shutdown. Other instances will take the locks over after a timeout: {}",
-					describe(ex));
+			logger.warn("This instance could not release its locks for exclusive jobs at shutdown. Other "
+					+ "instances will take over the locks after a timeout. Error: {}", describe(ex));
 		}
 		this.storage.close();
 	}

@@ -61,8 +61,10 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		if (this.repository.isInstance(bean)) {
-			Assert.state(bean instanceof Advised, () -> "Tasks in the repository '" + beanName
-					+ "' cannot be recovered, because it is not transactional. Keep the repository in the same database as the locks.");
+			Assert.state(bean instanceof Advised,
+					() -> "Tasks in the repository '" + beanName
+							+ "' cannot be recovered, because it is not transactional. Store the repository's data in "
+							+ "the database that holds the locks of exclusive jobs.");
 			((Advised) bean).addAdvice((MethodInterceptor) this::invoke);
 		}
 		return bean;
@@ -74,9 +76,8 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 			return intercept(call, table);
 		}
 		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
-			logger.warn(
-					"A {} began during bean creation, so it will not be recovered by another instance if this process crashes or stops. Start it after the application has started.",
-					this.kind);
+			logger.warn("A {} began during bean creation. If this instance crashes or stops, no other instance "
+					+ "will recover that work. Start such work after the application has started.", this.kind);
 		}
 		return call.proceed();
 	}

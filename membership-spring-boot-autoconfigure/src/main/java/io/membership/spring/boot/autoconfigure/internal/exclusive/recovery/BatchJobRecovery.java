@@ -81,7 +81,8 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 				.filter((run) -> run.heldLease().row().session() == row.session())
 				.forEach(ExclusiveRun::refused);
 			throw new OptimisticLockingFailureException("Job execution " + id
-					+ " was taken over for recovery by another instance, because this process has lost its lease in the database. This process can no longer update that Spring Batch execution.");
+					+ " was taken over for recovery by another instance, so this instance can no longer update "
+					+ "it. This instance had stopped renewing the database record that shows it is alive.");
 		}
 		Object result = call.proceed();
 		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
@@ -100,7 +101,8 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			// that creates the new execution. If two instances compete, only one can
 			// delete the row, so only one restarts the job.
 			Assert.state(restart.table().end(restart.id()),
-					"Another instance has already restarted the job execution, so this instance does not restart the interrupted Spring Batch job");
+					"Another instance has already restarted the interrupted Spring Batch job. This instance "
+							+ "does not restart it again.");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
@@ -186,8 +188,9 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		}
 		if (shouldRestart && hasStalled(repository.getJobExecutions(orphan.getJobInstance()))) {
 			logger.error(
-					"A Spring Batch job is not restarted again, because its last {} executions ended without committing a chunk: job={} execution={}."
-							+ " Find out why its process ends, then restart the job yourself.",
+					"A Spring Batch job is not restarted again, because its last {} executions ended without "
+							+ "committing a chunk: job={} execution={}. Find out why the process that runs the job "
+							+ "keeps ending. Then restart the job manually.",
 					MAX_STALLED_EXECUTIONS, orphan.getJobInstance().getJobName(), id);
 			return false;
 		}

@@ -124,7 +124,8 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 
 	private void callHeirs(SessionRow ended, ExclusiveRun run, LeaseCoordinator coordinator) {
 		logger.info(
-				"Calling the application's recovery callbacks to take over the unfinished tasks of a crashed or stopped instance: uri={} reason={}",
+				"Another instance crashed or stopped: uri={} reason={}. This instance is calling the "
+						+ "application's recovery callbacks, which take over the unfinished tasks.",
 				ended.uri(), ended.endReason());
 		this.heirs.forEach((heir) -> heir.inherit(ended.id(), ended.uri()));
 		// Repeat the recovery if a callback was asked to stop, because it may have

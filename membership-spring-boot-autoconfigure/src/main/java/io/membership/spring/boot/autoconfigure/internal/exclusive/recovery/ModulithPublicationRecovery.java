@@ -62,9 +62,8 @@ public final class ModulithPublicationRecovery extends AbstractTaskRecovery {
 
 	@Override
 	void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table) {
-		logger.info(
-				"Resubmitting the Spring Modulith event publications that crashed or stopped instances left incomplete: count={}",
-				orphans.size());
+		logger.info("Crashed or stopped instances left Spring Modulith event publications incomplete. This "
+				+ "instance is resubmitting them: count={}", orphans.size());
 		Object repository = this.beans.getBean(repository());
 		this.beans.getBean(IncompleteEventPublications.class).resubmitIncompletePublications((publication) -> {
 			boolean isOrphan = orphans.containsKey(id(publication));

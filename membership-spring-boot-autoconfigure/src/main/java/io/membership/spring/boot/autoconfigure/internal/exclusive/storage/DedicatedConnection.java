@@ -90,7 +90,8 @@ public final class DedicatedConnection {
 		return submit(() -> {
 			if (this.connection == null) {
 				throw new NotSentException(
-						"The database connection reserved for the locks of exclusive jobs is not open");
+						"Exclusive jobs use a dedicated database connection for their locks. That connection is "
+								+ "not open");
 			}
 			return action.apply(this.connection);
 		});
@@ -165,11 +166,14 @@ public final class DedicatedConnection {
 			});
 		}
 		catch (RejectedExecutionException ex) {
-			throw new NotSentException("The database connection reserved for the locks of exclusive jobs is closed");
+			throw new NotSentException(
+					"Exclusive jobs use a dedicated database connection for their locks. That connection is "
+							+ "closed");
 		}
 		if (!awaitBegin(begun)) {
 			throw new NotSentException(
-					"Timed out waiting for the database to respond to earlier statements on the connection reserved for the locks of exclusive jobs");
+					"Exclusive jobs use a dedicated database connection for their locks. The database did not"
+							+ " answer an earlier statement on that connection in time");
 		}
 		try {
 			return result.join();

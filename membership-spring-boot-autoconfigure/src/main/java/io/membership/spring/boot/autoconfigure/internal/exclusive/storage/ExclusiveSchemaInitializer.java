@@ -106,11 +106,13 @@ public final class ExclusiveSchemaInitializer {
 		if (!script.shouldRun(this.settings.initializeSchema())) {
 			throw new InvalidMembershipPropertyException(ExclusiveSettings.PREFIX + ".initialize-schema",
 					this.settings.initializeSchema(), "Exclusive jobs cannot read the tables " + tables,
-					"Set it to 'always', or create the tables with " + script + " and " + script("runs-") + ".");
+					"Set this property to 'always'. Alternatively, create the tables with the scripts " + script
+							+ " and " + script("runs-") + ".");
 		}
 		if (script.isInMemory()) {
-			logger.warn("The locks of exclusive jobs are in an in-memory database,"
-					+ " so they do not exclude other processes. Use a shared database in production.");
+			logger.warn("The locks of exclusive jobs are in an in-memory database. Other processes cannot see "
+					+ "these locks, so they can run the same job at the same time. Use a shared database in "
+					+ "production.");
 		}
 		script.run(DEFAULT_PREFIX, this.prefix);
 	}
@@ -125,9 +127,10 @@ public final class ExclusiveSchemaInitializer {
 		if (exist(tables) || (script.shouldRun(this.settings.initializeSchema()) && tryRun(script) && exist(tables))) {
 			return true;
 		}
-		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read."
-				+ " Interrupted runs are therefore neither resumed nor reported by other instances, and fixedDelay"
-				+ " counts on each instance separately. Create the tables with {}, then restart.", tables, script);
+		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read. Other "
+				+ "instances will not resume or report an interrupted run. Each instance measures "
+				+ "fixedDelay from its own last run. Create the tables with {}, then restart the " + "application.",
+				tables, script);
 		return false;
 	}
 

@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.time;
 
 /**
- * Estimates the database's current time from query results, so that the times of runs on
- * different hosts are comparable. Thread-safe.
+ * Estimates the database's current time from query results, so that all hosts timestamp
+ * the runs of exclusive jobs with the same clock. Thread-safe.
  */
 public final class DatabaseClock {
 
