@@ -327,7 +327,7 @@ class StartupFailureTests {
 	@Test
 	void broadcastTogetherWithAnyFreePort() {
 		FailureAnalysis analysis = failureOf("membership.broadcast.enabled=true");
-		assertThat(analysis.getDescription()).contains("'membership.broadcast.enabled'", "port 0");
+		assertThat(analysis.getDescription()).contains("'membership.broadcast.enabled'", "The broadcast port is 0");
 		assertThat(analysis.getAction()).contains("Set 'membership.port'", "'membership.broadcast.port'",
 				"'membership.seeds'");
 	}

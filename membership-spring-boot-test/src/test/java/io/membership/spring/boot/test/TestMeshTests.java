@@ -182,7 +182,7 @@ class TestMeshTests {
 	void rejectsUriOfRunningMember() {
 		this.mesh.addPeer("b:3301");
 		assertThatIllegalStateException().isThrownBy(() -> this.mesh.addPeer("b:3301"))
-			.withMessage("b:3301 is already running");
+			.withMessage("b:3301 is already running in the test cluster, so it cannot be added again");
 		assertThatIllegalStateException().isThrownBy(() -> this.mesh.addPeer("app:3301"))
 			.withMessage("app:3301 is already running");
 	}
