@@ -23,20 +23,22 @@ public enum MemberStatus {
 	 * <li>The member was {@link #SUSPECT} and did not refute before the suspicion timed
 	 * out. If independent members found its port closed (ICMP port unreachable), the
 	 * timeout is only {@link MembershipOptions#refusedTimeout()}.</li>
-	 * <li>The member's process crashed: a lifeline (an idle TCP connection for crash
-	 * detection) broke, and independent members found the port closed. The member then
-	 * becomes dead without having been suspect.</li>
+	 * <li>A lifeline to the member broke, and independent members found the member's port
+	 * closed. A lifeline is an idle TCP connection that detects a crash of the process.
+	 * In this case, the member becomes dead without having been suspect.</li>
 	 * <li>Another member reported the death through gossip or anti-entropy.</li>
 	 * <li>This node was paused for longer than {@link MembershipOptions#forgetAfter()},
 	 * and the member did not respond when this node resumed.</li>
 	 * </ul>
 	 * <p>
-	 * With any {@linkplain MembershipExtension extension} enabled, a node pings a live
-	 * member itself before it declares that member dead, unless
-	 * {@link MembershipOptions#suspicionEnabled()} is {@code false}.
-	 * {@link Member#evidence()} shows which case applied. A dead member becomes
-	 * {@link #ALIVE} again when it announces a higher incarnation, for example after a
-	 * restart or a network partition.
+	 * {@link Member#evidence()} shows which case applied.
+	 * <p>
+	 * Before a node declares a live member dead, the node normally pings that member
+	 * itself. The ping is skipped if no {@linkplain MembershipExtension extension} is
+	 * enabled, or if {@link MembershipOptions#suspicionEnabled()} is {@code false}.
+	 * <p>
+	 * A dead member becomes {@link #ALIVE} again when it announces a higher incarnation,
+	 * for example after a restart or a network partition.
 	 */
 	DEAD(3, "dead"),
 

@@ -47,12 +47,14 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 	}
 
 	/**
-	 * Estimates how far the target's clock is ahead of the source's clock, assuming equal
-	 * latency in both directions. Returns {@code null} if the ack has no timestamp.
+	 * Estimates how far the target's clock is ahead of the source's clock. The estimate
+	 * assumes equal latency in both directions. Returns {@code null} if the ack has no
+	 * timestamp.
 	 * <p>
-	 * The send time is derived from the two arguments, because {@link #sentAt} can be
-	 * wrong. The source never decreases {@code sentAt}, so the value is too high after
-	 * the source's clock was set back.
+	 * This method computes the send time as {@code receivedAt} minus {@code elapsed}. It
+	 * does not use {@link #sentAt}, because the source never lets that value decrease
+	 * from one probe to the next. After the source's clock was set back, {@code sentAt}
+	 * is therefore too high.
 	 * @param receivedAt the source's wall-clock time when the ack arrived, in
 	 * microseconds
 	 * @param elapsed the round-trip time, measured with the monotonic clock

@@ -9,21 +9,28 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one member at one incarnation. This record is used for piggybacked gossip
- * updates, for push-pull entries, and for the entries of the local member table. A table
- * entry combines the newest accepted state with the newest known payload.
+ * The state of one member at one incarnation. This record has three uses:
+ * <ul>
+ * <li>a gossip update that is piggybacked on a message</li>
+ * <li>an entry in a push-pull exchange of member lists</li>
+ * <li>an entry in the local member table, which combines the newest accepted state with
+ * the newest known payload</li>
+ * </ul>
+ * <p>
+ * A <em>boot id</em> is a random number that identifies the member's process. The boot id
+ * is normally part of {@code supplement}. Table entries keep it in {@code separateBootId}
+ * instead, so that many members can share one {@code supplement} instance.
  *
  * @param uri the member
  * @param status the member's status
  * @param incarnation the member's incarnation
  * @param payload the member's payload, or {@code null} if this rumor omits it
- * @param timeToLive how many more times the recipient should retransmit the rumor. It is
- * a {@code double} because a newly started Tarantool node sends −∞. It is unused in
- * push-pull entries and 0 in table entries.
+ * @param timeToLive how many more times the recipient should retransmit the rumor. The
+ * type is {@code double} because a newly started Tarantool node sends −∞. The value is
+ * unused in push-pull entries, and is 0 in table entries.
  * @param supplement the fields that this library adds to Tarantool's format
- * @param separateBootId the member's boot id (a random id of its process) as an unsigned
- * number, or 0 if {@code supplement} holds the boot id. Table entries store the boot id
- * here, so that many members can share one {@code supplement} instance.
+ * @param separateBootId the boot id as an unsigned number, or 0 if {@code supplement}
+ * holds the boot id
  */
 public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
 		RumorSupplement supplement, int separateBootId) {
@@ -129,9 +136,9 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns whether this rumor's supplement equals the given one, ignoring the IP
-	 * address. This rumor's boot id is taken from {@link #bootId()}, because it may be
-	 * stored outside the supplement.
+	 * Returns whether this rumor has the given supplement. The IP addresses in the two
+	 * supplements are not compared. The boot ids are compared, even if this rumor stores
+	 * its boot id in {@link #separateBootId()}.
 	 * @param other the supplement to compare
 	 * @return {@code true} if the supplements match
 	 */

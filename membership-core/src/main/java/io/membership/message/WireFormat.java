@@ -1,8 +1,9 @@
 package io.membership.message;
 
 /**
- * The protocol layer's interface to the codec. It provides encoded sizes, so that packets
- * can be filled exactly to their limit, and the state of replay protection.
+ * Gives the protocol layer access to the codec. The protocol layer asks for encoded
+ * sizes, so that it can fill a packet exactly to the size limit. It also uses this
+ * interface to read and update the state of replay protection.
  */
 public interface WireFormat {
 
@@ -42,18 +43,18 @@ public interface WireFormat {
 	int capacity(int maxPacketSize);
 
 	/**
-	 * Returns whether this node accepts only authenticated packets. Such a node does not
-	 * change a member's status because of a packet that it cannot decrypt, because the
-	 * packet's source address may be forged.
+	 * Returns whether this node accepts only authenticated packets. If so, a packet that
+	 * cannot be decrypted never changes a member's status. The source address of such a
+	 * packet may be forged.
 	 * @return {@code true} if every accepted packet is authenticated
 	 */
 	boolean isAuthenticated();
 
 	/**
 	 * Records that the last decoded packet is the response to a request from this
-	 * process. This proves that the sender created the packet after the request, and the
-	 * same holds for all its later packets. {@link #wasSentSince} uses this proof to rule
-	 * out replays.
+	 * process. A response cannot be older than its request. The sender therefore created
+	 * this packet, and all its later packets, after {@code requestNanos}.
+	 * {@link #wasSentSince} uses this fact to rule out replays.
 	 * @param requestNanos the time at which the request was sent
 	 */
 	default void markSenderFresh(long requestNanos) {

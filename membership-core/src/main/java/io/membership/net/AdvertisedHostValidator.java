@@ -49,10 +49,15 @@ public final class AdvertisedHostValidator {
 
 	/**
 	 * Checks that the seed nodes could reach this node at its advertised host. The check
-	 * fails if that host is unroutable (for example, a loopback address) while a seed
-	 * node runs on another machine. An advertised host name other than {@code localhost}
-	 * always passes, because other machines may resolve it differently. A seed node is
-	 * ignored if its name does not resolve within two seconds.
+	 * fails if both of these conditions hold:
+	 * <ul>
+	 * <li>The advertised host is unroutable, for example a loopback address.</li>
+	 * <li>A seed node runs on another machine.</li>
+	 * </ul>
+	 * <p>
+	 * If the advertised host is a name other than {@code localhost}, the check always
+	 * passes. Other machines may resolve such a name to a different address. A seed node
+	 * is ignored if its name does not resolve within two seconds.
 	 * @param self the URI that the node would advertise
 	 * @param seeds the seed nodes that the node will contact
 	 * @throws UnroutableAddressException if members on other hosts could not reach the

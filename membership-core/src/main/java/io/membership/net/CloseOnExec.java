@@ -13,13 +13,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets the close-on-exec flag on a node's sockets, so that child processes do not inherit
- * them. The JVM starts such a process for the commands in {@code -XX:OnOutOfMemoryError}
- * and {@code -XX:OnError}. Without the flag, that process keeps the port in use after the
- * JVM has exited.
+ * the sockets. The JVM starts a child process to run the command in {@code
+ * -XX:OnOutOfMemoryError} or {@code -XX:OnError}. Without the flag, the child process
+ * keeps the node's port in use after the JVM has exited.
  * <p>
- * Java does not set the flag (JDK-8207335), but Java 22 and later can call {@code fcntl}.
- * The JVM prints a warning for native calls, so this class makes them only if one of the
- * two options is set.
+ * Java itself does not set the flag (JDK-8207335). This class sets it through a native
+ * call to {@code fcntl}, which requires Java 22 or later. A native call makes the JVM
+ * print a warning. This class therefore makes the call only if one of the two JVM options
+ * is set.
  */
 final class CloseOnExec {
 

@@ -81,9 +81,10 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Wraps a query in a task that always calls the callback, even after an error. A
-	 * caller starts no new query while it waits for a result. If the callback were
-	 * skipped, the caller would therefore never query again.
+	 * Wraps a query in a task that always calls the callback, even if the query throws.
+	 * The caller depends on this guarantee, because the caller starts no new query until
+	 * the previous result has arrived. One missed callback would stop all further
+	 * queries.
 	 * @param <T> the type of the result
 	 * @param query the query, which may block
 	 * @param fallback the result to deliver if the query throws
@@ -119,8 +120,9 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Runs a query and delivers its result. The task that delivers the result is created
-	 * in advance, so that it exists even if the query runs out of memory.
+	 * Runs a query and delivers the result to a callback. The constructor already
+	 * allocates the {@code Runnable} that calls the callback. If the query runs out of
+	 * memory, that allocation might no longer be possible afterward.
 	 */
 	private static final class LookupTask<T> implements Runnable {
 

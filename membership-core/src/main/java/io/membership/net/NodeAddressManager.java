@@ -303,11 +303,13 @@ public final class NodeAddressManager {
 
 	/**
 	 * Returns the URI to advertise after this host's addresses have changed. A configured
-	 * host never changes. An automatically detected address is replaced if it has
-	 * disappeared and its network interface has a new address.
+	 * host never changes. An automatically detected address is replaced if two conditions
+	 * hold: the address has disappeared, and the same network interface has a new
+	 * address.
 	 * <p>
-	 * The node never switches to another interface, for two reasons. The old address may
-	 * come back, and another interface may be reachable only from local containers.
+	 * The node never switches to an address of another interface. One reason is that the
+	 * old address may come back. The other reason is that the other interface may be
+	 * reachable only from containers on this host.
 	 * @param advertised the URI advertised so far
 	 * @param snapshot the current addresses of this host
 	 * @return the URI to advertise from now on
@@ -395,10 +397,13 @@ public final class NodeAddressManager {
 	}
 
 	/**
-	 * Changes the advertised host and port. A new port requires a new socket, which this
-	 * method binds.
-	 * @param uri the new host and port. The current socket is kept if the port is 0, the
-	 * bound port or the advertised port. (The last two differ behind a port mapping.)
+	 * Changes the advertised host and port. If the port is new, this method binds a new
+	 * socket.
+	 * <p>
+	 * The current socket is kept if the port in {@code uri} is 0, or equals the currently
+	 * bound port, or equals the currently advertised port. The bound port and the
+	 * advertised port differ if the node runs behind a port mapping.
+	 * @param uri the new host and port
 	 * @param bound the current socket, or {@code null} if there is none
 	 * @return the socket to use from now on
 	 * @throws SocketBindException if the port is in use; nothing changes in that case

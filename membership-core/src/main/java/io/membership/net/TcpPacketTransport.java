@@ -26,18 +26,21 @@ import org.slf4j.LoggerFactory;
  * Carries packets over TCP as length-prefixed frames, as specified in
  * docs/wire-protocol.md. Outgoing packets are queued only in the kernel's send buffer.
  * <p>
- * Both ends first send a magic number, and send nothing more until they have received it.
- * A successful connect alone does not prove that the peer is a running node. A proxy also
- * accepts connections for a dead node, and a forged rumor can point to an unrelated
- * server.
+ * Every connection begins with a handshake. Each end sends a magic number, and then waits
+ * for the magic number of the other end before it sends anything else. The handshake is
+ * needed because a successful connect does not prove that the peer is a running node. For
+ * example, a proxy may accept connections for a dead node, or forged gossip may name an
+ * unrelated server as a member.
  */
 final class TcpPacketTransport implements StreamPort {
 
 	/**
-	 * The magic number of the handshake, whose last byte is the protocol version. This
-	 * node may send it to a Tarantool member, whose database often listens on the same
-	 * TCP port number. Tarantool reads these bytes as an incomplete length prefix and
-	 * waits for more, so it logs no error.
+	 * The magic number of the handshake. Its last byte is the protocol version.
+	 * <p>
+	 * The value is harmless to a Tarantool database. A Tarantool member often uses one
+	 * port number for both membership (UDP) and its database (TCP), so the database may
+	 * receive this handshake. The database reads the four bytes as an incomplete length
+	 * prefix. It then waits for more bytes, and logs no error.
 	 */
 	private static final int MAGIC = 0xCE4D4201;
 
@@ -62,8 +65,8 @@ final class TcpPacketTransport implements StreamPort {
 	private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * The idle timeout of incoming connections. It is longer than the sender's, so the
-	 * sender normally closes first.
+	 * The idle timeout of incoming connections. The sending node uses a shorter idle
+	 * timeout, so the sending node normally closes an idle connection first.
 	 */
 	private static final long IDLE_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -106,10 +109,13 @@ final class TcpPacketTransport implements StreamPort {
 
 	/**
 	 * Closes incoming connections until the memory limit and the connection limit are
-	 * met. A connection is <em>unverified</em> until it has delivered a valid message.
-	 * Unverified connections are normally closed first. The exception is when they hold
-	 * less than a quarter of the connection limit: a verified connection is then closed
-	 * instead, so that new members can still connect.
+	 * met.
+	 * <p>
+	 * A connection is <em>unverified</em> until it has delivered a valid message.
+	 * Unverified connections are normally closed first. However, a quarter of the
+	 * connection limit is reserved for them, so that new members can still connect. If
+	 * there are too many connections and that reserve is not full, a verified connection
+	 * is closed.
 	 */
 	private void enforceLimits(int maxConnections) {
 		while (this.bufferedBytes > MAX_BUFFERED_BYTES) {
@@ -243,9 +249,10 @@ final class TcpPacketTransport implements StreamPort {
 		}
 
 		/**
-		 * Closes the connection and runs {@code onClosed}, which tells the caller that
-		 * the peer refused or closed the connection. A "no route to host" error does not
-		 * come from the peer, so the callback is skipped in that case.
+		 * Closes the connection and runs the {@code onClosed} callback. The callback
+		 * tells the caller that the peer refused or closed the connection. The callback
+		 * is skipped after a "no route to host" error, because that error does not come
+		 * from the peer.
 		 */
 		private void end(Exception cause) {
 			logger.debug("An outgoing TCP connection to a member ended: {}", cause.toString());

@@ -7,9 +7,10 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps a URI to its index in an external array. This open-addressing hash table with
- * linear probing stores only the indexes and reads the keys from the array. A slot takes
- * 2 bytes, compared with about 40 bytes per entry of a {@code HashMap}.
+ * Finds the index of a URI in an array that the caller owns. This class is an
+ * open-addressing hash table with linear probing. To save memory, the table stores only
+ * the indexes, and reads the URIs from the caller's array. A slot of the table takes 2
+ * bytes, whereas an entry of a {@code HashMap} takes about 40 bytes.
  */
 public final class UriIndex {
 

@@ -108,9 +108,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Contacts a sample of the members that this node knew before it restarted. This node
-	 * always makes several attempts. After those, it keeps trying until it knows at least
-	 * one other alive member.
+	 * Contacts a sample of the members that this node knew before it restarted. The first
+	 * few attempts are always made, even if a member has already answered. Further
+	 * attempts are made only while this node knows no other alive member.
 	 * @param contacts the previously known members
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
@@ -152,10 +152,12 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Changes this node's advertised URI. The old URI stays in the member list as an
-	 * alive member until a probe of it fails. The other members may never have learned
-	 * the old URI, and would then never probe it. This node therefore probes the old URI
-	 * immediately, unless all protocol extensions are off.
+	 * Changes this node's advertised URI.
+	 * <p>
+	 * The old URI stays in the member list as an alive member until a probe of that URI
+	 * fails. This node therefore probes the old URI immediately. It cannot leave the
+	 * probe to the other members, because they may never have learned the old URI. If all
+	 * protocol extensions are off, the immediate probe is skipped.
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
@@ -185,10 +187,12 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Reports that a packet came from a member's address and could not be decrypted. The
-	 * packet suggests that the member is running with another encryption key. If the
-	 * member is marked dead, its status therefore changes to {@code NON_DECRYPTABLE}.
-	 * With authenticated encryption, this method does nothing.
+	 * Reports that a packet from a member's address could not be decrypted. If the member
+	 * is marked dead, its status changes to {@code NON_DECRYPTABLE}. The reason is that
+	 * the member is probably running with another encryption key.
+	 * <p>
+	 * This method does nothing if this node accepts only authenticated packets, because
+	 * the packet's source address may be forged.
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
@@ -196,13 +200,18 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the member to which an outgoing message should be bound. A process with any
-	 * other advertised URI rejects a bound message.
+	 * Returns the only member that may accept an outgoing message. A process that
+	 * advertises any other URI rejects the message.
 	 * <p>
-	 * Two kinds of message are not bound: messages to non-members, and PINGs to seed
-	 * nodes that are dead or have left. In both cases, the process at the destination
-	 * address may advertise a URI that differs from that address, and must still accept
-	 * the message.
+	 * Two kinds of message have no such restriction:
+	 * <ul>
+	 * <li>messages to non-members</li>
+	 * <li>PINGs to seed nodes that are dead or have left</li>
+	 * </ul>
+	 * <p>
+	 * In these cases, the receiving process may advertise a URI that differs from the
+	 * destination address. For example, a seed node may be configured by host name but
+	 * advertise its IP address. That node must still accept the message.
 	 * @param to the destination address
 	 * @param message the message
 	 * @return {@code to}, or {@code null} if any process at that address may accept the
@@ -295,10 +304,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns, for each member, whether its member list matches this node's list. The
-	 * result includes only members that have answered a probe and that send a digest
-	 * (hash) of their member list.
-	 * @return for each such member, whether the member lists match
+	 * Returns which members have the same member list as this node. The lists are
+	 * compared by their digests (hashes). A member is omitted from the result if it has
+	 * not answered a probe yet, or if it sends no digest.
+	 * @return for each member, whether its list matches this node's list
 	 */
 	public Map<MemberUri, Boolean> agreement() {
 		return this.wiring.divergence().agreement();

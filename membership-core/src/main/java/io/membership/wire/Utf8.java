@@ -34,7 +34,8 @@ final class Utf8 {
 		for (int i = 0; i < text.length(); i++) {
 			char unit = text.charAt(i);
 			if (unit >= 0x80) {
-				// Each surrogate adds one byte here, so a pair takes four bytes in total
+				// Add the bytes beyond the first one. A surrogate pair takes four bytes,
+				// so each of its two chars counts as two bytes.
 				length += (unit < 0x800 || Character.isSurrogate(unit)) ? 1 : 2;
 			}
 		}

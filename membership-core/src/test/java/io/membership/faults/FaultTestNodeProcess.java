@@ -95,9 +95,10 @@ final class FaultTestNodeProcess {
 	}
 
 	/**
-	 * Loads all engine classes in advance, so that the node keeps working without free
-	 * file descriptors. A real application needs no descriptor to load a class, because
-	 * its jar is already open. In this test, each class is a separate file.
+	 * Loads all classes of membership-core in advance, so that the node keeps working
+	 * when the process runs out of file descriptors. In this test, each class is a
+	 * separate file, so loading a class needs a free descriptor. A real application does
+	 * not have this problem, because it loads classes from a jar that is already open.
 	 */
 	private static void loadClasses() throws Exception {
 		Path root = Path.of(Membership.class.getProtectionDomain().getCodeSource().getLocation().toURI());

@@ -54,7 +54,8 @@ class FalseRumorsTests {
 	}
 
 	/**
-	 * Without indirect probes, every member is suspected, including the probing node.
+	 * Indirect probes are now disabled too, so all probes of the first node fail. That
+	 * node therefore suspects every member, including itself.
 	 */
 	@Test
 	@Order(3)

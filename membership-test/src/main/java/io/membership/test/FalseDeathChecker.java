@@ -18,15 +18,19 @@ import org.jspecify.annotations.Nullable;
  * other members. This guarantee applies only if both members use this library's
  * extensions of SWIM.
  * <p>
- * This class checks every {@code DEAD} event. The observer is the member that reports the
- * event, and the subject is the member that is declared dead. The event is a violation if
- * two conditions hold. First, the observer has seen the subject alive since the subject
- * last started. Second, the two were {@linkplain ReachabilityHistory connected in both
- * directions} throughout the suspicion, and for one protocol period before it. If there
- * was no suspicion, only the protocol period before the {@code DEAD} event counts.
+ * This class checks every {@code DEAD} event. The <em>observer</em> is the member that
+ * reports the event. The <em>subject</em> is the member that is declared dead. The event
+ * is a violation if both of these conditions hold:
+ * <ul>
+ * <li>The observer has seen the subject alive since the subject last started.</li>
+ * <li>The two members were {@linkplain ReachabilityHistory connected in both directions}
+ * throughout the checked interval.</li>
+ * </ul>
  * <p>
- * The extra protocol period excuses a probe that was sent just before the network
- * recovered, because such a probe can still fail.
+ * The checked interval ends with the {@code DEAD} event, and begins one protocol period
+ * before the suspicion. If there was no suspicion, the interval begins one protocol
+ * period before the event. The extra period is needed because a probe can still fail if
+ * it was sent just before the network recovered.
  */
 final class FalseDeathChecker implements GuaranteeChecker {
 

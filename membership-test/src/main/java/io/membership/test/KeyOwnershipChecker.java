@@ -16,12 +16,17 @@ import io.membership.Membership;
 import io.membership.Ownership;
 
 /**
- * Checks the guarantees of key ownership, the feature that assigns each application key
- * to one member (docs/ownership.md). In a converged cluster, each key has exactly one
- * owner, all members agree on that owner, and listeners have been notified. When a member
- * joins or leaves, only that member's keys move, and no key has two owners. If a minimum
- * cluster size is set, the minority side of a partition gives up its keys. A stopped node
- * reports no owners.
+ * Checks the guarantees of key ownership (docs/ownership.md). Key ownership assigns each
+ * application key to one member. The guarantees are:
+ * <ul>
+ * <li>In a converged cluster, each key has exactly one owner. All members agree on that
+ * owner, and listeners have been notified.</li>
+ * <li>When a member joins or leaves, keys move only to or from that member. No key has
+ * two owners during the move.</li>
+ * <li>If a minimum cluster size is set, the minority side of a partition gives up its
+ * keys.</li>
+ * <li>A stopped node reports no owners.</li>
+ * </ul>
  */
 final class KeyOwnershipChecker implements GuaranteeChecker {
 
@@ -46,9 +51,10 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	private static final int PERIODS_ALONE = 6;
 
 	/**
-	 * The number of protocol periods within which a minority partition of several members
-	 * must give up its keys. These members notice the partition later than an isolated
-	 * member does, because they may happen to probe only each other for a while.
+	 * The number of protocol periods within which the members on the minority side of a
+	 * partition must give up their keys. This limit applies if that side has several
+	 * members. Such members may happen to probe only each other for a while. They
+	 * therefore notice the partition later than a single isolated member does.
 	 */
 	private static final int PERIODS_IN_MINORITY = 20;
 
@@ -277,9 +283,9 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	private void awaitOneOwnerEach() {
 		this.cluster.run((this.cluster.running().size() == 1) ? JOIN_TIME : Duration.ZERO);
 		this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
-		// A member without protocol extensions may still hold a stale payload. When the
-		// current payload arrives, the key owners can change. Skip the checks below
-		// unless all payloads are current.
+		// Skip the checks below unless all members know each other's current payload. A
+		// member without protocol extensions may still hold an outdated payload. The key
+		// owners can change when that member receives the current payload.
 		if (!this.cluster.isStandardSetup()) {
 			if (!Agreement
 				.of(this.cluster.running().stream().map(FaultScenarioNode::membership).toArray(Membership[]::new))

@@ -48,8 +48,9 @@ class LifeguardTests {
 	}
 
 	/**
-	 * Only the Lifeguard extensions are enabled. Detection through ICMP port unreachable
-	 * and gossip between probes are off.
+	 * Enables only the Lifeguard extensions. Two other extensions stay off: crash
+	 * detection through ICMP port unreachable errors, and the gossip that is sent between
+	 * probes.
 	 */
 	@Test
 	void lifeguardAloneHalvesTheFalsePositives() {
@@ -68,8 +69,9 @@ class LifeguardTests {
 	}
 
 	/**
-	 * A member whose probes all fail declares all other members dead. If it gossiped
-	 * these deaths, every member would have to refute.
+	 * A member that receives no packets sees all its probes fail, and declares all other
+	 * members dead. That member must not gossip these deaths. Otherwise, every other
+	 * member would have to refute its own death.
 	 */
 	@Test
 	void memberThatReceivesNothingCausesNoMoreThanOneRefutation() {

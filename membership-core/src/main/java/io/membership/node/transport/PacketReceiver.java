@@ -97,11 +97,13 @@ public final class PacketReceiver {
 	}
 
 	/**
-	 * Handles a packet from a TCP connection. The packet's source is normally the remote
-	 * address of the connection. A connection from this host, however, may come from a
-	 * sidecar proxy, and all peers would then have the same source. For such a
-	 * connection, the address that the sender declares is used as the source.
-	 * @param origin the listening address that the sender declares
+	 * Handles a packet from a TCP connection.
+	 * <p>
+	 * The packet's source is normally the remote address of the connection. If the
+	 * connection comes from this node's own host, {@code origin} is used as the source
+	 * instead. Such a connection may come from a sidecar proxy, and the proxy's address
+	 * would be the same for all peers.
+	 * @param origin the address on which the sender claims to listen
 	 * @return whether the packet was a valid message
 	 */
 	public boolean receiveByTcp(byte[] packet, InetSocketAddress from, InetSocketAddress origin) {

@@ -52,10 +52,13 @@ public final class TcpFallback {
 	private static final int MAX_UDP_RETRY_PERIODS = 32;
 
 	/**
-	 * The threshold for treating UDP as blocked. It has two uses. A warning is logged
-	 * after this many consecutive PINGs were answered only by TCP. This node also
-	 * switches to TCP for all peers if it has received only TCP packets for this many
-	 * protocol periods.
+	 * The threshold for treating UDP as blocked. The threshold has two uses:
+	 * <ul>
+	 * <li>This node logs a warning after this many consecutive PINGs were answered only
+	 * by TCP.</li>
+	 * <li>This node switches to TCP for all peers after it has received only TCP packets
+	 * for this many protocol periods.</li>
+	 * </ul>
 	 */
 	private static final int BLOCKED_THRESHOLD = 3;
 
@@ -131,8 +134,8 @@ public final class TcpFallback {
 
 	/**
 	 * Sends a packet by UDP or TCP.
-	 * @param ping if the packet is a PING, the object with which it can be sent again by
-	 * TCP; otherwise {@code null}
+	 * @param ping the data that is needed to resend a PING by TCP, or {@code null} if the
+	 * packet is not a PING
 	 */
 	void send(byte[] packet, InetSocketAddress to, @Nullable RetryablePing ping) throws IOException {
 		Route route = (ping != null && hasTcp()) ? route(to) : null;
@@ -146,9 +149,10 @@ public final class TcpFallback {
 			sendByUdp(packet, to);
 		}
 		catch (IOException ex) {
-			// A local firewall may have rejected the packet, so retry a PING by TCP. Do
-			// not retry a large packet, because its size may be the cause. Rethrowing
-			// lets the caller count the failure and warn about the MTU.
+			// Retry a PING by TCP, because a local firewall may have rejected the UDP
+			// packet. A large packet is not retried, because it may have failed due to
+			// its size. If there is no retry, rethrow the exception, so that the caller
+			// can count the failure and warn about the MTU.
 			boolean maybeTooLarge = packet.length > LargePacketLossDetector.SAFE_BYTES && !needsTcp(to);
 			if (route == null || maybeTooLarge || !route.retryByTcp()) {
 				throw ex;
@@ -190,20 +194,28 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Returns the extra time to wait for an ACK if the probe must use TCP, or zero while
-	 * UDP works. The extra time is 2.5 times the time to open a connection. The PING and
-	 * the ACK each need their own connection, which accounts for 2. Transmitting the two
-	 * packets accounts for the remaining 0.5.
+	 * Returns the extra time to wait for an ACK if the probe must use TCP. Returns zero
+	 * while UDP works.
+	 * <p>
+	 * For example, if opening a connection takes 100 ms, the extra time is 250 ms. The
+	 * PING needs one connection (100 ms), and the ACK needs another (100 ms).
+	 * Transmitting the two packets takes the remaining 50 ms.
 	 */
 	public Duration connectionDelay(@Nullable InetSocketAddress to) {
 		return isUdpFailing(to) ? this.connections.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
 	}
 
 	/**
-	 * Returns whether UDP is known to fail for an address. The evidence is a UDP PING
-	 * that was answered only by TCP. It is either a PING to this address or a recent PING
-	 * to any address. An incoming TCP packet alone is not evidence, because other nodes
-	 * also retry by TCP when this node is merely slow.
+	 * Returns whether UDP is known to fail for an address. UDP is known to fail in three
+	 * cases:
+	 * <ul>
+	 * <li>A UDP PING to this address was answered only by TCP.</li>
+	 * <li>A recent UDP PING to any other address was answered only by TCP.</li>
+	 * <li>This node is configured to use only TCP.</li>
+	 * </ul>
+	 * <p>
+	 * An incoming TCP packet alone does not show that UDP fails. Other nodes also retry
+	 * by TCP when this node is merely slow.
 	 */
 	private boolean isUdpFailing(@Nullable InetSocketAddress to) {
 		Route route = this.routes.get(to);
@@ -377,10 +389,12 @@ public final class TcpFallback {
 
 	/**
 	 * Returns how long to wait for an ACK by UDP before the PING is sent again by TCP.
-	 * The delay grows with the round-trip time. Otherwise, every probe of a distant or
-	 * busy member would open a connection. For a peer that already uses TCP, the retry is
-	 * probably needed. The delay is then capped at the ack timeout, so that the ACK by
-	 * TCP arrives before the probe fails.
+	 * The delay grows with the round-trip time. With a fixed delay, every probe of a
+	 * distant or busy member would open a connection.
+	 * <p>
+	 * If the peer already uses TCP, the delay is at most the ack timeout. Such a peer
+	 * will probably not answer by UDP. The retry must therefore start early enough for
+	 * the ACK by TCP to arrive before the probe fails.
 	 */
 	private Duration retryDelay(boolean usesTcp) {
 		long half = this.options.get().ackTimeout().toNanos() / 2;
@@ -388,9 +402,10 @@ public final class TcpFallback {
 	}
 
 	/**
-	 * Updates the estimate of the round-trip time. One sample can normally no more than
-	 * double the estimate, because a single late ACK may be caused by a pause instead of
-	 * the network.
+	 * Updates the estimate of the round-trip time with one sample. A single late ACK may
+	 * be caused by a pause instead of a slow network, so the increase is limited. The
+	 * estimate rises at most to twice its old value or to a quarter of the ack timeout,
+	 * whichever is larger.
 	 */
 	private void recordRtt(long nanos) {
 		long limit = Math.max(this.options.get().ackTimeout().toNanos() / 4, 2 * this.udpRttNanos);

@@ -28,21 +28,22 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the traffic to an address until that address is <em>validated</em>, which means
- * that it has answered a ping. This prevents amplification attacks with forged senders or
- * forged members. All outgoing messages pass through this class.
+ * Limits the traffic to an address until that address has answered a ping. An address
+ * that has answered is <em>validated</em>. The limit prevents amplification attacks with
+ * forged senders or forged members. All outgoing messages pass through this class.
  * <p>
- * An unvalidated address has a <em>credit</em>: the number of bytes that may be sent to
- * it. As in QUIC (RFC 9000 §8), each packet that claims to come from the address raises
- * the credit by three times the packet's size. A member that is reported alive also gets
- * a small initial credit.
+ * An unvalidated address has a <em>credit</em>, which is the number of bytes that may be
+ * sent to the address. Each packet that claims to come from the address raises the credit
+ * by three times the packet's size, as in QUIC (RFC 9000 §8). A member that is reported
+ * alive also gets a small initial credit.
  * <p>
- * If a message exceeds the credit, this class queues the message and pings the address. A
- * PING or an ACK is always sent immediately. If it exceeds the credit, the rumors
- * (gossiped member states) that it carries are split off and queued.
+ * If a message exceeds the credit, this class queues the message and pings the address.
+ * PINGs and ACKs are an exception, and are always sent immediately. Such a message may
+ * carry <em>rumors</em>, which are gossiped member states. The rumors that exceed the
+ * credit are removed from the message and queued.
  * <p>
- * Addresses that the application supplies need no validation. In Tarantool mode (all
- * protocol extensions off), validation is disabled, because Tarantool has no such limit.
+ * Addresses that the application supplies need no validation. Validation is disabled if
+ * all protocol extensions are off, because Tarantool has no such limit.
  * <p>
  * This class also applies the {@link TarantoolDeathRumorFilter}. A queued message is
  * filtered when it is finally sent, so that the filter uses the latest knowledge about
@@ -160,9 +161,9 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Updates the credit of a member whose state has changed. If the member is new, its
-	 * credit as a non-member is carried over. If the member is alive, its credit is
-	 * raised to at least {@link #INITIAL_CREDIT}.
+	 * Updates the credit of a member whose state has changed. A new member keeps the
+	 * credit that its address earned before it became a member. An alive member gets a
+	 * credit of at least {@link #INITIAL_CREDIT}.
 	 */
 	public void onMemberUpdated(Rumor known) {
 		Short before = this.nonMemberCredits.remove(known.uri());
@@ -246,10 +247,10 @@ public final class AmplificationLimiter {
 
 	/**
 	 * Removes rumors from the end of a PING, ACK or NACK until the credit covers the
-	 * message. If the first rumor reports the recipient as not alive, that rumor is
-	 * always kept, so that the recipient can refute it.
-	 * @return the truncated message, or {@code null} for any other type of message, which
-	 * the caller queues whole
+	 * message. The first rumor is never removed if it reports the recipient as not alive.
+	 * The recipient needs that rumor in order to refute it.
+	 * @return the truncated message, or {@code null} if the message has any other type.
+	 * The caller then queues the whole message.
 	 */
 	private @Nullable Message truncate(MemberUri to, Message message) {
 		List<Rumor> rumors = message.rumors();
@@ -264,16 +265,17 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Queues the rumors that {@link #truncate} removed from a message. After validation,
-	 * they are sent in a message that contains only rumors. There are two special cases:
+	 * Queues the rumors that {@link #truncate} removed from a message. Once the recipient
+	 * is validated, the rumors are sent in a separate message. There are two special
+	 * cases:
 	 * <ul>
-	 * <li>If the message is this node's own regular ACK, the whole ACK is queued again.
-	 * The recipient needs the ACK to identify this node's cluster, because a message with
-	 * only rumors does not name the cluster.</li>
-	 * <li>If the message is a {@code ShortAck} and periodic gossip is enabled, nothing is
-	 * queued, because gossip delivers the rumors later. The ACK may be the answer to the
-	 * peer's validation ping. Queuing would send a validation ping back, and the two
-	 * nodes could keep pinging each other.</li>
+	 * <li>If the original message is a regular ACK from this node, the whole ACK is
+	 * queued again. The recipient must be able to tell which cluster the rumors come
+	 * from. An ACK names the cluster, but a message with only rumors does not.</li>
+	 * <li>If the original message is a {@code ShortAck} and periodic gossip is enabled,
+	 * nothing is queued. Periodic gossip delivers the rumors later. Queuing could cause
+	 * an endless exchange: node A validates node B with a ping, B queues the rumors of
+	 * its ACK and therefore pings A, and A does the same in turn.</li>
 	 * </ul>
 	 */
 	private void queueRemainder(MemberUri to, Message message, List<Rumor> rumors) {

@@ -27,26 +27,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces the state of the local member, and refutes incorrect rumors (gossiped states)
- * about it (SWIM §4.2). Every change and every refutation uses a new incarnation, because
- * other members accept only one version of each incarnation.
+ * Announces the state of the local member, and refutes incorrect rumors about that member
+ * (SWIM §4.2). A <em>rumor</em> is a gossiped member state. Every change and every
+ * refutation uses a new incarnation, because other members accept only one version of
+ * each incarnation.
  * <p>
  * With {@link MembershipExtension#IDENTITY}, the first incarnation is taken from the wall
  * clock. A restarted node therefore starts with a higher incarnation than it had before,
  * and needs no refutation to rejoin.
  * <p>
- * Two kinds of refutation could repeat indefinitely, and therefore use a backoff:
- * refuting another process with the same URI (see {@link DuplicateUriDetector}), and
- * correcting a wrong payload (metadata).
+ * Two kinds of refutation use a backoff, because they could otherwise repeat
+ * indefinitely:
+ * <ul>
+ * <li>refuting a rumor about another process with the same URI (see
+ * {@link DuplicateUriDetector})</li>
+ * <li>refuting a rumor that has the wrong payload (metadata) for this node</li>
+ * </ul>
  */
 public final class LocalMemberAnnouncer {
 
 	/**
-	 * The largest plausible increase of an incarnation. A restart can cause a large
-	 * increase, because the first incarnation can be the wall-clock time in seconds. This
-	 * limit equals 34,000 years, so a real restart never exceeds it. Without the limit,
-	 * one forged rumor could push this node to the maximum incarnation, after which it
-	 * could never refute again.
+	 * The largest plausible increase of an incarnation. Without this limit, one forged
+	 * rumor could push this node to the maximum incarnation. The node could then never
+	 * refute a rumor again.
+	 * <p>
+	 * The limit must allow for restarts. A restarted node may use the wall-clock time in
+	 * seconds as its incarnation, which can be a large increase. The limit corresponds to
+	 * about 34,000 years in seconds, so a real restart never exceeds it.
 	 */
 	private static final long MAX_INCARNATION_JUMP = 1L << 40;
 
@@ -229,11 +236,15 @@ public final class LocalMemberAnnouncer {
 	 * Returns whether to drop a rumor because its incarnation is implausibly far ahead of
 	 * the known incarnation.
 	 * <p>
-	 * The check applies to rumors about this node, and about members that announce a boot
-	 * id (a random process identifier). Those members run the same check, so they never
-	 * adopt such an incarnation. Members without a boot id are exempt, because they do
-	 * not run the check. Such a member refutes a forged rumor with an even higher
-	 * incarnation, and this node must accept that refutation.
+	 * The check applies to rumors about this node, and to rumors about members that
+	 * announce a boot id. A <em>boot id</em> is a random number that identifies a
+	 * process. Members with a boot id run the same check, so they never adopt an
+	 * implausible incarnation.
+	 * <p>
+	 * The check does not apply to rumors about members without a boot id, because those
+	 * members do not run the check. For example, a Tarantool member that receives a
+	 * forged rumor with a huge incarnation refutes it with an even higher incarnation.
+	 * This node must accept that refutation.
 	 */
 	boolean rejectsAsImplausible(Rumor rumor) {
 		Rumor known = (rumor.incarnation() > MAX_INCARNATION_JUMP && this.capabilities.usesBootIds())

@@ -51,9 +51,9 @@ public final class ProbeRouting {
 	private static final Duration MIN_INDIRECT_PROBE_DELAY = Duration.ofMillis(5);
 
 	/**
-	 * The number of round trips that a ping needs over new TCP connections. One
-	 * connection is opened in each direction, and each takes two round trips. The ping
-	 * itself takes the fifth.
+	 * The number of round trips that a probe needs over new TCP connections. Opening the
+	 * connection for the PING takes two round trips. Opening a second connection for the
+	 * ACK takes two more. Transmitting the PING and the ACK takes one.
 	 */
 	private static final int ROUND_TRIPS_TO_CONNECT = 5;
 
@@ -132,14 +132,17 @@ public final class ProbeRouting {
 	 * Returns how long to wait for the answer to the last ping before a member is
 	 * declared dead. The timeout allows for two round trips.
 	 * <p>
-	 * In a large cluster, this node has never measured the round-trip time of most
-	 * members. This method therefore also considers the recent round trips to all
-	 * members, and uses the second-slowest if it exceeds the member's own time. The
-	 * slowest is ignored, because it is usually the first answer of a process that has
-	 * just started.
+	 * The round-trip time is the larger of two values:
+	 * <ul>
+	 * <li>The round-trip time that was measured for this member.</li>
+	 * <li>The second-slowest recent round trip to any member. This value is needed in a
+	 * large cluster, where this node has never measured most members. The slowest round
+	 * trip is ignored, because it is usually the first answer of a process that has just
+	 * started.</li>
+	 * </ul>
 	 * @param shortTimeout whether the timeout may be shorter than the ack timeout. The
-	 * parameter has no effect while this node reaches members by TCP, because the ping
-	 * may first spend time on an attempt by UDP.
+	 * parameter is ignored while this node reaches members by TCP. In that situation, the
+	 * ping may first lose time on an attempt by UDP.
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean shortTimeout) {
 		Duration minimum = (shortTimeout && this.transport.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
@@ -148,8 +151,9 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns how long to wait before indirect probing starts, after a lifeline (idle TCP
-	 * connection for crash detection) broke.
+	 * Returns how long to wait between the break of a lifeline and the start of indirect
+	 * probing. A lifeline is an idle TCP connection that detects a crash of the member's
+	 * process.
 	 */
 	Duration indirectProbeDelayAfterBreak(MemberUri member) {
 		return twoRoundTrips(member, MIN_INDIRECT_PROBE_DELAY);
@@ -163,10 +167,11 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns the time that a probe may spend on opening TCP connections. The transport's
-	 * estimate also covers distant members, so it can be far too long for a nearby
-	 * member. The result is therefore capped at a few round trips to this member, if its
-	 * round-trip time is known.
+	 * Returns the time that a probe may spend on opening TCP connections. The result is
+	 * based on the transport's estimate. That estimate must be long enough for distant
+	 * members, so it can be far too long for a nearby member. If the round-trip time to
+	 * this member is known, the result is therefore at most
+	 * {@link #ROUND_TRIPS_TO_CONNECT} round trips.
 	 */
 	Duration connectionDelay(MemberUri member) {
 		Duration delay = this.transport.connectionDelay(member);
@@ -239,23 +244,24 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns a supplier of indirect probers, which returns {@code null} when none is
-	 * left. The order is:
+	 * Returns a supplier of indirect probers. The supplier returns {@code null} when no
+	 * prober is left. It returns the probers in this order:
 	 * <ol>
 	 * <li>if {@code needsWitness} is set, a member that runs neither on this node's host
 	 * nor on the target's host</li>
 	 * <li>the given watcher, or otherwise the member that last relayed an ACK</li>
 	 * <li>a member that supports NACKs</li>
 	 * <li>random members (SWIM §4.1)</li>
-	 * <li>in a small cluster, the members on the target's host. They come last because
-	 * they may have failed with the target.</li>
+	 * <li>in a small cluster, the members on the target's host. These members come last
+	 * because they may have failed together with the target.</li>
 	 * </ol>
 	 * <p>
-	 * In a large cluster, members on the target's host are treated like any other member.
-	 * One host may run hundreds of members there. If that host paused briefly and all
-	 * probers ran on other hosts, their NACKs would confirm hundreds of false suspicions.
-	 * @param watcher a member that had a lifeline (idle TCP connection for crash
-	 * detection) to the target, or {@code null}
+	 * In a large cluster, the members on the target's host do not come last, but count as
+	 * random members. For example, suppose that a host with hundreds of members pauses
+	 * briefly. If all probers ran on other hosts, each prober would send a NACK. Those
+	 * NACKs would confirm hundreds of false suspicions.
+	 * @param watcher a member that had a lifeline to the target, or {@code null}. A
+	 * lifeline is an idle TCP connection that detects a crash.
 	 * @param needsWitness whether the target has probably crashed. A member on a third
 	 * host should then confirm the crash.
 	 */
@@ -300,10 +306,12 @@ public final class ProbeRouting {
 	}
 
 	/**
-	 * Returns the member that last relayed an ACK from the target. If there is none,
-	 * returns a member that relayed an ACK from some other member. A known relay is
-	 * valuable when only a few members connect two parts of a cluster, because random
-	 * selection would rarely find one of them.
+	 * Returns the member that last relayed an ACK from the target. If the target has no
+	 * such relay, returns the relay of any other member. Returns {@code null} if no relay
+	 * is known.
+	 * <p>
+	 * Another member's relay is a good guess if only a few members connect two parts of a
+	 * cluster. A random choice would rarely find one of those few members.
 	 */
 	private @Nullable MemberUri lastRelay(MemberUri target) {
 		List<MemberUri> unreached = this.table.membersWithFlags((flags) -> flags.via() != null);

@@ -100,9 +100,9 @@ public final class Suspicion {
 	 * Adds the suspecting members and refusals from a report.
 	 * <p>
 	 * If the refusals now show that the suspect's port is closed, the suspicion switches
-	 * to a short timeout. The short timeout starts at this moment, not at the start of
-	 * the suspicion. A process that is just restarting therefore still has time to
-	 * refute.
+	 * to a short timeout. The short timeout counts from this call, not from the start of
+	 * the suspicion. If the port is closed only because the suspect is restarting, the
+	 * suspect thus still has time to refute.
 	 * @return whether a suspecting member or a refusal was added
 	 */
 	public boolean confirm(RumorSupplement report) {
@@ -125,13 +125,14 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Appends the members in {@code offered} to the members in {@code present}, until the
-	 * result has {@code limit} entries. Duplicates, non-members and the suspect itself
-	 * are skipped.
+	 * Returns the members in {@code present}, followed by members from {@code offered},
+	 * up to a total of {@code limit}. Duplicates, non-members and the suspect itself are
+	 * skipped.
 	 * <p>
-	 * The limit has one exception: if all members in the result run on one host, the
-	 * first member from another host is still added. That member is needed because
-	 * proving a crash normally requires members on different hosts.
+	 * The result can exceed the limit by one member. If all members collected so far run
+	 * on one host, the first member from another host is added regardless of the limit.
+	 * That member is needed because proving a crash normally requires members on
+	 * different hosts.
 	 */
 	private List<MemberUri> merge(List<MemberUri> present, List<MemberUri> offered, int limit) {
 		List<MemberUri> all = present;
@@ -172,11 +173,13 @@ public final class Suspicion {
 	/**
 	 * Sets the timer for the final ping or for the expiry of the suspicion.
 	 * <p>
-	 * The timer is used if {@link MembershipExtension#DYNAMIC_SUSPICION} or
-	 * {@link MembershipExtension#REFUSAL_PROBE} is enabled. Otherwise the timer is
-	 * canceled, and the expiry is checked at the start of each protocol period, as in
-	 * Tarantool. The two extensions need more precise timing than that, because an
-	 * unhealthy node stretches its protocol period to several seconds.
+	 * The timer is used only if {@link MembershipExtension#DYNAMIC_SUSPICION} or
+	 * {@link MembershipExtension#REFUSAL_PROBE} is enabled. Without these extensions,
+	 * this method cancels the timer. The expiry is then checked at the start of each
+	 * protocol period, as in Tarantool.
+	 * <p>
+	 * One check per period is too imprecise for the two extensions, because an unhealthy
+	 * node stretches its protocol period to several seconds.
 	 */
 	public void setTimer() {
 		Duration untilFinalPing = untilFinalPing();
@@ -216,10 +219,15 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Handles the end of the timeout. If the final ping has gone unanswered, the suspect
-	 * is declared dead. Otherwise this method sends the final ping, unless that ping is
-	 * already in flight. If all protocol extensions are off, the suspect is declared dead
-	 * without a final ping, as in Tarantool.
+	 * Handles the end of the timeout. The suspect is declared dead in two cases:
+	 * <ul>
+	 * <li>The final ping has gone unanswered.</li>
+	 * <li>All protocol extensions are off. No final ping is needed then, as in
+	 * Tarantool.</li>
+	 * </ul>
+	 * <p>
+	 * In all other cases, this method sends the final ping if that ping has not been sent
+	 * yet.
 	 */
 	public void expire() {
 		if (isFinalPingUnanswered() || this.table.isTarantoolMode()) {
@@ -266,13 +274,14 @@ public final class Suspicion {
 	 * short.</li>
 	 * <li>If dynamic suspicion is enabled and enough members are alive to confirm the
 	 * suspicion, the time starts above the configured suspect timeout. Each confirmation
-	 * shortens it.</li>
+	 * shortens the time.</li>
 	 * <li>Otherwise the configured suspect timeout applies.</li>
 	 * </ul>
 	 * <p>
-	 * Some alive members, such as Tarantool nodes, cannot send confirmations. Their
-	 * missing confirmations do not delay detection: such a member declares the suspect
-	 * dead after its own timeout, and gossips the death to this node.
+	 * Tarantool nodes and some other members count as alive, but cannot send
+	 * confirmations. With such members, the timeout may stay long. Failure detection is
+	 * still not delayed, because such a member declares the suspect dead after its own
+	 * timeout. That member then gossips the death to this node.
 	 */
 	Duration timeout() {
 		MembershipOptions current = this.options.get();
@@ -301,10 +310,10 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Returns whether the refusals show that the suspect's port is closed. Two members
-	 * must have failed to reach the suspect, but only one of them needs a refusal. The
-	 * reason is that hosts limit the rate of ICMP errors, so the second refusal may never
-	 * be sent.
+	 * Returns whether the refusals show that the suspect's port is closed. At least two
+	 * members must have failed to reach the suspect. At least one of those members must
+	 * have received a refusal. A second refusal is not required, because hosts limit the
+	 * rate of ICMP errors and may never send a second one.
 	 */
 	public boolean isRefused() {
 		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)

@@ -61,7 +61,7 @@ class AckTimeoutTests {
 	@ParameterizedTest
 	@CsvSource({
 	// @formatter:off
-			// round trip and option, timeout, in ms
+			// Columns in ms: round-trip time, configured timeout, expected timeout
 			"   0,  200, 100",
 			"   1,  200, 100",
 			"  33,  200, 100",
@@ -109,7 +109,7 @@ class AckTimeoutTests {
 	@ParameterizedTest
 	@CsvSource({
 	// @formatter:off
-			// round trip and option, time until the second PING, in ms
+			// Columns in ms: round-trip time, configured timeout, expected delay
 			"   1,  200,  50",
 			"  16,  200,  50",
 			"  25,  200,  75",

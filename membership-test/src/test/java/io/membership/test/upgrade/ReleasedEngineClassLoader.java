@@ -20,10 +20,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads an older release of membership-core (the engine) from its jar, so that it can run
- * next to the current code on the same virtual network. The two versions cannot share
- * classes. An object that passes between them is therefore wrapped in a proxy, which
- * implements the receiving version's interface of the same name.
+ * Loads an older release of membership-core from its jar. The tests call membership-core
+ * the <em>engine</em>. The older engine can then run next to the current code on the same
+ * virtual network.
+ * <p>
+ * The two versions cannot share classes, so an object that passes between them is wrapped
+ * in a proxy. For example, the current version's {@code Platform} is passed to the older
+ * engine as a proxy that implements the older {@code Platform} interface.
  */
 final class ReleasedEngineClassLoader extends URLClassLoader {
 

@@ -98,7 +98,8 @@ final class DemoInstance {
 	}
 
 	private ConfigurableApplicationContext run() {
-		// Code that was generated ahead of time has only the beans of the main instance
+		// Disable AOT mode, because the code that was generated ahead of time defines
+		// only the beans of the main instance
 		SpringProperties.setProperty(AotDetector.AOT_ENABLED, "false");
 		SpringApplication application = new SpringApplication(SampleApplication.class);
 		application.setEnvironment(environment());
@@ -117,8 +118,10 @@ final class DemoInstance {
 	}
 
 	/**
-	 * Returns this instance's properties, followed by the main instance's command line
-	 * arguments or test properties, such as an encryption key.
+	 * Creates the environment of this instance. The instance's own properties have the
+	 * highest precedence. The environment also includes the main instance's command line
+	 * arguments or test properties. This instance thereby shares settings such as the
+	 * encryption key.
 	 */
 	private ConfigurableEnvironment environment() {
 		StandardEnvironment environment = new StandardEnvironment();

@@ -48,7 +48,9 @@ class DemoMembers implements ApplicationRunner, DisposableBean {
 	@Override
 	public void run(ApplicationArguments arguments) {
 		if (this.properties.watchLocks() || this.properties.members() > 0) {
-			// An instance without jobs reads the lock tables only after this call
+			// Request the process id only for its side effect: the call makes this
+			// instance start reading the lock tables. An instance without exclusive jobs
+			// would otherwise never read them.
 			this.locks.processId();
 		}
 		for (int number = 1; number <= this.properties.members(); number++) {

@@ -31,8 +31,10 @@ abstract class CommitTimeoutContract extends DatabaseContract {
 	}
 
 	/**
-	 * The paused transaction has locked the lock's row, so the takeover waits until the
-	 * database closes the idle connection.
+	 * The lock holder pauses just before its commit, while its transaction has locked the
+	 * lock's row in the database. A takeover must wait for that row. The takeover
+	 * proceeds when the commit timeout makes the database close the holder's idle
+	 * connection.
 	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })

@@ -12,10 +12,10 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 final class TestMeshTestExecutionListener extends AbstractTestExecutionListener {
 
 	/**
-	 * The order of this listener. The value is lower than those of Spring's listeners for
-	 * dependency injection and transactions. Spring calls listeners in reverse order
-	 * after a test method, so this listener resets the cluster after the test's
-	 * transaction has ended.
+	 * The order of this listener, chosen so that the cluster is reset after the test's
+	 * transaction has ended. After a test method, Spring calls the listeners from the
+	 * highest order value to the lowest. This value is therefore lower than the values of
+	 * Spring's listeners for dependency injection and transactions.
 	 */
 	private static final int ORDER = 1900;
 

@@ -25,8 +25,9 @@ import org.springframework.web.reactive.result.method.RequestMappingInfoHandlerM
 class ReactiveDashboardRoutesConfiguration {
 
 	/**
-	 * Creates the detector for dashboard paths that are already mapped. It ignores the
-	 * handlers of a parent context, because they serve another port and cannot conflict.
+	 * Creates the detector that finds out whether the application already uses a
+	 * dashboard path. The detector ignores the request handlers of a parent context.
+	 * Those handlers serve another port, so they cannot conflict with the dashboard.
 	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)

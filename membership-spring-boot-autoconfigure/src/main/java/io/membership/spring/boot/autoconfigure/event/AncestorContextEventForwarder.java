@@ -20,22 +20,25 @@ import org.springframework.core.Ordered;
 
 /**
  * Sends a {@code @ClusterEvent} to the other instances if the event is published in an
- * ancestor of the node's application context. The regular sender is in the node's context
- * and does not see such events.
+ * ancestor of the node's application context. Cluster events are normally sent by a
+ * listener in the node's own context. That listener does not see the events of ancestor
+ * contexts.
  * <p>
- * Spring propagates every event up to the root context, so this listener is registered in
- * the root context. There it also receives events from the node's own context, which the
- * regular sender has already sent. Spring does not reveal in which context an event was
- * published. To avoid sending an event twice, this class remembers the sent events. It
- * stores them in static fields, because several nodes can share one root context.
+ * This forwarder listens in the root context, because Spring propagates every event up to
+ * the root. The forwarder therefore also receives events from the node's own context,
+ * which have already been sent. Spring does not reveal in which context an event was
+ * published. This class therefore remembers the sent events, and does not send them
+ * again. The sent events are kept in static fields, because several nodes can share one
+ * root context.
  */
 final class AncestorContextEventForwarder implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
 
 	/**
 	 * The event objects that this thread has already sent to the cluster. An entry is
-	 * removed when its event reaches the root context. If a listener throws, the event
-	 * never reaches the root context. The references are weak so that such an entry does
-	 * not leak the event.
+	 * normally removed when its event reaches the root context. If a listener throws an
+	 * exception on the way, the event never reaches the root context and the entry
+	 * remains. The references are weak, so that a remaining entry does not keep its event
+	 * in memory.
 	 */
 	private static final ThreadLocal<List<WeakReference<Object>>> sentPayloads = ThreadLocal
 		.withInitial(ArrayList::new);

@@ -59,8 +59,9 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 
 	/**
 	 * Checks the listeners of each active application context that has not been checked
-	 * yet. The first check waits until the node's own context is refreshed. A child
-	 * context may be refreshed earlier, but some listeners may not be registered by then.
+	 * yet. No context is checked until the context that contains the membership node has
+	 * been refreshed. A child context may be refreshed before that context, but some
+	 * listeners may not be registered at that time.
 	 */
 	@Override
 	public synchronized void onApplicationEvent(ContextRefreshedEvent event) {

@@ -52,8 +52,9 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 	private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
 
 	/**
-	 * The event name of each known type. A type outside the scanned packages is added on
-	 * first use, when a warning about it is logged. The entry prevents a second warning.
+	 * The event name of each known type. A type outside the scanned packages is added
+	 * when the application first uses that type. A warning is logged only when such a
+	 * type is added, so the warning appears at most once per type.
 	 */
 	private final Map<Class<?>, ClusterEventName> names = new ConcurrentHashMap<>();
 

@@ -69,10 +69,10 @@ public final class MembershipExclusiveAutoConfiguration {
 	 * Configures the database locks if JDBC is on the class path. Each application
 	 * context competes for the locks separately.
 	 * <p>
-	 * The beans in this class look up {@link JdbcExclusiveWork} instead of injecting it.
-	 * {@code JdbcExclusiveWork} connects to the database at startup if any bean injects
-	 * it. Injecting it here would therefore open a connection even in an application that
-	 * has no exclusive jobs.
+	 * The bean methods in this class get {@link JdbcExclusiveWork} from the bean factory,
+	 * and must not declare it as a parameter. {@code JdbcExclusiveWork} connects to the
+	 * database at startup if it is injected into any bean. With such a parameter, even an
+	 * application without exclusive jobs would open a connection.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)

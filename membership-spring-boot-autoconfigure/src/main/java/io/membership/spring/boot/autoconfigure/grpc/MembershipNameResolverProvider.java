@@ -23,10 +23,11 @@ import org.springframework.util.StringUtils;
 /**
  * Registers the {@code membership} target scheme with gRPC.
  * <p>
- * All applications in a JVM share gRPC's resolver registry, so gRPC may ask one
- * application's provider to resolve another application's channel. Each provider
- * therefore attaches itself to its own application's channels. The resolver then uses the
- * node of the attached provider.
+ * All applications in a JVM share gRPC's resolver registry. For example, gRPC may ask the
+ * provider of application A to resolve a channel of application B. That channel must
+ * still use B's membership node. Each provider therefore stores a reference to itself in
+ * the channels of its own application. In the example, A's provider follows the reference
+ * to B's provider, and creates a resolver for B's node.
  *
  * @param <T> the type of the channel builder
  */

@@ -41,9 +41,11 @@ public final class DelayedTaskScheduler implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a factory for executors that run tasks after a delay. {@code
-	 * CompletableFuture.delayedExecutor} is avoided because it can leak a class loader:
-	 * its JVM-wide timer thread keeps the class loader of its first caller.
+	 * Returns a factory for executors that run tasks after a delay.
+	 * <p>
+	 * Use this factory instead of {@code CompletableFuture.delayedExecutor}, which can
+	 * leak a class loader. That JDK method uses one timer thread for the whole JVM, and
+	 * the thread keeps the class loader of the first caller.
 	 * @param name the thread name
 	 * @return a function that returns an executor for a given delay
 	 */

@@ -36,8 +36,9 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener {
 	}
 
 	/**
-	 * Revokes the role in the closing context only. The application's own publisher is
-	 * bypassed, because it would notify all contexts.
+	 * Publishes the "role revoked" event only in the application context that is closing.
+	 * This method does not use the application's own {@link LeaderEventPublisher},
+	 * because that publisher would notify all contexts.
 	 */
 	@Override
 	public void onContextClosing(RoleOwnershipTracker role, ApplicationEventPublisher publisher) {

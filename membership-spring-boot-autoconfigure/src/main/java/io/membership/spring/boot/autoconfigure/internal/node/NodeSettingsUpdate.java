@@ -139,10 +139,12 @@ final class NodeSettingsUpdate {
 	/**
 	 * Applies the update steps (payload, options, encryption) in an order that the node
 	 * accepts. The node rejects a step if the payload would no longer fit in a packet.
-	 * This method then applies another step and retries the rejected one. For example, a
-	 * larger payload is accepted once the options step has raised the packet size. All
-	 * steps succeed eventually, because the caller has checked that the final payload
-	 * fits.
+	 * This method then applies another step first, and retries the rejected step.
+	 * <p>
+	 * For example, an update enlarges both the payload and the packet size. The payload
+	 * step fails, the options step raises the packet size, and the payload step then
+	 * succeeds. All steps succeed eventually, because the caller has checked that the
+	 * final payload fits.
 	 */
 	private static void applyInValidOrder(List<Runnable> steps) {
 		while (!steps.isEmpty()) {

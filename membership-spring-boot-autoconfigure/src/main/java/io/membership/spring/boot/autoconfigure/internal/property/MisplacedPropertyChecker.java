@@ -21,9 +21,10 @@ final class MisplacedPropertyChecker {
 	private static final Logger logger = LoggerFactory.getLogger(MisplacedPropertyChecker.class);
 
 	/**
-	 * Matches the name of a misplaced property or environment variable. A syntax error in
-	 * a configuration file can make the value part of the name. The pattern stops before
-	 * such a value, so that the value is not logged.
+	 * Matches the name of a misplaced property or environment variable. The matched text
+	 * is logged, so it must never include the property's value. After a syntax error in a
+	 * configuration file, the value can become part of the name. The match therefore ends
+	 * at the first character that does not belong in a name.
 	 */
 	private static final Pattern MISPLACED = Pattern
 		.compile("(?i)\ufeff?(spring[._](?:cloud[._])?(membership(?:[._][\\w.\\[\\]/-]+|(?![\\w-]))))");

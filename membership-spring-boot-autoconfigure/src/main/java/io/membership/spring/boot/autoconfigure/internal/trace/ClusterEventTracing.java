@@ -54,10 +54,10 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Looks up the tracer and the observation registry. The lookup waits until all
-	 * singletons exist, because an earlier lookup could create the registry before the
-	 * bean post-processors are ready. The registry would then never get its observation
-	 * handlers, which a post-processor adds.
+	 * Looks up the tracer and the observation registry after all singletons have been
+	 * created. The lookup must not happen earlier, because a bean post-processor adds the
+	 * observation handlers to the registry. An earlier lookup could create the registry
+	 * before that post-processor is ready. The registry would then have no handlers.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
@@ -124,10 +124,11 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 
 	private static @Nullable Object withTraces(Membership node, String name, Object value,
 			List<Map<String, String>> traces) {
-		// This library's own events can always carry trace headers, because every release
-		// tolerates them there. In an application's event, a header could break
-		// deserialization on an older release. Such an event therefore carries headers
-		// only if all members have announced that they remove them.
+		// Attach trace headers only if they cannot break a receiver that runs an older
+		// release. In this library's own events, every release tolerates the headers. In
+		// an application's event, a header could break deserialization. An application's
+		// event therefore carries headers only if all members have announced that they
+		// strip trace headers from received events.
 		boolean canAttachTraces = name.startsWith("membership.")
 				|| (value instanceof Map && TraceSupportAnnouncer.isSupportedByAllMembers(node));
 		for (int count = canAttachTraces ? traces.size() : 0; count > 0; count--) {

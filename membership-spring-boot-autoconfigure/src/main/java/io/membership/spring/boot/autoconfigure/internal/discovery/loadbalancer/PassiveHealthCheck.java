@@ -92,10 +92,13 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 	}
 
 	/**
-	 * Returns the cluster's service instances that correspond to the called instance. If
-	 * this library created the called instance, the result is that instance. Otherwise,
-	 * this method searches the index by host and port. The search is needed if an HTTP
-	 * client has wrapped the instance, or if another registry lists the same server.
+	 * Returns this library's {@link ServiceInstance} objects for the server that the load
+	 * balancer called. Normally, the response already contains such an object, and this
+	 * method returns that object.
+	 * <p>
+	 * The response contains a different object if an HTTP client has wrapped the
+	 * instance, or if another service registry lists the same server. This method then
+	 * searches the index for instances with the same host and port.
 	 */
 	private Stream<ServiceInstance> calledInstances(@Nullable Response<ServiceInstance> response) {
 		ServiceInstance called = (response != null) ? response.getServer() : null;

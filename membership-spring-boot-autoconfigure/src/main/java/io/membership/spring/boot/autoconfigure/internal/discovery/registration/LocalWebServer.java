@@ -71,9 +71,10 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 	}
 
 	/**
-	 * Returns whether the application runs in an external servlet container and has the
-	 * actuator. The actuator is detected by its bean, because {@code
-	 * local.management.port} is not set in a container.
+	 * Returns whether the application runs in an external servlet container and uses
+	 * Spring Boot Actuator. This method detects Actuator by looking for one of Actuator's
+	 * beans. The property {@code local.management.port} cannot be used for that purpose,
+	 * because the property is not set in an external container.
 	 */
 	public boolean isContainerWithActuator() {
 		return this.contextPath != null && this.context.containsBean("webEndpointDiscoverer");

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One acquisition of a database lock by this process. It is identified by its epoch, a
- * counter that increases each time the lock is acquired. A lease that has ended never
- * becomes valid again. Thread-safe.
+ * One acquisition of a database lock by this process. The lease is identified by the
+ * lock's <em>epoch</em>. The epoch is a counter that increases each time the lock is
+ * acquired. A lease that has ended never becomes valid again. Thread-safe.
  */
 public final class HeldLease {
 

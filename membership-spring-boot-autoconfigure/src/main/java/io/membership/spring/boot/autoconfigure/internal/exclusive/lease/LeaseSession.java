@@ -22,9 +22,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * This process's session: its row in the session table. Renewing the row proves that the
- * process is alive, and extends the lease on all its locks. A background thread renews
- * the session in a heartbeat every second. Any thread may read the state.
+ * Maintains this process's <em>session</em>, which is a row in the database's session
+ * table. Renewing the row proves that the process is alive. A renewal also extends the
+ * lease on all locks that the process holds. A background thread renews the session every
+ * second, as part of a periodic database update called the <em>heartbeat</em>. Any thread
+ * may read the state.
  */
 public final class LeaseSession {
 
@@ -229,8 +231,9 @@ public final class LeaseSession {
 
 	/**
 	 * Returns whether this process has been able to reach the database for a few seconds
-	 * without interruption. Just after an outage, the sessions of other processes look
-	 * expired, because those processes have not had time to renew them.
+	 * without interruption. Until then, this process cannot trust the age of other
+	 * sessions. Just after a database outage, the other processes have not had time to
+	 * renew their sessions. Those sessions look expired although the processes are alive.
 	 */
 	public boolean isConnectionStable() {
 		return this.clock.millis() - this.stableSince > SessionEndReason.STALE_MILLIS;

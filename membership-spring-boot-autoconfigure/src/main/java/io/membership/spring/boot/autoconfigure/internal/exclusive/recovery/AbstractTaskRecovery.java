@@ -104,8 +104,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Returns whether this kind of task is tied to locks. If so, a task that was started
-	 * by an exclusive job is restarted only while holding that job's lock.
+	 * Returns whether a task of this kind must be restarted under the lock of the
+	 * exclusive job that started the task. If so, only the instance that holds the job's
+	 * lock may restart the task.
 	 */
 	boolean runsUnderLocks() {
 		return false;
@@ -132,8 +133,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	/**
-	 * Recovers the tasks that dead processes started from exclusive jobs with the given
-	 * lock. The caller must hold that lock.
+	 * Recovers the orphaned tasks that belong to the given lock. A task is orphaned if
+	 * its process has died. A task belongs to a lock if an exclusive job with that lock
+	 * started the task. The caller must hold the lock.
 	 */
 	void recoverAllUnder(String lockName) {
 		TaskOwnershipTable table = Objects.requireNonNull(this.tasks).under(lockName);

@@ -61,11 +61,12 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 	/**
 	 * Creates an instance.
 	 * @param recoveryLock the lock whose holder performs the recovery
-	 * @param libraries the built-in recoveries for Spring Batch and Spring Modulith. They
-	 * scan for orphaned tasks periodically, because a process that was presumed dead may
-	 * resume and begin another task.
-	 * @param retryInterval the time between scans, and before a failed recovery is
-	 * retried
+	 * @param libraries the built-in recoveries for Spring Batch and Spring Modulith.
+	 * These recoveries scan periodically for unfinished tasks of dead processes. One scan
+	 * per death would not be enough, because a process that was presumed dead may resume
+	 * and begin another task.
+	 * @param retryInterval the time between two scans. A failed recovery is retried after
+	 * the same time.
 	 */
 	public DeadProcessRecovery(LocalLockState recoveryLock, LockRegistry registry, ExclusiveWork exclusiveWork,
 			UnrecordedRunner runner, List<Heir> heirs, List<AbstractTaskRecovery> libraries, Duration retryInterval,
@@ -81,8 +82,9 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 		this.retryIntervalMillis = retryInterval.toMillis();
 		this.clock = clock;
 		this.attemptedAt = clock.millis() - this.retryIntervalMillis;
-		// Normally, a warning is logged if the first run under a lock has no transaction.
-		// Suppress that warning, because a recovery callback may have nothing to write.
+		// Suppress the warning that is logged if the first run under a lock has no
+		// transaction. A recovery callback may have nothing to write, and then needs no
+		// transaction.
 		recoveryLock.onRunReturned(true);
 	}
 

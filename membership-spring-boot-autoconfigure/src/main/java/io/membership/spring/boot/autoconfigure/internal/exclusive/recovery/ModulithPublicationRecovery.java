@@ -68,9 +68,9 @@ public final class ModulithPublicationRecovery extends AbstractTaskRecovery {
 		this.beans.getBean(IncompleteEventPublications.class).resubmitIncompletePublications((publication) -> {
 			boolean isOrphan = orphans.containsKey(id(publication));
 			if (isOrphan) {
-				// Mark the publication as failed first. Its status may be "resubmitted"
-				// if the dead process was retrying it, and Modulith does not resubmit a
-				// publication with that status.
+				// Mark the publication as failed first, so that Modulith resubmits it. If
+				// the dead process was retrying the publication, the status is still
+				// "resubmitted". Modulith would skip a publication with that status.
 				ReflectionUtils.invokeMethod(this.markFailed, repository, publication.getIdentifier());
 			}
 			return isOrphan;

@@ -3,20 +3,26 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
 import java.time.Duration;
 
 /**
- * The schedule of an exclusive job, shared by all instances. Every instance's scheduler
- * keeps calling the job, and this schedule decides which calls run.
+ * The schedule of an exclusive job, shared by all instances. Spring's scheduler calls the
+ * job on every instance. This schedule decides which of those calls actually run the job.
  * <p>
- * A trigger time is a time at which the job should start. A catch-up is a late run for a
- * missed trigger time. Times are milliseconds since 1970 by the clock of {@link #now()},
- * and 0 means none.
+ * A <em>trigger time</em> is a time at which the job should start. A <em>catch-up</em> is
+ * a late run for a missed trigger time.
+ * <p>
+ * All times are milliseconds since 1970, measured with the clock that {@link #now()}
+ * reads. The value 0 stands for "no such time".
  */
 public interface JobSchedule {
 
 	/**
-	 * A time limit with two uses. A starting instance makes up for a missed trigger time
-	 * only if that time is more recent than this limit. Also, a recorded time that is
-	 * further in the future than this limit is ignored, because it must come from a wrong
-	 * clock.
+	 * The maximum distance from the current time at which a trigger time is still
+	 * considered. The limit applies in both directions:
+	 * <ul>
+	 * <li>A starting instance catches up on a missed trigger time only if that time is
+	 * less than one hour old.</li>
+	 * <li>A recorded trigger time is ignored if it lies one hour or more in the future.
+	 * Such a time must come from a wrong clock.</li>
+	 * </ul>
 	 */
 	long HORIZON_MILLIS = Duration.ofHours(1).toMillis();
 
@@ -28,7 +34,10 @@ public interface JobSchedule {
 	 */
 	long triggerTime(long millisAgo);
 
-	/** Returns the earliest trigger time that has no run, or {@link Long#MAX_VALUE}. */
+	/**
+	 * Returns the earliest trigger time for which the job has not run yet. Returns
+	 * {@link Long#MAX_VALUE} if there is no such time.
+	 */
 	long due(StoredJobState history);
 
 	/**
@@ -37,17 +46,27 @@ public interface JobSchedule {
 	 */
 	boolean allowsRun(long triggerTime, StoredJobState history, boolean isInPhase);
 
-	/** Returns the trigger time that needs a catch-up after a skipped call, or 0. */
+	/**
+	 * Returns the trigger time to catch up on after this instance has skipped a call by
+	 * the scheduler. Returns 0 if no catch-up is needed.
+	 * @param skipped the trigger time of the skipped call
+	 */
 	long catchUpAfterSkip(long skipped, StoredJobState history);
 
 	/**
-	 * Returns a trigger time that needs a catch-up because it comes before the
-	 * scheduler's first call on this instance. Returns 0 if there is none.
-	 * @param hasCalled whether the scheduler has called the job since it started
+	 * Returns the trigger time to catch up on after this instance has started. The job
+	 * may become due before this instance's scheduler calls it for the first time. For
+	 * example, an hourly job is due at 10:00, and the only instance starts at 10:05. The
+	 * scheduler's first call comes at 11:00, so this method returns 10:00. Returns 0 if
+	 * no catch-up is needed.
+	 * @param hasCalled whether the scheduler has called the job since the scheduler
+	 * started
 	 */
 	long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history);
 
-	/** Counts the trigger times before the given one that had no run. */
+	/**
+	 * Counts the trigger times before {@code triggerTime} for which the job did not run.
+	 */
 	int missedBefore(long triggerTime, StoredJobState history);
 
 	/**
