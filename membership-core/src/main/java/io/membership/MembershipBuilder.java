@@ -177,10 +177,10 @@ public final class MembershipBuilder {
 	 * Sets whether the node binds the next free port if the configured port is in use.
 	 * The default is {@code false}.
 	 * <p>
-	 * A node normally also binds the TCP port with the same number. After an increment,
-	 * that TCP port may be meant for another server. With
-	 * {@link MembershipTransport#AUTO}, the node then binds the TCP port only while it
-	 * needs TCP.
+	 * A node normally also binds the TCP port that has the same number as its UDP port.
+	 * If the node has moved to a higher port number, another server may need the TCP port
+	 * with that number. With {@link MembershipTransport#AUTO}, such a node therefore
+	 * binds the TCP port only while the node needs TCP.
 	 * @param portAutoIncrement whether to try up to 100 consecutive ports
 	 * @return this builder
 	 */
@@ -222,8 +222,12 @@ public final class MembershipBuilder {
 
 	/**
 	 * Sets additional cluster names whose members are admitted. Use this setting to
-	 * rename a cluster in three rolling restarts: accept the new name, switch to the new
-	 * name while accepting the old name, and stop accepting the old name.
+	 * rename a cluster in three rolling restarts:
+	 * <ol>
+	 * <li>Keep the old cluster name, and accept the new name.</li>
+	 * <li>Switch to the new cluster name, and accept the old name.</li>
+	 * <li>Stop accepting the old name.</li>
+	 * </ol>
 	 * @param clusterNames the additional names. A cluster without a configured name is
 	 * called {@value #DEFAULT_CLUSTER_NAME}.
 	 * @return this builder
@@ -403,11 +407,14 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Delays binding the TCP port until the application's own servers have started,
-	 * because one of them may need the same port. If such a server binds the port, the
-	 * node uses only UDP. If UDP fails during the delay, the node binds the port
-	 * temporarily, for as long as it needs TCP. This setting applies only to
-	 * {@link MembershipTransport#AUTO}.
+	 * Delays binding the TCP port until the application's own servers have started. One
+	 * of those servers may need the same port. If such a server binds the port, the node
+	 * uses only UDP.
+	 * <p>
+	 * The node may need TCP before the servers have started, because UDP fails. The node
+	 * then binds the port early, and releases the port when TCP is no longer needed.
+	 * <p>
+	 * This setting applies only to {@link MembershipTransport#AUTO}.
 	 * @param serversStarted returns whether the servers have started. After each start of
 	 * the node, the protocol thread polls this supplier until it returns {@code true}.
 	 * The supplier must not block or throw.
@@ -500,14 +507,15 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Queries the seeds for members without joining the cluster, so this process never
-	 * appears in a member list. Blocks until a matching member is found or the timeout
-	 * expires. Seed providers are not used.
+	 * Queries the seeds for members without joining the cluster. This process never
+	 * appears in a member list. The method blocks until a matching member is found or the
+	 * timeout expires. Seed providers are not used.
 	 * <p>
 	 * The lookup uses an ephemeral port and the configured transport. Behind NAT,
-	 * responses may not reach that port. If no seed responds within a second and an
-	 * advertised host is set, the lookup therefore also tries to bind the node's
-	 * configured port. It releases that port before this method returns.
+	 * responses may not reach an ephemeral port. As a fallback, the lookup also tries to
+	 * bind the node's configured port. The fallback is used only if an advertised host is
+	 * set and no seed has responded within a second. The configured port is released
+	 * before this method returns.
 	 * @param filter selects the members to return
 	 * @param timeout how long to wait for a matching member
 	 * @return all matching members that are known when the first match is found, or an

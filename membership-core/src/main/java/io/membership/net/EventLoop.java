@@ -33,8 +33,8 @@ final class EventLoop implements AutoCloseable {
 
 	/**
 	 * The maximum number of times that the loop reads the sockets before it runs the due
-	 * timers. That many passes can empty a full receive buffer, so only a packet flood
-	 * reaches the limit.
+	 * timers. The limit is high enough to empty a full receive buffer. The loop therefore
+	 * reaches the limit only during a packet flood.
 	 */
 	private static final int MAX_READ_PASSES = 16;
 
@@ -237,10 +237,17 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/**
-	 * Reads ready channels, then runs due timers. A timeout must not fire while an ACK
-	 * that arrived in time is still unread, even if this thread is paused. The method
-	 * therefore reads the clock first, then reads the channels again, and finally runs
-	 * the timers that were due at that clock reading.
+	 * Reads the ready channels, and then runs the due timers.
+	 * <p>
+	 * A timeout must not fire while an ACK that arrived in time is still unread. This
+	 * must hold even if the thread is paused after reading the channels. The method
+	 * therefore continues in this order:
+	 * <ol>
+	 * <li>It notes the current time.</li>
+	 * <li>It reads the channels again, which picks up the ACKs that arrived before the
+	 * noted time.</li>
+	 * <li>It runs only the timers that were due at the noted time.</li>
+	 * </ol>
 	 */
 	private void iterate() throws IOException {
 		long wait = this.tasks.isEmpty() ? this.timers.millisToNext(System.nanoTime()) : -1;
@@ -282,7 +289,10 @@ final class EventLoop implements AutoCloseable {
 		}
 	}
 
-	/** Runs a task. Returns {@code false} if the task should be retried. */
+	/**
+	 * Runs a task. Returns {@code false} if the task ran out of memory or stack, and
+	 * should be retried.
+	 */
 	private boolean run(Task task) {
 		if (!task.tenant().isActive()) {
 			task.tenant().markActive(this.activeTenants);

@@ -15,11 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that a process has exited on a running host, from the ICMP "port unreachable"
- * error (a refusal). The operating system reports that error only to a <em>connected</em>
- * socket (RFC 1122 §4.1.3.3), so each packet is sent from its own short-lived socket. A
- * host that is down, or a firewall that drops ICMP, causes no refusal. Must be used on
- * the event loop's thread.
+ * Detects that a process has exited while its host is still running. Such a host answers
+ * a packet with the ICMP error "port unreachable". This error is called a refusal. There
+ * is no refusal if the host is down, or if a firewall drops ICMP.
+ * <p>
+ * The operating system reports a refusal only to a <em>connected</em> socket (RFC 1122
+ * §4.1.3.3). Each packet is therefore sent from its own short-lived socket.
+ * <p>
+ * This class must be used on the event loop's thread.
  */
 public final class IcmpRefusalDetector implements RefusalDetector {
 
@@ -91,7 +94,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 	}
 
 	/**
-	 * One packet and its socket, from sending until a refusal, a reply or the timeout.
+	 * Sends one packet from a temporary socket and waits for a refusal. The probe ends
+	 * when a refusal or a reply arrives, or when the timeout expires.
 	 */
 	private final class RefusalProbe {
 

@@ -7,8 +7,8 @@ import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rate-limits incoming packets by their source (IP address and port). A packet flood is
- * then cheap to drop and does not affect other sources.
+ * Rate-limits incoming packets by their source. A source is an IP address and a port. A
+ * packet flood is therefore cheap to drop and does not affect other sources.
  * <p>
  * A source is <em>known</em> once it has sent a valid message or this node has sent a
  * packet to it. Each known source has its own limit. The table of known sources has a
@@ -19,10 +19,15 @@ import org.jspecify.annotations.Nullable;
  * two limits. If valid packets counted too, thousands of new nodes that start on one host
  * would throttle each other.
  * <p>
- * There are three limitations. If a flood comes from the IP address of a new member, that
- * member's first packets are dropped at random. A sender of valid messages gets a
- * separate limit for each port that it uses. Members whose source port changes with every
- * packet, as behind some NAT gateways, are not supported.
+ * The design has three weaknesses:
+ * <ul>
+ * <li>If a flood comes from the IP address of a new member, that member's first packets
+ * are dropped at random.</li>
+ * <li>A sender of valid messages can raise its total rate by using several ports, because
+ * each port has its own limit.</li>
+ * <li>A member is not supported if its source port changes with every packet. Some NAT
+ * gateways change ports in this way.</li>
+ * </ul>
  */
 final class PacketSourceRateLimiter {
 

@@ -53,8 +53,9 @@ public final class MemberChangeLogger {
 	private final Map<ChangeKind, Burst> bursts = new LinkedHashMap<>(0);
 
 	/**
-	 * The member whose restart the previous event reported, or {@code null}. One restart
-	 * can cause two events, and this field prevents a second log line.
+	 * The member that the previous event reported as restarted, or {@code null} if that
+	 * event was not a restart. One restart can cause two consecutive events. This field
+	 * ensures that the restart is logged only once.
 	 */
 	private @Nullable Member lastRestarted;
 

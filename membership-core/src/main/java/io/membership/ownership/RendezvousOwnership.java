@@ -16,12 +16,16 @@ import io.membership.message.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Ownership} of one job (a named set of keys that members divide among
- * themselves). It selects the owner of each key with rendezvous hashing. Thread-safe.
+ * Implements the {@link Ownership} of one job with rendezvous hashing. A job is a named
+ * set of keys that members divide among themselves. Thread-safe.
  * <p>
- * A key has no owner in two cases: while fewer members participate than the configured
- * minimum (the quorum), and for one protocol period while the key moves to another member
- * (the handover delay).
+ * A key has no owner in two cases:
+ * <ul>
+ * <li>Fewer members participate than the configured minimum. This minimum is called the
+ * quorum.</li>
+ * <li>The key is moving to another member. The move takes one protocol period, which is
+ * called the handover delay.</li>
+ * </ul>
  */
 final class RendezvousOwnership implements Ownership {
 
@@ -127,9 +131,11 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * Returns whether a candidate can currently own keys. A dead candidate cannot, and
-	 * neither can this node during its handover delay. While such a candidate has the
-	 * highest score for a key, that key has no owner.
+	 * Returns whether a candidate can currently own keys. A dead candidate cannot own
+	 * keys. This node cannot own keys during its handover delay.
+	 * <p>
+	 * Such a candidate may still have the highest score for a key. The key then has no
+	 * owner. It does not pass to the candidate with the next highest score.
 	 */
 	private boolean mayOwnKeys(OwnerCandidate winner, long now, long handover) {
 		return winner.liveness() != OwnerCandidate.Liveness.GONE
@@ -261,10 +267,12 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/**
-	 * Returns a hash of the participants and their states. It changes whenever a key may
-	 * have a new owner. If there is no quorum, the bits of the hash are inverted. The
-	 * hash thus changes when the quorum is lost, and still changes with the participants
-	 * while there is no quorum.
+	 * Returns a hash that changes whenever a key may have a new owner. The hash covers
+	 * the participants and their states.
+	 * <p>
+	 * Without a quorum, this method inverts the bits of the hash. Losing the quorum
+	 * therefore changes the hash. Unlike a constant, the inverted hash also reflects
+	 * changes of the participants while there is no quorum.
 	 */
 	private long assignmentHash() {
 		long now = this.registry.nanoTime();

@@ -16,15 +16,17 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * A payload in wire format, which holds a member's metadata or a published event. The
- * bytes are a MessagePack map or array. Tarantool's language, Lua, has one type for both,
- * so an array is read as a map with the keys 1, 2, 3 and so on. Immutable and
- * thread-safe.
+ * A payload in wire format. A payload holds a member's metadata or a published event.
+ * Immutable and thread-safe.
  * <p>
- * A node must forward the payloads of other members unchanged. Decoding and re-encoding
- * could alter large integers or key types, so this class keeps the original bytes. The
- * bytes also give the exact size that the payload takes in a packet. The drawback is that
- * an inefficient encoding is never made smaller.
+ * The bytes are a MessagePack map or array. An array is read as a map with the keys 1, 2,
+ * 3 and so on. This matches Tarantool, whose language Lua has a single type for maps and
+ * arrays.
+ * <p>
+ * This class keeps the original bytes, because a node must forward the payloads of other
+ * members unchanged. Decoding and re-encoding could alter large integers or key types.
+ * The bytes also give the exact size that the payload takes in a packet. The drawback is
+ * that a payload stays larger than necessary if its author encoded it inefficiently.
  */
 final class EncodedPayload implements Payload {
 

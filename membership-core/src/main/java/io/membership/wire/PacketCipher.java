@@ -56,8 +56,9 @@ public interface PacketCipher {
 	}
 
 	/**
-	 * Replaces all state that must never be reused, such as nonces, because this process
-	 * may have been restored from a memory snapshot.
+	 * Replaces all state that must never be reused, such as nonces. This is needed when
+	 * the process may have been restored from a memory snapshot. Two processes that are
+	 * restored from one snapshot would otherwise use the same nonces.
 	 */
 	default void renew() {
 	}

@@ -5,9 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that stays encoded as MessagePack, so that it is echoed or forwarded byte for
- * byte. Used for values that no Java type represents exactly, such as a string that is
- * not UTF-8, and for values that were encoded in advance.
+ * Holds a value in its MessagePack encoding, so that the value can be echoed or forwarded
+ * byte for byte.
+ * <p>
+ * This class has two uses. It holds values that no Java type represents exactly, such as
+ * a string that is not UTF-8. It also holds values that were encoded in advance.
  */
 final class RawMessagePackValue {
 

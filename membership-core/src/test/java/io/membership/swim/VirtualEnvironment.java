@@ -361,8 +361,9 @@ public final class VirtualEnvironment implements ProtocolEnvironment {
 		SendResult send(MemberUri to, Message message, byte[] packet);
 
 		/**
-		 * Sends a packet for which the sender wants to know about ICMP port unreachable.
-		 * By default, it is sent as an ordinary packet, and the callback never runs.
+		 * Sends a packet, and runs the callback if the recipient's host answers with ICMP
+		 * port unreachable. The default implementation sends an ordinary packet and never
+		 * runs the callback.
 		 */
 		default void probeRefusal(MemberUri to, Message message, byte[] packet, Runnable onRefused) {
 			send(to, message, packet);

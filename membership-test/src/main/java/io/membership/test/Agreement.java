@@ -72,10 +72,13 @@ public final class Agreement implements BooleanSupplier {
 	}
 
 	/**
-	 * Exempts nodes without protocol extensions from the payload check, both as observers
-	 * and as observed members. Such a node behaves like Tarantool. If it receives a
-	 * member's new incarnation without a payload, it keeps the old payload and gossips
-	 * the old payload with the new incarnation.
+	 * Exempts the nodes without protocol extensions from the payload check. The check
+	 * then ignores their own payloads, and also the payloads in their member lists.
+	 * <p>
+	 * Such a node behaves like Tarantool, and can therefore spread an outdated payload.
+	 * For example, the node receives incarnation 5 of a member without a payload. The
+	 * node keeps the payload of incarnation 4, and gossips that payload as part of
+	 * incarnation 5.
 	 */
 	Agreement allowStalePayloadsWithoutExtensions() {
 		this.nodes.stream()

@@ -8,10 +8,11 @@ import java.util.SplittableRandom;
 import io.membership.test.MiddleboxRules.Verdict;
 
 /**
- * One injected fault or operator action in a {@link NodeFaultScenario}. Each fault has
- * its own random seed, which determines the affected nodes, the severity and the
- * duration. The fuzzer shortens a failing scenario by removing faults. The separate seeds
- * keep the remaining faults almost unchanged.
+ * One injected fault or operator action in a {@link NodeFaultScenario}.
+ * <p>
+ * Each fault has its own random seed, which determines the affected nodes, the severity
+ * and the duration. The fuzzer shortens a failing scenario by removing faults. Because
+ * the faults do not share a seed, removing one fault barely changes the others.
  *
  * @param kind the type of the fault
  * @param seed the random seed for the details of the fault

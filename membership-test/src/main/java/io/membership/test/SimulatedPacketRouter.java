@@ -10,8 +10,9 @@ import io.membership.test.Traffic.Fate;
 
 /**
  * Routes packets between simulated members through the {@link SimulatedPacketDelivery}.
- * It also counts each packet, adds it to the hash that identifies the simulation's
- * traffic, and passes it to the test's {@link Wiretap} listeners.
+ * The router also counts each packet and passes the packet to the test's {@link Wiretap}
+ * listeners. In addition, the router maintains a hash of all packets, with which tests
+ * can compare two simulations.
  */
 final class SimulatedPacketRouter {
 

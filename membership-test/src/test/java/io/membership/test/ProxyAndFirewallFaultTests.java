@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that a fault of one host's proxy or firewall does not get healthy members
- * declared dead, and that a real crash is still detected quickly. Set {@code
- * -Dmembership.seeds=N} to run with more random seeds.
+ * Tests the failure detector when the proxy or firewall of one host is faulty. Healthy
+ * members must not be declared dead, and a real crash must still be detected quickly. Set
+ * {@code -Dmembership.seeds=N} to run with more random seeds.
  */
 class ProxyAndFirewallFaultTests {
 
@@ -51,8 +51,8 @@ class ProxyAndFirewallFaultTests {
 	}
 
 	/**
-	 * With this random seed, one member has not yet found out that UDP is rejected when
-	 * the fault occurs.
+	 * Uses a random seed with which the proxy restarts before one of the members has
+	 * learned that the firewall rejects UDP.
 	 */
 	@Test
 	void refusalOfAnUninformedWitnessDoesNotKillAMemberThatOnlyTcpReaches() {
@@ -94,8 +94,10 @@ class ProxyAndFirewallFaultTests {
 	}
 
 	/**
-	 * To a node on the other side of the firewall, this fault looks like a crash, unless
-	 * the node has a lifeline (an idle TCP connection for crash detection).
+	 * Without lifelines, a node cannot tell a rejecting firewall from a crash of the
+	 * members behind the firewall. A lifeline is an idle TCP connection for crash
+	 * detection. This test therefore checks only that the bystanders, which are on the
+	 * same side of the firewall, never see each other as dead.
 	 */
 	@ParameterizedTest(name = "{0} addresses")
 	@EnumSource
@@ -146,10 +148,13 @@ class ProxyAndFirewallFaultTests {
 	}
 
 	/**
-	 * The host answers probes of its dead members with ICMP port unreachable, which uses
-	 * up its ICMP rate limit. Such probes are rare, but one may happen just before the
-	 * crash. Detection then has to wait until the host may send ICMP again, as with
-	 * random seed 44.
+	 * Allows one detection in a hundred to be slow, because a host limits how often it
+	 * sends ICMP port unreachable.
+	 * <p>
+	 * Members occasionally probe the members that crashed earlier. The host's answer to
+	 * such a probe uses up the ICMP rate limit. If the next member crashes just
+	 * afterward, detection must wait until the host may send ICMP again. Random seed 44
+	 * shows this case.
 	 */
 	@ParameterizedTest(name = "{0} members on a third host")
 	@ValueSource(ints = { 0, 1 })

@@ -314,8 +314,9 @@ final class BenchmarkScenarios {
 	}
 
 	/**
-	 * Kills a node under the CPU limit. This checks that an engine without false
-	 * positives still detects real failures.
+	 * Kills a node while the CPU limit applies, and measures the detection time. A
+	 * library could avoid false positives simply by never reporting a failure. This
+	 * scenario checks that real failures are still detected.
 	 */
 	private void killStarved(String percent) throws IOException, InterruptedException, TimeoutException {
 		this.cluster.events().clearHistory();
@@ -349,8 +350,8 @@ final class BenchmarkScenarios {
 	}
 
 	/**
-	 * Returns the name of the metric for the percentage of cgroup scheduling periods in
-	 * which the processes were throttled.
+	 * Returns the name of the throttling metric for a CPU limit. The metric is the
+	 * percentage of cgroup scheduling periods in which the processes were throttled.
 	 */
 	static String throttled(String percent) {
 		return THROTTLED + percent + PERCENT;

@@ -26,7 +26,8 @@ public final class ErrorReporter {
 	private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	/**
-	 * The maximum number of error kinds that have a log rate limit of their own. All
+	 * The maximum number of error kinds that have their own log rate limit. An error kind
+	 * is an exception class together with the location that threw the exception. All
 	 * further kinds share one limit.
 	 */
 	static final int MAX_KINDS = 64;

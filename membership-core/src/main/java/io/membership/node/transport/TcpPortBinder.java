@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class TcpPortBinder {
 
 	/**
-	 * The extra delay before a TCP port other than the default port is bound. The
-	 * application may have configured the same port number for its own server, and that
-	 * server should get the port.
+	 * The extra delay before the node binds a TCP port other than the default port. The
+	 * application may have configured the same port number for its own server. The delay
+	 * lets that server bind the port first.
 	 */
 	private static final Duration CUSTOM_PORT_DELAY = Duration.ofSeconds(1);
 
@@ -216,10 +216,13 @@ public final class TcpPortBinder {
 	}
 
 	/**
-	 * Binds the port. If binding fails, another server probably owns the port, and this
-	 * node does not try again. A later attempt could take the port while that server is
-	 * restarting. With the transport {@code TCP}, a failure throws an exception.
-	 * Otherwise, the node continues with UDP only.
+	 * Binds the port.
+	 * <p>
+	 * If binding fails and the transport is {@code TCP}, this method throws an exception.
+	 * With any other transport, the node continues with UDP only.
+	 * <p>
+	 * The node does not try again after a failure. Another server probably owns the port,
+	 * and a later attempt could take the port away while that server is restarting.
 	 */
 	private void bind() {
 		if (this.isBound) {
@@ -285,10 +288,12 @@ public final class TcpPortBinder {
 		STARTING,
 
 		/**
-		 * The configured port was in use, so the node chose a higher port number. That
-		 * number may be meant for another server: for example, 3306 is MySQL's port and
-		 * is only five above the default. The node binds the port only while it
-		 * {@linkplain TcpDemandTracker#isLikely probably needs the port}.
+		 * The node binds the port only while it {@linkplain TcpDemandTracker#isLikely
+		 * probably needs the port}.
+		 * <p>
+		 * This mode applies if the configured port was in use and the node chose a higher
+		 * port number. Another server may need that number. For example, MySQL's port
+		 * 3306 is only five above the default port.
 		 */
 		ON_DEMAND,
 

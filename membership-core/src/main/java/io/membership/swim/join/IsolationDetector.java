@@ -53,8 +53,9 @@ public final class IsolationDetector {
 	private final ClusterJoiner joiner;
 
 	/**
-	 * When this node last received a response. While this node expects no response from
-	 * any node, the field is set to the current time in each protocol period.
+	 * The time at which this node last received a response. While no response is expected
+	 * from any node, each protocol period resets this field to the current time. That
+	 * waiting time therefore does not count as isolation.
 	 */
 	private long lastResponseNanos;
 
@@ -127,9 +128,13 @@ public final class IsolationDetector {
 	}
 
 	/**
-	 * Returns whether a response is expected from an address. None is expected from this
-	 * node itself or from members that have left. Resolved addresses are compared too,
-	 * because a seed may be in the member list under another host name.
+	 * Returns whether a node at the given URI should respond. This node expects no
+	 * response from itself, or from a member that has left.
+	 * <p>
+	 * The method also compares resolved addresses. For example, the seed {@code
+	 * seed.example.com:3301} may appear in the member list as {@code
+	 * app1.example.com:3301}. If that member has left, the seed is not expected to
+	 * respond either.
 	 */
 	private boolean shouldRespond(MemberUri uri) {
 		boolean isMember = this.table.get(uri) != null;

@@ -13,12 +13,13 @@ import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 
 /**
- * Sends a last direct ping to a member before this node declares it dead. The ping
- * carries the rumor (gossiped state) that the member is suspect or dead, so a running
- * member answers with a refutation.
+ * Sends a last direct ping to a member before this node declares the member dead. The
+ * ping carries a rumor, which is a gossiped member state. The rumor says that the member
+ * is suspect or dead. If the member is still running, it answers with a refutation.
  * <p>
- * If this node has received no packets recently, the fault may be its own. The ping then
- * carries no rumor, because this node would probably miss the refutation.
+ * The ping carries no rumor if this node has received no packets recently. In that case,
+ * this node's own network may be faulty, and this node would probably miss the
+ * refutation.
  * <p>
  * The number of pings in flight is limited, because many members fail at once when an
  * availability zone is lost. Further pings wait in a queue.
@@ -42,8 +43,9 @@ public final class FinalPingSender {
 	private final Map<MemberUri, Request> inFlight = new HashMap<>(0);
 
 	/**
-	 * Whether {@link #sendQueued} is running. A ping that cannot be sent completes
-	 * immediately and calls that method again, so this flag prevents recursion.
+	 * Whether {@link #sendQueued} is running. This flag prevents recursion. If a ping
+	 * cannot be sent, its completion callback runs immediately and calls {@code
+	 * sendQueued} again.
 	 */
 	private boolean sending;
 

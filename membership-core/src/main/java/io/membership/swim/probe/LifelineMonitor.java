@@ -66,8 +66,9 @@ public final class LifelineMonitor {
 
 	/**
 	 * Creates the lifeline monitor of one node.
-	 * @param onBroken receives the member whose lifeline broke, and another member that
-	 * had a lifeline to it, if any
+	 * @param onBroken called when a lifeline breaks. The first argument is the member at
+	 * the other end. The second argument is another member that also had a lifeline to
+	 * that member, or {@code null} if there is none.
 	 */
 	public LifelineMonitor(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
@@ -137,9 +138,10 @@ public final class LifelineMonitor {
 		return this.transport.openLifeline(member, new LifelineListener() {
 
 			/**
-			 * Records the open lifeline, and marks the member's address as validated. The
-			 * address is genuine, because the handshake required a secret that this node
-			 * sent only to that address.
+			 * Records that the lifeline is open, and marks the member's address as
+			 * validated. The handshake proves that the address is not forged. This node
+			 * sent a secret only to that address, and the handshake cannot succeed
+			 * without the secret.
 			 */
 			@Override
 			public void opened() {
@@ -160,11 +162,15 @@ public final class LifelineMonitor {
 	}
 
 	/**
-	 * Selects an indirect prober for a member whose lifeline broke. The candidates are
-	 * the other members that have a lifeline to that member. A candidate is preferred if
-	 * it does not run on that member's host. Each node starts the search at its own
-	 * position among the candidates, so that different nodes pick different probers.
-	 * Returns {@code null} if there is no candidate.
+	 * Selects an indirect prober for a target member whose lifeline broke. Returns {@code
+	 * null} if there is no candidate.
+	 * <p>
+	 * The candidates are the other members that have a lifeline to the target. Candidates
+	 * on a different host than the target are preferred.
+	 * <p>
+	 * Several nodes notice the same broken lifeline, and they should pick different
+	 * probers. Each node therefore starts the search just after its own position in the
+	 * list of the target's lifeline peers.
 	 */
 	private @Nullable MemberUri otherWatcher(MemberUri member) {
 		List<MemberUri> watchers = new ArrayList<>(watchersOf(member));

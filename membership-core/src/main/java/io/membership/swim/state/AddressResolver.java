@@ -35,17 +35,19 @@ public interface AddressResolver {
 	}
 
 	/**
-	 * Reports that a member's address may have changed, because the member does not
-	 * respond or a different member responds in its place. This has no effect if the
-	 * member's URI contains an IP address rather than a host name.
+	 * Reports that a member's address may have changed. The protocol calls this method
+	 * when the member does not respond, or when a different member responds in its place.
+	 * The call has no effect if the member's URI contains an IP address rather than a
+	 * host name.
 	 * @param member the member
 	 */
 	default void recheckAddress(MemberUri member) {
 	}
 
 	/**
-	 * Confirms a member's address. Call this while processing the member's reply to the
-	 * last message that this node sent to it.
+	 * Reports that a member has replied, which confirms its address. The reply must
+	 * answer the last message that this node sent to the member. Call this method while
+	 * that reply is being processed.
 	 * @param member the member
 	 */
 	default void confirmAddress(MemberUri member) {

@@ -46,8 +46,8 @@ public final class LocalHealth {
 	}
 
 	/**
-	 * Moves the time of the last received packet forward by the length of a pause of this
-	 * process, so that the pause does not look like isolation.
+	 * Excludes a pause of this process from the time since the last received packet. No
+	 * packets are read during a pause, so the pause would otherwise look like isolation.
 	 */
 	void onPause(Duration pause) {
 		this.lastReceivedNanos = Math.min(this.lastReceivedNanos + pause.toNanos(), this.scheduler.nanoTime());
@@ -57,10 +57,12 @@ public final class LocalHealth {
 	 * Returns whether this node may gossip a member state. The states SUSPECT and DEAD
 	 * are withheld if this node has received no packet for two protocol periods.
 	 * <p>
-	 * A node that receives nothing is probably isolated, so it wrongly declares healthy
-	 * members dead. If it gossiped those states, each of those members would have to
-	 * refute its death. Real failures are still reported, because the gossip resumes as
-	 * soon as any surviving member sends a packet.
+	 * A node that receives nothing is probably isolated, and wrongly declares healthy
+	 * members dead. If the node gossiped those deaths, each of the members would have to
+	 * refute its own death.
+	 * <p>
+	 * Real failures are still reported. The node resumes gossiping them as soon as it
+	 * receives a packet from any surviving member.
 	 */
 	public boolean mayGossip(Rumor rumor) {
 		boolean reportsFailure = rumor.status() == MemberStatus.SUSPECT || rumor.status() == MemberStatus.DEAD;

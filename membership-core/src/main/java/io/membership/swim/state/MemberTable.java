@@ -35,13 +35,15 @@ import io.membership.support.RandomOrderIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the state of all known members. This is the only class that applies rumors
- * (gossiped member states) to the member list and publishes the resulting changes.
+ * Holds the state of all known members. This is the only class that applies rumors to the
+ * member list and publishes the resulting changes.
  * <p>
- * A rumor about a new incarnation can lack the member's payload (its metadata) or boot id
- * (the random id of its process). For example, the sender may have had no room in the
- * packet, or may not support boot ids. Both values are also missing from a rumor that
- * reports a suspicion, or that adds a member by URI.
+ * A rumor is a gossiped member state. A payload is a member's metadata. A boot id is the
+ * random id of a member's process.
+ * <p>
+ * A rumor about a new incarnation can lack the payload or the boot id. For example, the
+ * sender may have had no room in the packet, or may not support boot ids. Both values are
+ * also missing from a rumor that reports a suspicion, or that adds a member by URI.
  * <p>
  * If a value is missing, the table keeps the value of the previous incarnation and flags
  * it as outdated. The application still sees the outdated value, but this node does not
@@ -50,16 +52,17 @@ import org.jspecify.annotations.Nullable;
 public final class MemberTable {
 
 	/**
-	 * The memory limit for the {@link Evidence} (the reason for the last status change)
-	 * of all members together. Once the limit is reached, new evidence keeps only its
-	 * cause and its reporter, and loses details such as the list of suspecting members.
+	 * The memory limit for the {@link Evidence} of all members together. Evidence is the
+	 * reason for a member's last status change. Once the limit is reached, the table
+	 * stores only the cause and the reporter of new evidence. Details such as the list of
+	 * suspecting members are dropped.
 	 */
 	private static final int MAX_EVIDENCE_BYTES = 2 << 20;
 
 	/**
-	 * The memory limit for large payloads, for all members together. If a payload is
-	 * larger than the default packet size, the difference counts against this limit.
-	 * Smaller payloads do not count.
+	 * The memory limit for the large payloads of all members together. A payload is large
+	 * if it exceeds the default packet size. Only the bytes beyond that size count
+	 * against this limit.
 	 */
 	private static final int MAX_EXCESS_PAYLOAD_BYTES = 4 << 20;
 
@@ -221,8 +224,9 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns whether a member departed so long ago that other members may have reaped
-	 * it.
+	 * Returns whether other members may already have removed a departed member from their
+	 * member lists. Members do so once the departure is older than the option {@code
+	 * forgetAfter}.
 	 */
 	public boolean mayBeReaped(MemberUri uri) {
 		return this.departed.mayBeDepartedFor(uri, this.options.get().forgetAfter());
@@ -281,10 +285,12 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Returns the state that this node reports to a member about the member itself, so
-	 * that the member can refute a wrong state. A removed member that still has a
-	 * tombstone is reported as dead. Returns {@code null} if there is neither a state nor
-	 * a tombstone.
+	 * Returns the state to send to a member about that member itself. The member can then
+	 * refute the state if it is wrong.
+	 * <p>
+	 * A tombstone is the last state of a removed member. If only a tombstone exists, the
+	 * member is reported as dead. If neither a state nor a tombstone exists, the result
+	 * is {@code null}.
 	 */
 	public @Nullable Rumor stateToReportTo(MemberUri uri) {
 		Rumor known = get(uri);
@@ -345,10 +351,13 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Applies a rumor if it supersedes the known state of the member. Any other rumor
-	 * about the current incarnation can still supply a missing payload or boot id. If the
-	 * allow list does not {@linkplain #permits permit} the new state, the member is
-	 * removed instead.
+	 * Applies a rumor if it supersedes the known state of the member.
+	 * <p>
+	 * A rumor that does not supersede the known state can still supply a missing payload
+	 * or boot id. For that, the rumor must describe the current incarnation.
+	 * <p>
+	 * If the allow list does not {@linkplain #permits permit} the new state, the member
+	 * is removed instead of updated.
 	 * @return whether the rumor should be gossiped
 	 */
 	public boolean apply(Rumor rumor, Evidence evidence) {
@@ -416,14 +425,15 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Lets the capabilities (supported protocol extensions) in a rumor take effect.
-	 * Capabilities from a direct PING or ACK normally override gossiped ones, so this
-	 * method discards the directly reported value.
+	 * Lets the capabilities in a rumor override the capabilities that the member reported
+	 * directly. Capabilities are the protocol extensions that a member supports.
+	 * Normally, the value from a direct PING or ACK takes precedence, so this method
+	 * discards that value.
 	 * <p>
-	 * The value is discarded if the rumor has a boot id, or if the rumor's capabilities
-	 * differ from the previously gossiped ones. Otherwise the rumor's capabilities may be
-	 * outdated: a Tarantool node may have taken over the URI, while other members still
-	 * relay the capabilities of the previous process.
+	 * The method acts only if the rumor has a boot id, or if the rumor's capabilities
+	 * differ from the previously gossiped ones. In any other rumor, the capabilities may
+	 * be outdated. For example, a Tarantool node may have taken over the URI, while other
+	 * members still relay the capabilities of the previous process.
 	 */
 	private void preferAnnouncedCapabilities(int slot, Rumor rumor, Rumor before) {
 		int announced = rumor.supplement().capabilities();
@@ -435,8 +445,8 @@ public final class MemberTable {
 	}
 
 	/**
-	 * Completes the evidence for a rumor. This method adds the members that suspected the
-	 * member, and classifies the change:
+	 * Completes the evidence for a rumor. This method adds the list of members that
+	 * suspected the rumor's subject. It also classifies the change:
 	 * <ul>
 	 * <li>The change is a restart if the boot id has changed.</li>
 	 * <li>Otherwise, the change is a refutation if gossip reports a suspect or dead
@@ -626,10 +636,12 @@ public final class MemberTable {
 
 	/**
 	 * Returns whether the allow list permits storing a rumor. Every rumor about a listed
-	 * member is permitted. A rumor about an unlisted member is permitted if its status is
-	 * ALIVE, or NON_DECRYPTABLE (the member's packets cannot be decrypted). An unlisted
-	 * member can therefore join, but is removed as soon as it is suspected, dies or
-	 * leaves.
+	 * member is permitted.
+	 * <p>
+	 * A rumor about an unlisted member is permitted only if its status is ALIVE or
+	 * NON_DECRYPTABLE. NON_DECRYPTABLE means that the member's packets cannot be
+	 * decrypted. An unlisted member can therefore join, but is removed as soon as it is
+	 * suspected, dies or leaves.
 	 */
 	public boolean permits(Rumor rumor) {
 		return isAllowed(rumor.uri()) || rumor.isAlive() || rumor.status() == MemberStatus.NON_DECRYPTABLE;

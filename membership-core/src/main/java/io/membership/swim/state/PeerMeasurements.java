@@ -6,13 +6,17 @@ import io.membership.message.RumorSupplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what this node has learned from direct PINGs and ACKs of a member: its
- * capabilities (supported protocol extensions), clock offset and round-trip time.
+ * Holds what this node has learned from the direct PINGs and ACKs of a member. The values
+ * are the member's capabilities, clock offset and round-trip time. Capabilities are the
+ * protocol extensions that the member supports.
  * <p>
- * The record is immutable, so that the member list that the application reads can share
- * it. There is eventually one instance per member, so the record has only primitive
- * fields and takes 32 bytes. Round-trip times are floats, which are exact to the
- * nanosecond up to 16 ms and have seven significant digits above that.
+ * The record is immutable, so the protocol can share an instance with the member list
+ * that the application reads.
+ * <p>
+ * The record must be small, because each member eventually has its own instance. It has
+ * only primitive fields and takes 32 bytes. Round-trip times are stored as floats. A
+ * float is exact to the nanosecond up to 16 ms, and has seven significant digits for
+ * longer times.
  *
  * @param capabilities the capabilities that the member reported directly, or
  * {@link RumorSupplement#UNKNOWN}

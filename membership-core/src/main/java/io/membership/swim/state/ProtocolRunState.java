@@ -1,9 +1,11 @@
 package io.membership.swim.state;
 
 /**
- * Tracks whether the protocol is running. Received packets and application calls pass
- * through {@link #enter} first, so that a pause of this process is detected before the
- * protocol acts on them.
+ * Tracks whether the protocol is running.
+ * <p>
+ * The protocol calls {@link #enter} before it handles a received packet or a call from
+ * the application. If this process was paused, the protocol therefore detects the pause
+ * before it handles the packet or call.
  */
 public final class ProtocolRunState {
 

@@ -53,9 +53,9 @@ import org.jspecify.annotations.Nullable;
 public final class PushPullExchange {
 
 	/**
-	 * The rate limit for building responses: 200,000 scanned members per second. Each
-	 * response requires a scan of the member list. A scan that has started always
-	 * finishes, even if it exceeds the limit.
+	 * The rate limit for building responses. Each response requires a scan of the member
+	 * list, and this node scans at most 200,000 members per second. A scan that has
+	 * started always finishes, even if it exceeds the limit.
 	 */
 	private static final RateLimit SCAN_LIMIT = new RateLimit(5_000, 1_000_005_000);
 
@@ -134,9 +134,11 @@ public final class PushPullExchange {
 
 	/**
 	 * Runs a task that builds and sends a response. The task is expensive, because it
-	 * scans the whole member list. If the sender's address has never answered a ping, the
-	 * task waits until it does. If the rate limit for scans is exceeded, the task is
-	 * dropped.
+	 * scans the whole member list. Two limits therefore apply:
+	 * <ul>
+	 * <li>The task waits until the sender's address has answered at least one ping.</li>
+	 * <li>The task is dropped if the rate limit for scans is exceeded.</li>
+	 * </ul>
 	 */
 	void respondWithinLimits(MemberUri sender, Message request, Runnable response) {
 		this.addresses.whenValid(sender, request, () -> {
@@ -177,11 +179,13 @@ public final class PushPullExchange {
 
 	/**
 	 * Returns the recently changed member states in random order. A full-state exchange
-	 * sends these states in addition to its random sample, because the sample alone would
-	 * often miss a change.
-	 * @param requester the peer that sent the request, or {@code null}. If the
-	 * requester's own state changed recently, the requester may have just started. This
-	 * method then returns the states of all members.
+	 * sends these states in addition to a random sample of the member list. The sample
+	 * alone would often miss a change.
+	 * <p>
+	 * If the requester's own state has changed recently, this method returns the states
+	 * of all members. Such a requester may have just started, and may know few members.
+	 * @param requester the peer that sent the request, or {@code null} if this node is
+	 * the requester
 	 */
 	private Queue<Rumor> recentUpdates(@Nullable MemberUri requester, Predicate<Rumor> wanted) {
 		Set<MemberUri> members = this.capabilities.has(Capability.VIEW_DIGEST) ? this.recentUpdates.members()
@@ -225,10 +229,10 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Tries to add a member's state to the packet.
-	 * @return {@code false} if the packet is full and the state must wait for the next
-	 * packet; {@code true} if the state was added, or was skipped because it must not be
-	 * sent or is too large for any packet
+	 * Tries to add a member's state to the packet. The state is skipped if it must not be
+	 * sent, or if it is too large even for an empty packet.
+	 * @return {@code true} if the state was added or skipped; {@code false} if the packet
+	 * is full and the state must wait for the next packet
 	 */
 	private boolean offer(PacketBuilder<Rumor> packet, Rumor known) {
 		Rumor entry = this.table.forGossip(known);
@@ -296,9 +300,9 @@ public final class PushPullExchange {
 	}
 
 	/**
-	 * Returns whether this node's version of a member's state is newer than the peer's.
-	 * It also counts as newer if the incarnations are equal and only this node knows the
-	 * payload.
+	 * Returns whether this node has a newer version of a member's state than the peer
+	 * has. If both versions have the same incarnation, a version with a payload counts as
+	 * newer than a version without a payload.
 	 */
 	private static boolean isNewer(Rumor mine, @Nullable Rumor theirs) {
 		return theirs == null || mine.supersedes(theirs)

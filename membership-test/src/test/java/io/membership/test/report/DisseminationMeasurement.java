@@ -153,8 +153,9 @@ final class DisseminationMeasurement {
 	}
 
 	/**
-	 * Returns a random initial member. New members are excluded, because they are not
-	 * probed immediately.
+	 * Returns a random running member that has been in the cluster from the start.
+	 * Members that joined later are excluded, because other members do not begin to probe
+	 * a new member immediately.
 	 */
 	private int randomInitialMember() {
 		List<Integer> candidates = MeasurementSupport.running(this.cluster)

@@ -16,9 +16,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the events of all benchmark nodes and tracks each node's member list. This
- * class shares CPUs with the nodes, so it polls conditions instead of evaluating them for
- * every line. Thread-safe.
+ * Collects the events of all benchmark nodes and tracks each node's member list.
+ * Thread-safe.
+ * <p>
+ * This class shares CPUs with the nodes. To save CPU time, {@link #await} checks its
+ * condition at intervals, and not after every line that a node prints.
  */
 public final class NodeEventCollector {
 
@@ -142,10 +144,13 @@ public final class NodeEventCollector {
 	}
 
 	/**
-	 * Summarizes when each reporting node (observer) first reported an event about one
-	 * member (the subject), at or after the given time.
+	 * Summarizes the times at which nodes first reported an event about one member. Each
+	 * node contributes at most one time.
+	 * @param observers the nodes whose reports count
 	 * @param type any event type except UP
+	 * @param subject the member that the event is about
 	 * @param value the payload to match, or {@code null} for any
+	 * @param since the time before which reports are ignored
 	 */
 	public synchronized LongSummaryStatistics times(Collection<Integer> observers, NodeEventType type, int subject,
 			@Nullable String value, long since) {

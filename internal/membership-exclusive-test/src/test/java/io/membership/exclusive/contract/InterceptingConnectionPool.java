@@ -36,8 +36,9 @@ final class InterceptingConnectionPool extends HikariDataSource {
 	}
 
 	/**
-	 * Runs an action before each statement with which the current thread verifies a lock
-	 * before a commit.
+	 * Runs an action before each lock check on the current thread. A lock check is the
+	 * SQL statement that verifies, before a commit, that this instance still holds the
+	 * lock.
 	 */
 	void beforeCheck(Runnable action) {
 		Thread thread = Thread.currentThread();
@@ -81,8 +82,9 @@ final class InterceptingConnectionPool extends HikariDataSource {
 
 	@Override
 	public Connection getConnection() throws SQLException {
-		// Pass a short timeout directly, because a running pool applies a changed timeout
-		// setting only after a delay
+		// While the pool is exhausted, pass a short timeout to getConnection. Changing
+		// the pool's timeout setting would not help, because a running pool applies the
+		// change only after a delay.
 		ProxyFactory observed = new ProxyFactory(
 				this.isExhausted ? ((HikariPool) getHikariPoolMXBean()).getConnection(10) : super.getConnection());
 		observed.addAdvice((MethodInterceptor) (call) -> {

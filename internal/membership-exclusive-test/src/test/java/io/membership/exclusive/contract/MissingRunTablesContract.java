@@ -135,8 +135,9 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 		if (setup == Setup.NO_CREATE_PRIVILEGE || setup == Setup.UNREADABLE_TABLES) {
 			String url = own.urlOfRestrictedUser(TABLES);
 			if (setup == Setup.UNREADABLE_TABLES && this.vendor == DatabaseVendor.POSTGRESQL) {
-				// Allow CREATE, so that the schema script succeeds without effect
-				// although the existing tables are unreadable
+				// Allow CREATE, so that the schema script does not fail. The script
+				// changes nothing, because the tables exist. The user still cannot read
+				// the tables.
 				own.jdbc.execute("GRANT CREATE ON SCHEMA public TO PUBLIC");
 			}
 			return () -> newInstance(LibraryVersion.CURRENT, url);

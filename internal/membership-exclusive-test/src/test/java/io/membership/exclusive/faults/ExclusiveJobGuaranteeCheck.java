@@ -19,9 +19,11 @@ import io.membership.exclusive.faults.JobInvocationJournal.Event;
 import io.membership.exclusive.faults.RunHistoryReader.Row;
 
 /**
- * The guarantees of exclusive jobs that the fault injection test checks. Each constant is
- * named after the violation, and its comment states the guarantee. No check limits how
- * long a takeover may take, so an overloaded machine cannot fail a check.
+ * The guarantees of exclusive jobs that the fault injection test checks. The name of each
+ * constant describes a violation. The comment of the constant states the guarantee.
+ * <p>
+ * The checks set no time limit for another process to take over a lock. An overloaded
+ * machine therefore cannot cause a check to fail.
  * <p>
  * A step is one transaction of a job. A trigger time is the time for which a run was
  * scheduled. The holder is the process that holds the job's lock.
@@ -176,8 +178,9 @@ enum ExclusiveJobGuaranteeCheck {
 		Stream<?> violations(CollectedJobData history) {
 			return history.triggers().stream().filter((trigger) -> {
 				Run last = trigger.last();
-				// If the holder was declared dead, the next holder may not have known
-				// that the run stopped cleanly, so it need not repeat the run
+				// A run that stopped cleanly must be repeated, unless its process was
+				// declared dead. In that case, the next holder may not know that the stop
+				// was clean.
 				boolean isKnownStop = !last.wasDeclaredGone() && last.did(Event.STOPPED);
 				long retries = repeatedRuns(trigger).filter((run) -> !isKnownShutdown(run)).count();
 				return last.hasOutcome(RunHistoryReader.INTERRUPTED)
@@ -281,9 +284,10 @@ enum ExclusiveJobGuaranteeCheck {
 	}
 
 	/**
-	 * Returns when a run ended from the next holder's point of view. If the run's process
-	 * was declared dead, that moment counts as the end, because the run could not commit
-	 * afterward.
+	 * Returns when a run ended, as the next lock holder sees it. Normally, this is when
+	 * the job method returned or threw. If the run's process was declared dead earlier,
+	 * the result is the time of that declaration. The run could not commit after that
+	 * time.
 	 */
 	private static long knownEnd(Run run) {
 		long lastStep = run.steps().stream().mapToLong((step) -> step.time().ended()).max().orElse(0);

@@ -24,8 +24,9 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The scheduled methods of a worker process. There is one for each {@link WorkerJobType},
- * and a copy of the frequent job that uses ShedLock for comparison.
+ * The scheduled methods of a worker process. Each {@link WorkerJobType} has one method.
+ * For comparison, one more method does the work of {@link WorkerJobType#FREQUENT} under a
+ * ShedLock lock.
  */
 class WorkerJobs {
 
@@ -139,9 +140,11 @@ class WorkerJobs {
 	}
 
 	/**
-	 * Returns the step at which a run starts. Only a retry of a job with several steps
-	 * continues after the committed steps. Every other run starts at step 0. A run that
-	 * was wrongly repeated therefore commits a step twice, which the checks detect.
+	 * Returns the step at which a run starts. A retry of a job with several steps skips
+	 * the steps that are already committed. Every other run starts at step 0.
+	 * <p>
+	 * Starting at step 0 exposes a run that should not have been repeated. Such a run
+	 * commits a step for the second time, and the checks detect the duplicate.
 	 */
 	private int firstStep(WorkerJobType job, RunId run) {
 		return (run.attempt() > 1 && job.steps > 1) ? CommittedStepTable.countSteps(this.jdbc, job.lock(this.team), run)

@@ -15,10 +15,12 @@ package io.membership.spring.boot.ownership;
  * }
  * </pre>
  * <p>
- * An instance initially owns no role, and no event is published for that state, so the
- * controlled component must not start automatically. Listeners run on a dedicated thread
- * for each role. At shutdown they run on the stopping thread, so that they finish before
- * another instance takes over.
+ * An instance initially owns no role. No event is published for that initial state. The
+ * component that the listener controls must therefore not start automatically.
+ * <p>
+ * Listeners run on a dedicated thread for each role. At shutdown, listeners run on the
+ * thread that stops the application. They therefore finish before another instance takes
+ * over the role.
  * <p>
  * <b>This is not a lock.</b> See {@link OwnerOnly} for the limits.
  *

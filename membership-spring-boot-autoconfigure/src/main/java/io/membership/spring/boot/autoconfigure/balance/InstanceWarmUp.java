@@ -24,10 +24,12 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Implements slow start: a new service instance receives only a fraction of its full
- * load, called the warm-up factor. The factor grows with the instance's age. This class
- * computes the factors of other instances, and publishes the time at which this instance
- * became ready.
+ * Implements slow start for new service instances. A new instance receives only a
+ * fraction of its full load. This fraction is called the warm-up factor, and it grows
+ * with the instance's age.
+ * <p>
+ * This class computes the factors of other instances. It also publishes the time at which
+ * this instance became ready.
  * <p>
  * An instance's age counts from its published ready time. If there is no ready time, the
  * age counts from the start of its process. If neither time is published, the instance
@@ -107,9 +109,10 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 			return 1;
 		}
 		double age = ((double) memberTimeMillis(member) - warmUpStart.toEpochMilli()) / this.durationMillis;
-		// An age of -1 or less means that the start time is far in the future, so the
-		// member's clock was set back. Treat such an instance as warm. Otherwise it would
-		// receive few calls for a long time.
+		// The age is a fraction of the warm-up duration. An age of -1 or less means that
+		// the start time is far in the future, so the member's clock was set back. Give
+		// such an instance its full load. Otherwise the instance would receive few calls
+		// for a long time.
 		return (Math.abs(age) >= 1) ? 1 : Math.max(MIN_FACTOR, age);
 	}
 
@@ -123,10 +126,12 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	/**
-	 * Returns the current time on a member's clock. If the offset between the two clocks
-	 * is unknown, this method returns the local time and starts a probe that measures the
-	 * offset. The regular SWIM probe would measure it too, but in a large cluster that
-	 * probe may come after the warm-up has ended.
+	 * Returns the current time on a member's clock.
+	 * <p>
+	 * If the offset between the member's clock and the local clock is unknown, this
+	 * method returns the local time. It also starts an extra probe to measure the offset.
+	 * A regular SWIM probe would measure the offset too. In a large cluster, however, the
+	 * next regular probe of the member may come only after the warm-up has ended.
 	 */
 	private long memberTimeMillis(Member member) {
 		Duration clockOffset = member.clockDelta();

@@ -67,9 +67,9 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Returns whether this post-processor has proxied a cache manager. Also returns
-	 * {@code true} for a scoped proxy, because the manager behind it is post-processed as
-	 * soon as Spring creates that manager.
+	 * Returns whether this post-processor has proxied a cache manager. A scoped proxy
+	 * always counts as proxied. The real manager behind a scoped proxy may not exist yet,
+	 * but will be post-processed as soon as Spring creates it.
 	 */
 	static boolean isProxied(Object manager) {
 		return manager instanceof ScopedObject
@@ -174,8 +174,10 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	/**
-	 * Matches {@code getCache} and {@code resetCaches}. {@code resetCaches} clears the
-	 * undecorated caches directly. Without interception, other instances would not be
+	 * Matches the methods {@code getCache} and {@code resetCaches} of a cache manager.
+	 * <p>
+	 * The method {@code resetCaches} must be intercepted because it bypasses the
+	 * {@link EvictionBroadcastingCache} wrappers. Other instances would otherwise not be
 	 * told to clear their caches.
 	 */
 	private static final class CacheAccessPointcut extends StaticMethodMatcherPointcut {

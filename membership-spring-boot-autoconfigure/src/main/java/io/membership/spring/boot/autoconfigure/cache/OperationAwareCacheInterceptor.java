@@ -17,10 +17,12 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A {@link CacheInterceptor} that tells each {@link EvictionBroadcastingCache} which
- * cache annotation is being executed. The cache must broadcast a put from
- * {@code @CachePut}, but not a put from {@code @Cacheable}. The cache cannot reliably
- * distinguish them by itself, because both annotations call {@code put}, on any thread
- * and any number of times.
+ * cache annotation is being executed.
+ * <p>
+ * Both {@code @CachePut} and {@code @Cacheable} call the cache's {@code put} method, but
+ * only a call for {@code @CachePut} must be broadcast. The cache cannot reliably tell the
+ * two kinds of call apart by itself. Either annotation may call {@code put} on any
+ * thread, and any number of times.
  */
 @SuppressWarnings("serial")
 final class OperationAwareCacheInterceptor extends CacheInterceptor {

@@ -30,17 +30,20 @@ import org.springframework.context.event.SmartApplicationListener;
  * Registers this application as a service instance and publishes its readiness.
  * Registration happens after the web servers have bound their ports and before the node
  * joins. Other members therefore receive a complete service description from the start.
- * If the node's application context has no web server, this class registers the first
- * child context that has a web server, and publishes that child's readiness.
  * <p>
- * This class does not extend Spring Cloud's {@code AbstractAutoServiceRegistration},
- * which requires a web server and registers the management port as a second service.
- * However, both classes publish the same events and honor the same properties.
+ * The node's application context may have no web server. This class then registers the
+ * first child context that has a web server, and publishes the readiness of that child
+ * context.
  * <p>
- * The registration is an entry in the node's payload. It is sent when the node joins, and
- * it ends when the node leaves. The entry encodes readiness as a number of fixed size. A
- * readiness change therefore needs no extra space and succeeds even if the payload is
- * full.
+ * The registration is an entry in the node's payload. The entry is sent when the node
+ * joins, and the registration ends when the node leaves. The entry encodes readiness as a
+ * number of fixed size. A readiness change therefore needs no extra space and succeeds
+ * even if the payload is full.
+ * <p>
+ * This class publishes the same events and honors the same properties as Spring Cloud's
+ * {@code AbstractAutoServiceRegistration}. That class is unsuitable as a base class for
+ * two reasons. It requires a web server, and it registers the management port as a second
+ * service.
  */
 final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		implements AutoServiceRegistration, SmartApplicationListener {
@@ -166,9 +169,10 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		this.describer.setServer(server);
 		if (server.context() != this.context) {
-			// A child context publishes a readiness event only on its first start, and
-			// only if SpringApplication started it. If such an event will follow, refuse
-			// traffic until then. Otherwise, accept traffic now.
+			// If the child context will publish a readiness event, refuse traffic until
+			// that event. Otherwise, accept traffic now. A child context publishes the
+			// event only on its first start, and only if SpringApplication started the
+			// context.
 			boolean publishesReadiness = !isRestart && server.context().containsLocalBean("springApplicationArguments");
 			publishReadiness(publishesReadiness ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
 		}

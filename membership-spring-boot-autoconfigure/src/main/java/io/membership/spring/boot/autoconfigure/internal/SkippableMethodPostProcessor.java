@@ -27,9 +27,9 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Base class for bean post-processors that proxy methods with an annotation such as
- * {@code OwnerOnly} or {@code Exclusive}, so that a call can be skipped on instances that
- * are not responsible for the job.
+ * Base class for bean post-processors that proxy annotated methods so that calls can be
+ * skipped. The annotation is, for example, {@code @OwnerOnly} or {@code @Exclusive}. The
+ * proxy skips a call if this instance is not responsible for the job.
  *
  * @param <A> the annotation type
  */

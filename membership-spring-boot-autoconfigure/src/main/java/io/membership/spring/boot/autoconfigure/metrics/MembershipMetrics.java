@@ -140,10 +140,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		MembershipGauges.register(registry, this.membership.get());
-		// The callback resets the gauge of the local health multiplier when the node
-		// leaves. The node rejoins with a multiplier of 1, but does not call
-		// healthChanged() for that value. Without the reset, the gauge would keep the old
-		// value.
+		// The callback resets the local health gauge to 1 when the node leaves. A node
+		// that rejoins starts with a multiplier of 1, but does not report that value
+		// through healthChanged(). Without the reset, the gauge would still show the
+		// value from before the leave.
 		PerMemberGauges.register(registry, this.membership.get(), this.clusterName, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
 			.description("Local health multiplier that scales this node's timeouts; 1 is healthy")
@@ -254,10 +254,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	}
 
 	/**
-	 * Defines a meter, and returns a list that is initially empty. Each call of
-	 * {@link #bindTo} registers the meter in that registry and adds it to the list.
-	 * Callers update the meters through the list, which avoids a registry lookup for each
-	 * packet.
+	 * Defines a meter, and returns a list that will hold one copy of the meter for each
+	 * registry. The list is initially empty. Each call of {@link #bindTo} registers a
+	 * copy and adds the copy to the list. Callers update the meters through the list,
+	 * which avoids a registry lookup for each packet.
 	 */
 	private <M> List<M> inEachRegistry(Function<MeterRegistry, M> meter) {
 		List<M> meters = new CopyOnWriteArrayList<>();

@@ -43,9 +43,9 @@ final class InvalidMembershipPropertyFailureAnalyzer
 		if (origin != null) {
 			description.append(String.format("    Origin: %s%n", origin));
 		}
-		// An unresolved placeholder or a wrong file encoding is the root cause of an
-		// invalid value. If the value shows either problem, report that problem instead
-		// of the exception's reason
+		// The value may be invalid only because it contains an unresolved placeholder or
+		// was read with the wrong file encoding. If so, report that root cause instead of
+		// the exception's reason.
 		PropertyValueInspector.Problem corruption = (value != null) ? PropertyValueInspector.findCorruption(value)
 				: null;
 		description.append("    Reason: ").append((corruption != null) ? corruption.reason() : cause.getReason());

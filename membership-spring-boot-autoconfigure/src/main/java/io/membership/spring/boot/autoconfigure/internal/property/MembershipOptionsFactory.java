@@ -41,11 +41,13 @@ public final class MembershipOptionsFactory {
 			+ " The default unit is milliseconds.";
 
 	/**
-	 * The factor for detecting a duration whose unit was forgotten. A number without a
-	 * unit means milliseconds, so "3" is 1,000 times shorter than the intended "3s". A
-	 * duration is reported if the preset's value is more than 32 times longer. The factor
-	 * 32 is about the square root of 1,000, so it lies halfway between a correct value
-	 * and a forgotten unit on a logarithmic scale.
+	 * The threshold for reporting a duration whose unit was probably forgotten. A
+	 * duration is reported if the preset's value is more than 32 times longer.
+	 * <p>
+	 * A number without a unit means milliseconds. For example, "3" is 1,000 times shorter
+	 * than the intended "3s". A correct value thus differs from the preset by a factor
+	 * near 1, and a value without its unit by a factor near 1,000. On a logarithmic
+	 * scale, 32 lies about halfway between these two factors.
 	 */
 	private static final int IMPLAUSIBLE_FACTOR = 32;
 
@@ -86,10 +88,13 @@ public final class MembershipOptionsFactory {
 	}
 
 	/**
-	 * Translates an invalid option into an exception that names a property. When two
-	 * options conflict, the rejected option may be one that the user never set. The
-	 * exception then names the property that the user did set, if removing that property
-	 * would resolve the conflict.
+	 * Translates an invalid option into an exception that names a property. Normally, the
+	 * exception names the property of the rejected option.
+	 * <p>
+	 * If two options conflict, the rejected option may be one that the user never set.
+	 * This method then looks for a property that the user did set, and whose removal
+	 * would resolve the conflict. If such a property exists, the exception names that
+	 * property instead.
 	 */
 	private static InvalidMembershipPropertyException invalidOption(MembershipProtocolProperties properties,
 			MembershipOptions.Builder options, InvalidOptionException ex) {

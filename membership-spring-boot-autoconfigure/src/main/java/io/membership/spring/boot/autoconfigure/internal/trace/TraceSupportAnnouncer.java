@@ -96,9 +96,10 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 
 	/**
 	 * Returns whether a member receives published events. The member must be alive or
-	 * suspected, and must not be a Tarantool member. A Tarantool member is recognized by
-	 * its missing boot ID. (A boot ID is a number that identifies one start of a
-	 * process.)
+	 * suspect, and must not be a Tarantool member.
+	 * <p>
+	 * A boot ID is a number that identifies one start of a process. Tarantool members
+	 * have no boot ID, which is how this method recognizes them.
 	 */
 	private static boolean receivesEvents(Member member) {
 		return member.bootId() != null

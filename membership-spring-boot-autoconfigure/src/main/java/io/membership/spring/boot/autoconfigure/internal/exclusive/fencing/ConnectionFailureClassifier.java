@@ -19,9 +19,12 @@ import org.springframework.transaction.CannotCreateTransactionException;
 final class ConnectionFailureClassifier {
 
 	/**
-	 * The SQL states of connection failures: the standard class 08; PostgreSQL's
-	 * shutdown, termination, connection limit and idle timeout; and H2's closed or broken
-	 * connection.
+	 * Matches the SQL states that indicate a connection failure:
+	 * <ul>
+	 * <li>Standard SQL: all states of class 08.</li>
+	 * <li>PostgreSQL: shutdown, termination, connection limit and idle timeout.</li>
+	 * <li>H2: closed or broken connection.</li>
+	 * </ul>
 	 */
 	private static final Pattern SQL_STATES = Pattern.compile("08...|57P0[123]|53300|25P03|90067|90098|90121");
 
@@ -40,10 +43,12 @@ final class ConnectionFailureClassifier {
 	}
 
 	/**
-	 * Returns whether an exception is a connection failure. Connection pools report
-	 * exhaustion with different exception types and SQL states, so this method looks for
-	 * {@code getConnection} in the stack trace. It also checks the message, because
-	 * HikariCP's "Connection is closed" has no SQL state.
+	 * Returns whether an exception is a connection failure. Most failures are recognized
+	 * by their SQL state. Two kinds need other checks.
+	 * <p>
+	 * HikariCP's "Connection is closed" has no SQL state, so it is recognized by its
+	 * message. An exhausted pool is recognized by {@code getConnection} in the stack
+	 * trace, because each pool uses different exception types and SQL states.
 	 */
 	private static boolean isConnectionFailure(SQLException ex) {
 		return SQL_STATES.matcher(String.valueOf(ex.getSQLState())).matches()

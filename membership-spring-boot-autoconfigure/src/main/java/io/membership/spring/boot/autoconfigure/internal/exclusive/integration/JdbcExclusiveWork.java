@@ -58,10 +58,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.Assert;
 
 /**
- * Implements {@link ExclusiveWork} with locks in a relational database, and ties it to
- * the lifecycle of the application context. It uses neither the database nor the cluster
- * unless the application has exclusive jobs. It stops in the first phase of a shutdown,
- * so that runs end before the node leaves the cluster. Thread-safe.
+ * Implements {@link ExclusiveWork} with locks in a relational database. This bean starts
+ * and stops with the application context. Thread-safe.
+ * <p>
+ * The bean uses the database and the cluster only if the application has exclusive jobs.
+ * The bean stops in the first phase of a shutdown, so that job runs end before the node
+ * leaves the cluster.
  */
 public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSwitch, SmartLifecycle {
 
@@ -119,10 +121,10 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	 * Describes a call of an exclusive job that comes from application code, not directly
 	 * from the scheduler.
 	 * <p>
-	 * If the calling code is a {@code @Scheduled} method, the job is treated as having
-	 * that method's schedule. The exception is a call from within another exclusive job.
-	 * The schedule then belongs to the outer job, and the inner job is treated as
-	 * unscheduled.
+	 * If the calling code is a {@code @Scheduled} method, the job takes on that method's
+	 * schedule. A job that is called from within another exclusive job is always treated
+	 * as unscheduled. For example, if a scheduled method calls job A, and A calls job B,
+	 * then only A has the schedule.
 	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
 	 * call of {@link ExclusiveWork}
 	 */
@@ -242,9 +244,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	}
 
 	/**
-	 * Makes all transaction managers verify the lock before each commit. This includes
-	 * managers that bypass post-processors: beans of parent contexts and manually
-	 * registered singletons.
+	 * Makes all transaction managers verify the lock before each commit. This method also
+	 * covers the managers that this context's bean post-processors never see. Those
+	 * managers are beans of parent contexts and manually registered singletons.
 	 */
 	private void installFencing() {
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
@@ -364,11 +366,13 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	/**
 	 * Returns whether an application bean injects this bean in order to use it.
 	 * <p>
-	 * A bean that collects all beans of a general type, such as {@code SmartLifecycle},
-	 * also depends on this bean, but must not count. Such a bean receives
-	 * {@link LeaseSessionLifecycle} too, so this method ignores the dependents of {@code
-	 * LeaseSessionLifecycle}. For that to work, {@code LeaseSessionLifecycle} must
-	 * implement every Spring and JDK interface that this class implements.
+	 * Spring's list of dependent beans is not enough to decide this. For example, a bean
+	 * that injects a {@code List<SmartLifecycle>} depends on this bean, but does not use
+	 * exclusive jobs. Such a bean also depends on {@link LeaseSessionLifecycle}. This
+	 * method therefore ignores every bean that depends on {@code LeaseSessionLifecycle}.
+	 * <p>
+	 * For this check to work, {@code LeaseSessionLifecycle} must implement every Spring
+	 * and JDK interface that this class implements.
 	 */
 	private boolean isInjected() {
 		return !dependents(LeaseSessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));

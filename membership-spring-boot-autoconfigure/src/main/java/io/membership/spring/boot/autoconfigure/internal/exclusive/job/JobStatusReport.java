@@ -42,10 +42,14 @@ public final class JobStatusReport {
 	 * Describes the jobs that use a lock. The result combines this instance's jobs with
 	 * the jobs that are stored in the database.
 	 * <p>
-	 * There is one exception. If this instance has a {@code @Scheduled @Exclusive} method
-	 * for the lock, the result omits stored methods of that kind that this instance does
-	 * not have. Their rows are usually left over from earlier releases of the
-	 * application.
+	 * A stored job is omitted if all of these conditions hold:
+	 * <ul>
+	 * <li>The stored job is a {@code @Scheduled @Exclusive} method.</li>
+	 * <li>This instance does not have that method.</li>
+	 * <li>This instance has another {@code @Scheduled @Exclusive} method for the
+	 * lock.</li>
+	 * </ul>
+	 * Such a job is usually left over from an earlier release of the application.
 	 */
 	public List<JobStatus> jobs(String lockName) {
 		Map<String, JobStatus> byName = new TreeMap<>();
@@ -101,9 +105,9 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Returns whether a run was left unfinished by a former lock holder. A run may be
-	 * newer than the snapshot, and belong to a holder that the snapshot does not show
-	 * yet. The result is {@code false} for such a run.
+	 * Returns whether a run was left unfinished by a former lock holder. The result is
+	 * {@code false} if the run's holder acquired the lock after the snapshot was read.
+	 * The snapshot cannot tell whether that holder is still running.
 	 */
 	private boolean isOrphan(String lockName, RunRecord run) {
 		LockRow row = this.snapshot.locks().get(lockName);

@@ -42,8 +42,9 @@ public final class JobTableSynchronizer {
 	private final SchedulerAccessor scheduler;
 
 	/**
-	 * For each lock, the lease (one acquisition of the lock) during which old runs were
-	 * last deleted. This map ensures that the deletion happens only once per acquisition.
+	 * Remembers when this process last deleted the old runs of each lock. The value is
+	 * the lease under which the runs were deleted. A lease represents one acquisition of
+	 * the lock. Old runs are deleted only once per lease.
 	 */
 	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new HashMap<>();
 
@@ -141,9 +142,12 @@ public final class JobTableSynchronizer {
 	}
 
 	/**
-	 * Returns when a job was first deployed. Normally that is when its row in the job
-	 * table was created. An older release of this library may have run the job before
-	 * then, and recorded that only in the cron table.
+	 * Returns when a job was first deployed. Normally, the result is the creation time of
+	 * the job's row in the job table.
+	 * <p>
+	 * An older release of this library may have run the job before that row existed. Such
+	 * a release records its runs only in the cron table. The time in the cron table is
+	 * therefore used if it is earlier.
 	 */
 	private static long firstDeployedAt(StoredJobState stored, @Nullable CronRow cron) {
 		return (cron != null && cron.lastDoneTriggerTime() != 0)
@@ -164,13 +168,19 @@ public final class JobTableSynchronizer {
 	}
 
 	/**
-	 * Returns whether a stored cron job may be an earlier version of the given job. A job
-	 * gets a new database key when its method is renamed or its cron expression changes.
-	 * The two jobs are assumed to be the same if they share their name or their schedule.
-	 * The given job then does not run again for times at which the stored job has run.
+	 * Returns whether a stored cron job may be an earlier version of the given job. The
+	 * two jobs are assumed to be the same if they have the same name or the same
+	 * schedule.
+	 * <p>
+	 * A job gets a new database key when its method is renamed or its cron expression
+	 * changes. For example, suppose that a daily job has run at 02:00, and a deployment
+	 * at 02:10 renames its method. This check keeps the renamed job from running again
+	 * for 02:00.
+	 * <p>
+	 * Older releases of this library write no row to the job table. A stored job without
+	 * a row is always assumed to be the same job.
 	 * @param other the stored job's row in the job table, or {@code null} if it has no
-	 * row. Older releases of this library write no such row. The result is {@code true}
-	 * in that case.
+	 * row
 	 */
 	private static boolean mayBeSameJob(JobDefinition job, @Nullable JobRow other) {
 		return other == null || other.name().equals(job.name())
@@ -181,13 +191,14 @@ public final class JobTableSynchronizer {
 	 * Registers a job that so far has run only on other instances.
 	 * <p>
 	 * This applies to a {@code @Scheduled} method that calls exclusive code in another
-	 * bean. Normally, this process learns about such a job only when the method first
-	 * calls it. This method registers the job earlier, from its database row. A new
-	 * instance can then resume an interrupted run without waiting for that call.
+	 * bean. Normally, this process learns about such a job only when the scheduled method
+	 * first calls the exclusive code. Registering the job from its database row lets a
+	 * new instance resume an interrupted run before that first call.
 	 * <p>
-	 * A job is ignored if it is more than an hour overdue, because the application may
-	 * have changed and may no longer call it. However, a job with a pending retry or an
-	 * operator's request is still registered.
+	 * A job is not registered if it is more than an hour overdue, because the application
+	 * may have changed and may no longer call the job. This limit does not apply if the
+	 * job's last run is unfinished, a retry is pending, or an operator has requested a
+	 * run.
 	 */
 	private void registerJobSeenElsewhere(JobRow row, ExclusiveTablesSnapshot snapshot) {
 		RunRecord last = row.history().last();

@@ -22,12 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of one database lock in this process: whether the process holds it, asks for
- * it, or is running a job under it. The lock is released only between runs. Thread-safe.
+ * Tracks the state of one database lock in this process. The state says whether this
+ * process holds the lock, is asking for the lock, or is running a job under the lock. The
+ * lock is released only between runs. Thread-safe.
  * <p>
- * A process can ask the holder for the lock in two ways. It <em>requests</em> the lock if
- * the cluster prefers it as the holder. It <em>claims</em> the lock if it has a waiting
- * job that the holder is not running.
+ * A process can ask the current holder for the lock in two ways:
+ * <ul>
+ * <li>A <em>request</em> means that the cluster prefers this process as the holder.</li>
+ * <li>A <em>claim</em> means that a job is waiting in this process, and the holder is not
+ * running that job.</li>
+ * </ul>
  */
 public final class LocalLockState {
 
@@ -169,9 +173,14 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Gives up the lock at another instance's request. The lock is kept if a job is
-	 * running or about to start. It is also kept if a {@code @Scheduled} method has just
-	 * called one of the lock's jobs and may call it again.
+	 * Gives up the lock because another instance has asked for it. This process keeps the
+	 * lock in three cases:
+	 * <ul>
+	 * <li>A job is running.</li>
+	 * <li>The lock was just acquired for a job that is about to start.</li>
+	 * <li>A {@code @Scheduled} method has just called one of the lock's jobs, and may
+	 * call that job again.</li>
+	 * </ul>
 	 */
 	public synchronized void handOver() {
 		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(ExclusiveJob::isBetweenCalls)) {
@@ -256,9 +265,9 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Asks the holder to hand the lock over. This instance asks only when one of the
-	 * lock's jobs is called here. The call proves that this instance has a free thread,
-	 * so it could run the job after the handover.
+	 * Asks the holder to hand the lock over to this instance. This instance asks only
+	 * when the application has just called one of the lock's jobs. Such a call proves
+	 * that this instance has a free thread on which the job could run.
 	 */
 	public synchronized void request() {
 		this.requestedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
@@ -298,8 +307,9 @@ public final class LocalLockState {
 	}
 
 	/**
-	 * Returns how many milliseconds ago the most overdue job should have started, as of
-	 * the last check, or 0 if no job is overdue.
+	 * Returns the delay of the most overdue job in milliseconds, or 0 if no job is
+	 * overdue. The delay counts from the time at which the job should have started. The
+	 * value dates from the last check for overdue jobs.
 	 */
 	public long overdueMillis() {
 		return this.overdueMillis;

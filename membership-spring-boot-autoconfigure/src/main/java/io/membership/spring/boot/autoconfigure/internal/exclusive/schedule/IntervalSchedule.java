@@ -68,10 +68,14 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	 * Returns when to run the job to make up for a skipped call. Returns 0 if no call was
 	 * skipped since the last run.
 	 * <p>
-	 * Such an extra run is needed after a failover. This instance's scheduler does not
-	 * know when the job last ran elsewhere, so its calls may come too early and be
-	 * skipped. Each extra run requires a skipped call. If the application cancels the
-	 * scheduled task, the calls stop, and so do the extra runs.
+	 * Such an extra run is needed after a failover, because this instance's scheduler
+	 * does not know when the job last ran elsewhere. For example, an hourly job last ran
+	 * on another instance at 10:00. This instance's scheduler calls the job at 10:50,
+	 * which is too early, so the call is skipped. The extra run happens at 11:00. Without
+	 * the extra run, the job would wait until 11:50.
+	 * <p>
+	 * Each extra run requires a skipped call. If the application cancels the scheduled
+	 * task, the calls stop, and so do the extra runs.
 	 */
 	@Override
 	public long catchUpAfterSkip(long skipped, StoredJobState history) {
@@ -83,14 +87,20 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	}
 
 	/**
-	 * Returns when to run the job if this instance's scheduler has not called it yet
-	 * because of the initial delay. Returns 0 if there is no initial delay, or if the
-	 * scheduler has already called the job.
+	 * Returns when to run the job while this instance's scheduler is still waiting for
+	 * the initial delay. Returns 0 if there is no initial delay, or if the scheduler has
+	 * already called the job.
 	 * <p>
 	 * Each new instance waits for the initial delay again, so frequent deployments could
-	 * postpone the job indefinitely. This method limits the postponement. If the initial
-	 * delay is shorter than the period, the job runs at most one initial delay after it
-	 * became due. Otherwise, it runs at most one initial delay after the previous run.
+	 * postpone the job indefinitely. This method limits the postponement:
+	 * <ul>
+	 * <li>If the initial delay is shorter than the period, the job runs no later than one
+	 * initial delay after it became due.</li>
+	 * <li>Otherwise, the job runs no later than one initial delay after the previous
+	 * run.</li>
+	 * </ul>
+	 * For example, an hourly job with an initial delay of 10 minutes is due at 11:00. The
+	 * job runs by 11:10, even if this instance started at 11:05.
 	 */
 	@Override
 	public long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history) {

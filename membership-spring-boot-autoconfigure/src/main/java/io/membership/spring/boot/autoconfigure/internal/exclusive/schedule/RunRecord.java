@@ -6,8 +6,9 @@ import io.membership.spring.boot.exclusive.JobRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database record of one run of an exclusive job. Any instance can decide from it
- * whether to repeat the run. Times are milliseconds by the database's clock.
+ * The database record of one run of an exclusive job. The record contains everything that
+ * an instance needs to decide whether to repeat the run. Times are in milliseconds and
+ * come from the database's clock.
  *
  * @param job the key of the job
  * @param sequence the number of the run within its job, starting at 1
@@ -53,8 +54,11 @@ public record RunRecord(String job, long sequence, RunTrigger trigger, String ho
 
 	/**
 	 * Returns how many retries would remain after another attempt. A run that stopped
-	 * cleanly for a shutdown does not use up a retry. Otherwise a rolling deployment,
-	 * which stops the run on one instance after another, could use up all retries.
+	 * cleanly for a shutdown does not use up a retry.
+	 * <p>
+	 * The reason is that a rolling deployment shuts down one instance after another, and
+	 * may stop the same run on each instance. The deployment could otherwise use up all
+	 * retries.
 	 */
 	private int retriesAfterRepetition() {
 		return this.trigger.policy().retries() - (RunOutcome.STOPPED_FOR_SHUTDOWN.equals(this.end) ? 0 : 1);

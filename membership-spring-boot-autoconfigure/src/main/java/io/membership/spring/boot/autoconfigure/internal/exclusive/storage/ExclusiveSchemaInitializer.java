@@ -135,9 +135,11 @@ public final class ExclusiveSchemaInitializer {
 	}
 
 	/**
-	 * Runs a script, and returns {@code false} if the database user lacks the privileges.
-	 * That is not an error: an application that ran without these tables must still start
-	 * after this library is upgraded.
+	 * Runs the script for the run history tables. Returns {@code false} if the database
+	 * user lacks the privileges to run the script.
+	 * <p>
+	 * Missing privileges are not treated as an error. Older releases of this library did
+	 * not have these tables, and an application must still start after an upgrade.
 	 */
 	private boolean tryRun(SchemaScript script) {
 		try {

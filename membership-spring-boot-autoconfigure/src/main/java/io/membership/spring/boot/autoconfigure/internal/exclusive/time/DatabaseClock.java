@@ -16,11 +16,13 @@ public final class DatabaseClock {
 	}
 
 	/**
-	 * Corrects the estimate with a timestamp that a query has just returned. The database
-	 * took the timestamp while the query was in progress. Its current time is therefore
-	 * at least the timestamp, and at most the timestamp plus the query's duration. The
-	 * estimate is changed only if it lies outside that range, so a slow response does not
-	 * set this clock back.
+	 * Corrects the estimate with a timestamp that a query has just returned.
+	 * <p>
+	 * The database took the timestamp at some point during the query. For example,
+	 * suppose that a query took 30 ms and returned the timestamp 1000. The database's
+	 * time is now between 1000 and 1030. The estimate is changed only if it lies outside
+	 * that range. A slow response therefore does not set this clock back.
+	 * @param databaseMillis the timestamp that the query returned
 	 * @param sent when the query was sent, by the monotonic clock
 	 */
 	public synchronized void adjust(long databaseMillis, long sent) {
