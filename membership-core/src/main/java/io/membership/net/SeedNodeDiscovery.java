@@ -164,15 +164,13 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 		source.lastFailureType = failure.getClass();
 		if (failure instanceof UnknownHostException) {
 			logger.warn(
-					"No seeds from {} because the name does not resolve: {}. Seeds are the addresses that "
-							+ "this node contacts to join the cluster. Check the DNS record. Still retrying",
+					"Seed lookup from {} failed, because the name does not resolve: {}. This node may be "
+							+ "unable to join the cluster. Check the DNS record. Still retrying",
 					source.name, failure.getMessage());
 		}
 		else {
-			logger.warn(
-					"No seeds from {} because the lookup threw an exception. This node may be unable to join the cluster until the"
-							+ " lookup succeeds; see the stack trace for the cause. Still retrying",
-					source.name, failure);
+			logger.warn("Seed lookup from {} failed. This node may be unable to join the cluster until the lookup"
+					+ " succeeds. Still retrying", source.name, failure);
 		}
 	}
 

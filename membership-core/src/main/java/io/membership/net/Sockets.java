@@ -119,8 +119,7 @@ final class Sockets {
 				// (RFC 9293 §3.5)
 				if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
 					throw new ConnectException(
-							"The TCP connection failed, because nothing listens on the destination port. The socket "
-									+ "connected to itself instead");
+							"The TCP connection failed, because nothing is listening on the destination port");
 				}
 				onConnected.handle(channel);
 			}

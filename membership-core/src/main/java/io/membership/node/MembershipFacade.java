@@ -576,7 +576,8 @@ public final class MembershipFacade implements Membership {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidOptionException("maxPacketSize", changed.maxPacketSize(),
-					"use a larger value: " + ex.getMessage());
+					"the packet size is too small for this node's metadata. Use a larger value. Cause: "
+							+ ex.getMessage());
 		}
 	}
 

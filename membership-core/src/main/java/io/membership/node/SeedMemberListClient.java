@@ -122,7 +122,10 @@ public final class SeedMemberListClient implements AutoCloseable {
 			socket = Platform.REAL.bind(this.bindAddress, 0, 1);
 		}
 		catch (IOException ex) {
-			throw new MembershipException("Cannot bind a socket to query the seeds before joining", ex);
+			throw new MembershipException(
+					"Cannot fetch the member list from the seed nodes at startup, because a local UDP socket "
+							+ "could not be opened",
+					ex);
 		}
 		try {
 			this.loop = Platform.REAL.createProtocolThread("membership-lookup", () -> {

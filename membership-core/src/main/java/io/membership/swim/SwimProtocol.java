@@ -407,7 +407,8 @@ public final class SwimProtocol {
 		catch (InvalidPayloadException ex) {
 			this.options = before;
 			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(),
-					"use a larger value: " + ex.getMessage());
+					"the packet size is too small for this node's metadata. Use a larger value. Cause: "
+							+ ex.getMessage());
 		}
 		if (this.wiring.table().isTarantoolMode()) {
 			this.wiring.table().clearSupplements();

@@ -313,7 +313,7 @@ final class MessagePackInput {
 	}
 
 	private static MessagePackException unexpected() {
-		return new MessageTypeException("The next MessagePack value in the input does not have the expected type");
+		return new MessageTypeException("Cannot decode the MessagePack data, because a value has an unexpected type");
 	}
 
 }

@@ -39,7 +39,7 @@ class DiskFaults {
 			byte[] before = Files.readAllBytes(snapshot);
 			fill(disk.resolve("ballast"));
 			MemberUri newcomer = nodes.start(nodes.host(3));
-			nodes.output().await(writer, "not written", NamespaceCluster.TIMEOUT);
+			nodes.output().await(writer, "Failed to save the member list", NamespaceCluster.TIMEOUT);
 			assertThat(Files.readAllBytes(snapshot)).isEqualTo(before);
 			nodes.assertNoDeathsFor(Duration.ofSeconds(8));
 			nodes.cluster().awaitConvergence();

@@ -186,7 +186,8 @@ class EventLoopGroupTests {
 	void closedGroupRejectsNodes() throws IOException {
 		Membership node = node(this.group).start();
 		this.group.close();
-		assertThatExceptionOfType(MembershipException.class).isThrownBy(node::start).withMessageContaining("group");
+		assertThatExceptionOfType(MembershipException.class).isThrownBy(node::start)
+			.withMessageContaining("EventLoopGroup");
 		UdpSocket.bind(InetAddress.getLoopbackAddress(), node.myself().uri().port()).close();
 		assertThat(node.state().running()).isFalse();
 	}

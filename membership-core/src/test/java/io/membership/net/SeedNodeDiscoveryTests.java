@@ -126,8 +126,8 @@ class SeedNodeDiscoveryTests {
 		find(finder, 1);
 		assertThat(this.failures).hasValue(2);
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.containsExactly("No seeds from dns:///cluster:3301 because the name does not resolve: cluster."
-					+ " Check the DNS record. Still retrying");
+			.containsExactly("Seed lookup from dns:///cluster:3301 failed, because the name does not resolve: cluster."
+					+ " This node may be unable to join the cluster. Check the DNS record. Still retrying");
 	}
 
 	@Test
@@ -236,7 +236,8 @@ class SeedNodeDiscoveryTests {
 		assertThat(last()).containsExactly(FIRST);
 		assertThat(this.failures).hasValue(2);
 		assertThat(this.log.list).singleElement()
-			.satisfies((event) -> assertThat(event.getFormattedMessage()).startsWith("No seeds from the seed provider"))
+			.satisfies(
+					(event) -> assertThat(event.getFormattedMessage()).startsWith("Seed lookup from the seed provider"))
 			.satisfies((event) -> assertThat(event.getThrowableProxy().getMessage()).isEqualTo("on purpose"));
 	}
 

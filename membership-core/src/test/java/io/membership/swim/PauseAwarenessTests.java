@@ -79,7 +79,9 @@ class PauseAwarenessTests {
 	void pauseIsLoggedOnce(MembershipExtension extension) {
 		probing(MembershipOptions.REFERENCE.toBuilder().extensions(Set.of(extension)).build());
 		List<String> lines = logLinesDuring(() -> answerAfterAPauseOf(Duration.ofSeconds(20)));
-		assertThat(lines).singleElement().asString().matches("This process was paused for (19\\.\\d|20\\.0) s, .*");
+		assertThat(lines).singleElement()
+			.asString()
+			.matches("This process was paused for (19\\.\\d|20\\.0) s\\. Other members .*");
 	}
 
 	@Test

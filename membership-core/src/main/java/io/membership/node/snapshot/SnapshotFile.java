@@ -71,10 +71,9 @@ public final class SnapshotFile {
 			return snapshot;
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.warn(
-					"Starting without the snapshot, which cannot be read: file={} reason=\"{}\". The file lists the members known before the restart, so this node must now find the"
-							+ " cluster through its seeds. If this recurs, check membership.snapshot-file",
-					this.file, reason(ex));
+			logger.warn("Cannot read the saved member list from the snapshot file: file={} reason=\"{}\". This "
+					+ "node will use its seeds to find the cluster instead. If this warning recurs, check "
+					+ "membership.snapshot-file", this.file, reason(ex));
 			return null;
 		}
 	}
@@ -149,11 +148,10 @@ public final class SnapshotFile {
 		catch (IOException | RuntimeException ex) {
 			if (!this.failing) {
 				this.failing = true;
-				logger.warn(
-						"The snapshot was not written: file={} reason=\"{}\". This node saves its member list "
-								+ "there, to find the cluster after a restart. Check that the directory of "
-								+ "membership.snapshot-file exists and is writable. Still retrying (logged once)",
-						this.file, reason(ex));
+				logger.warn("Failed to save the member list to the snapshot file: file={} reason=\"{}\". After a "
+						+ "restart, this node may be unable to find the cluster without seeds. Check that the "
+						+ "directory of membership.snapshot-file exists and is writable. Still retrying (logged "
+						+ "once)", this.file, reason(ex));
 			}
 			return false;
 		}
@@ -165,8 +163,7 @@ public final class SnapshotFile {
 		// does not. The operating system refuses to follow a link that another user
 		// planted in a shared directory such as /tmp, and the write then fails.
 		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
-			throw new IOException(
-					"the symbolic link does not point to a regular file, so the member snapshot cannot be written through it");
+			throw new IOException("the snapshot path is a symbolic link that does not point to a regular file");
 		}
 		Path target = this.file;
 		for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(target); i++) {

@@ -125,10 +125,10 @@ public final class LargePacketLossDetector {
 		if (tryAcquireWarning()) {
 			logger.atWarn()
 				.addKeyValue("membership.uri", peer::toString)
-				.log("Large packets to or from {} seem to be lost while small ones arrive. The network's MTU "
-						+ "is probably too small. Lower membership.max-packet-size (maxPacketSize, now {} B) on all"
-						+ " members. Member metadata and events must then fit into the new size (logged at most "
-						+ "every 10 min)", peer, this.maxPacketSize.getAsInt());
+				.log("Large packets to or from {} appear to be lost, although small packets arrive. The "
+						+ "network's MTU is probably too small. Lower membership.max-packet-size (maxPacketSize, "
+						+ "currently {} bytes) on all members, but keep the limit large enough for member metadata "
+						+ "and events (logged at most every 10 min)", peer, this.maxPacketSize.getAsInt());
 		}
 	}
 

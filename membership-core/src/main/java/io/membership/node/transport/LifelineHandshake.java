@@ -158,8 +158,8 @@ public final class LifelineHandshake {
 		catch (UnsupportedOperationException ex) {
 			if (!this.failureLogged) {
 				this.failureLogged = true;
-				logger.warn("The platform does not support lifelines, which are TCP connections for crash detection. "
-						+ "Implement LifelinePort.invite and connect in {}, or set "
+				logger.warn("Fast crash detection over TCP is not supported on this platform, so detecting a crash "
+						+ "may take longer. Implement LifelinePort.invite and LifelinePort.connect in {}, or set "
 						+ "membership.lifelines.enabled=false (logged once)", this.port.getClass().getName());
 			}
 			return () -> {
@@ -309,10 +309,10 @@ public final class LifelineHandshake {
 		private void recordFailure() {
 			if (++this.failures == FAILURES_BEFORE_LOG && !LifelineHandshake.this.failureLogged) {
 				LifelineHandshake.this.failureLogged = true;
-				logger.info("Cannot open a lifeline (TCP connection for crash detection) between {} and {}. A crash "
-						+ "is still detected, but it takes longer. Allow TCP connections to the ephemeral ports of "
-						+ "members, and check that file descriptors are available. To turn these connections off, "
-						+ "set membership.lifelines.enabled=false (logged once)", self(), this.member);
+				logger.info("Cannot open a TCP connection for fast crash detection between {} and {}. Detecting a "
+						+ "crash will take longer. Allow TCP connections between members on ephemeral ports, and "
+						+ "check that the process has not run out of file descriptors. To disable fast crash "
+						+ "detection, set membership.lifelines.enabled=false (logged once)", self(), this.member);
 			}
 		}
 

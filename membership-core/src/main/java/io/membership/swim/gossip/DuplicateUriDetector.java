@@ -87,10 +87,8 @@ public final class DuplicateUriDetector {
 		if (!this.observations.isEmpty() && (!this.capabilities.usesBootIds()
 				|| this.scheduler.nanoTime() - this.lastObservedNanos > QUIET_PERIOD.toNanos())) {
 			if (this.hasDuplicate) {
-				logger.info(
-						"Another process used this node's URI {} earlier. There has been no sign of that process "
-								+ "for {} minutes, so it has probably stopped",
-						this.table.selfUri(), QUIET_PERIOD.toMinutes());
+				logger.info("The address conflict appears to be resolved: no other process has been seen using this "
+						+ "node's URI {} for {} minutes", this.table.selfUri(), QUIET_PERIOD.toMinutes());
 			}
 			this.hasDuplicate = false;
 			this.observations.clear();

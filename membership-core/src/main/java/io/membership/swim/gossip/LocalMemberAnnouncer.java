@@ -130,8 +130,8 @@ public final class LocalMemberAnnouncer {
 			checkFits(after);
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
-						"This node cannot change its metadata (payload). Every change must increase the node's "
-								+ "incarnation number, a version counter, and that number has reached its maximum");
+						"This node can no longer update its metadata (payload), because the metadata's version "
+								+ "counter (incarnation number) has reached its maximum");
 			}
 			announce(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
 		}
@@ -225,10 +225,10 @@ public final class LocalMemberAnnouncer {
 	private void logIrrefutable(Rumor rumor, Evidence evidence) {
 		if (!this.irrefutableLogged) {
 			this.irrefutableLogged = true;
-			logger.error("Member {} reports this node as {}. The report has the highest possible version "
-					+ "(incarnation number), so this node cannot refute it. The report is probably forged or "
-					+ "corrupt. Restart this node with a different host or port, and set "
-					+ "membership.encryption.key to authenticate packets", evidence.reporter(), rumor.status());
+			logger.error("Member {} reports this node as {}, and this node cannot correct that status. The report "
+					+ "is probably forged or corrupt, because its incarnation number is at the maximum. Restart"
+					+ " this node with a different host or port, and set membership.encryption.key to "
+					+ "authenticate packets", evidence.reporter(), rumor.status());
 		}
 	}
 

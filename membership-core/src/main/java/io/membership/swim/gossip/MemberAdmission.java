@@ -197,11 +197,10 @@ public final class MemberAdmission {
 		this.events.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
-			logger.warn("This node dropped a member's metadata (payload): member={} bytes={} maxPacketSize={}. "
-					+ "The metadata is larger than this node's packet size limit, and the memory for such "
-					+ "oversized metadata is full. This node therefore does not see that member's current "
-					+ "metadata. Set membership.max-packet-size to the same value on all members. This warning "
-					+ "is logged once", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
+			logger.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum "
+					+ "packet size: member={} bytes={} maxPacketSize={}. This node's copy of that metadata may "
+					+ "be missing or outdated. Set membership.max-packet-size to the same value on all members "
+					+ "(logged once)", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
 		}
 		return rumor.withoutPayload();
 	}
@@ -255,9 +254,9 @@ public final class MemberAdmission {
 				.addKeyValue("membership.status", candidate.status()::displayName)
 				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
 				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. "
-						+ "Increase membership.max-members, or remove members. This warning appears again only "
-						+ "after the list has shrunk to seven eighths of the limit", candidate.uri(),
-						candidate.status(), this.options.get().maxMembers());
+						+ "Increase membership.max-members, or remove members (not logged again until the list "
+						+ "shrinks to 7/8 of the limit)", candidate.uri(), candidate.status(),
+						this.options.get().maxMembers());
 		}
 		if (candidate.isGone()) {
 			this.table.departed().addTombstone(candidate);

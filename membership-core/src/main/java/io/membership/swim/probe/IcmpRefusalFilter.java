@@ -185,10 +185,8 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	private void suspectLocalFault(String symptom, Set<MemberUri> members) {
 		if (!isLocalFaultSuspected()) {
-			logger.info(
-					"This node {}. Its own network may be the cause. While this lasts, this node ignores ICMP"
-							+ " port unreachable errors, and may take longer to detect crashes. members={}",
-					symptom, List.copyOf(members));
+			logger.info("This node {}, which suggests a problem with the local network. Until the problem clears,"
+					+ " detecting crashed members may take longer. members={}", symptom, List.copyOf(members));
 		}
 		this.localFaultUntilNanos = this.scheduler.nanoTime() + this.options.get().suspectTimeout().toNanos();
 	}

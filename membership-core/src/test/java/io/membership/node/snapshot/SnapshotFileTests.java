@@ -249,9 +249,9 @@ class SnapshotFileTests {
 		SnapshotFile inside = new SnapshotFile(missing.resolve("snapshot"));
 		assertThat(inside.write(OLD)).isFalse();
 		assertThat(inside.write(OLD)).isFalse();
-		assertThat(warnings()).containsExactly("The snapshot was not written: file=" + missing.resolve("snapshot")
-				+ " reason=\"NoSuchFileException: " + missing.resolve("snapshot.tmp")
-				+ "\". This node saves its member list there, to find the cluster after a restart."
+		assertThat(warnings()).containsExactly("Failed to save the member list to the snapshot file: file="
+				+ missing.resolve("snapshot") + " reason=\"NoSuchFileException: " + missing.resolve("snapshot.tmp")
+				+ "\". After a restart, this node may be unable to find the cluster without seeds."
 				+ " Check that the directory of membership.snapshot-file exists and is writable."
 				+ " Still retrying (logged once)");
 		Files.createDirectory(missing);
@@ -333,10 +333,9 @@ class SnapshotFileTests {
 
 	private void assertIgnored(String reason) {
 		assertThat(this.file.read()).isNull();
-		assertThat(warnings())
-			.containsExactly("Starting without the snapshot, which cannot be read: file=" + this.path + " reason=\""
-					+ reason + "\". The file lists the members known before the restart, so this node must now"
-					+ " find the cluster through its seeds. If this recurs, check membership.snapshot-file");
+		assertThat(warnings()).containsExactly("Cannot read the saved member list from the snapshot file: file="
+				+ this.path + " reason=\"" + reason + "\". This node will use its seeds to find the cluster instead."
+				+ " If this warning recurs, check membership.snapshot-file");
 	}
 
 	private List<String> warnings() {

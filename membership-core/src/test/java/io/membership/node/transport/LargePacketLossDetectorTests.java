@@ -63,9 +63,9 @@ class LargePacketLossDetectorTests {
 		requestRepeatedly(PING, LARGE, GOSSIP);
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
 			.containsExactly(
-					"Large packets to or from peer:3301 seem to be lost while small ones arrive. The network's MTU is"
-							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, now 1472 B) on all members."
-							+ " Member metadata and events must then fit into the new size (logged at most every 10 min)");
+					"Large packets to or from peer:3301 appear to be lost, although small packets arrive. The network's MTU is"
+							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, currently 1472 bytes) on all members,"
+							+ " but keep the limit large enough for member metadata and events (logged at most every 10 min)");
 	}
 
 	@Test

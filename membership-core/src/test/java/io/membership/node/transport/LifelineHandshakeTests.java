@@ -69,8 +69,8 @@ class LifelineHandshakeTests {
 		finally {
 			logger.detachAppender(log);
 		}
-		assertThat(log.list.toString())
-			.containsOnlyOnce("Implement LifelinePort.invite and connect in " + outdated.getClass().getName());
+		assertThat(log.list.toString()).containsOnlyOnce(
+				"Implement LifelinePort.invite and LifelinePort.connect in " + outdated.getClass().getName());
 	}
 
 	@Test

@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 abstract class CrossDatabaseFencingContract extends DatabaseContract {
 
-	private static final String WARNING = "has no JDBC transaction in the database";
+	private static final String WARNING = "does not use a JDBC transaction in the database";
 
 	private static final ThreadLocal<Boolean> IS_TENANT = ThreadLocal.withInitial(() -> false);
 

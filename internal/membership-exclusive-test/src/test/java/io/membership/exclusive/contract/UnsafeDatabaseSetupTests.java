@@ -47,7 +47,7 @@ class UnsafeDatabaseSetupTests extends DatabaseContract {
 		withJta.withBean(Payouts.class)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessageContainingAll("cannot be fenced with the transaction manager 'jta'", "non-JTA"));
+				.hasMessageContainingAll("transaction manager 'jta' does not support exclusive jobs", "non-JTA"));
 	}
 
 	/**
@@ -76,7 +76,7 @@ class UnsafeDatabaseSetupTests extends DatabaseContract {
 		InterceptingConnectionPool pool = closeAfterTest(new InterceptingConnectionPool(newDatabase().url()));
 		TestTransactions transactions = this.instance.jdbc("legacy", simulate("Oracle", "", pool));
 		run((lease) -> assertThat(pool.countChecks(transactions::write)).isZero());
-		assertThat(output).contains("'legacy' has no JDBC transaction");
+		assertThat(output).contains("'legacy' does not use a JDBC transaction");
 	}
 
 	@Test
@@ -87,7 +87,7 @@ class UnsafeDatabaseSetupTests extends DatabaseContract {
 				connection.setAutoCommit(true);
 				return null;
 			})));
-		assertThat(output).contains("'jdbc' has no JDBC transaction");
+		assertThat(output).contains("'jdbc' does not use a JDBC transaction");
 	}
 
 	/**

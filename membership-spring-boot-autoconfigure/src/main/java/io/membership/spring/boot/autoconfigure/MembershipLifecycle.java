@@ -89,8 +89,8 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		catch (RuntimeException ex) {
 			// This happens if an application's test replaces the Membership bean with a
 			// mock
-			logger.info("Membership node started. The node could not read its address and settings to log them. "
-					+ "Startup continues. To see the exception, enable DEBUG logging for this logger.");
+			logger.info("Membership node started, but its address and settings could not be read for this log "
+					+ "message. Startup continues. Enable DEBUG logging for this logger to see the cause.");
 			logger.debug("Failed to read the state of the membership node", ex);
 		}
 	}
@@ -123,10 +123,10 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		logger.info("Membership node started: bound={} advertised={} resolved={} seeds={} cipher={}", bound, self,
 				resolved.stream().map(InetAddress::getHostAddress).toList(), this.connectionDetails.getSeeds(), cipher);
 		if (!resolved.isEmpty() && resolved.stream().noneMatch(check::isOwn)) {
-			logger.warn("The advertised host {} does not resolve to an address of this host. Other members can "
-					+ "reach this node only if the advertised host forwards UDP port {} to this machine. NAT or"
-					+ " a container's port mapping can do that. If nothing forwards the port, correct "
-					+ "'membership.advertise.host'.", self.host(), self.port());
+			logger.warn("The advertised host {} does not resolve to an address of this machine, so other members "
+					+ "may be unable to reach this node. Correct 'membership.advertise.host', or make sure that"
+					+ " the advertised host forwards UDP port {} to this machine, for example through NAT or a "
+					+ "container port mapping.", self.host(), self.port());
 		}
 		if (cipher == MembershipCipher.NONE && address != null && !address.getAddress().isLoopbackAddress()) {
 			logger.warn("Packets are not encrypted: any host that can reach {}/udp can read membership data and"

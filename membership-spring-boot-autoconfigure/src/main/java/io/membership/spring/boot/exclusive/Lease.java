@@ -23,8 +23,8 @@ public interface Lease {
 		Lease lease = CurrentLease.get(Lease.class);
 		if (lease == null) {
 			throw new IllegalStateException(
-					"This thread is not running an exclusive job. @Exclusive applies only to calls through "
-							+ "the bean's Spring proxy. Call the method on the injected bean, not on 'this'.");
+					"No lease is available, because the current thread is not running an exclusive job. Call "
+							+ "the @Exclusive method on the injected Spring bean; a call on 'this' bypasses @Exclusive.");
 		}
 		return lease;
 	}

@@ -287,7 +287,7 @@ class StartupFailureTests {
 			FailureAnalysis analysis = failureOf("membership.encryption." + property + "=${NO_SUCH_KEY}");
 			assertThat(analysis.getDescription()).contains(
 					"Property 'membership.encryption." + property + "' is invalid",
-					"The placeholder could not be resolved. The text of the placeholder");
+					"The placeholder could not be resolved, and the literal placeholder text");
 			assertThat(analysis.getAction()).contains("Set the environment variable");
 		}
 	}
@@ -296,7 +296,7 @@ class StartupFailureTests {
 	void clusterNameWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.cluster-name=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.cluster-name'",
-				"The placeholder could not be resolved. The text of the placeholder");
+				"The placeholder could not be resolved, and the literal placeholder text");
 		assertThat(analysis.getAction()).contains("Set the environment variable");
 	}
 
@@ -391,8 +391,7 @@ class StartupFailureTests {
 	void bothKeyAndKeyring() {
 		FailureAnalysis analysis = failureOf("membership.encryption.key=a-secret",
 				"membership.encryption.keys=another-secret");
-		assertThat(analysis.getDescription()).contains("cannot tell which key to use for encryption")
-			.doesNotContain("secret");
+		assertThat(analysis.getDescription()).contains("only one of the two is allowed").doesNotContain("secret");
 		assertThat(analysis.getAction()).contains("Remove 'membership.encryption.key'");
 	}
 
@@ -421,7 +420,7 @@ class StartupFailureTests {
 	void acceptedClusterNameWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.accept-cluster-names=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.accept-cluster-names'",
-				"The placeholder could not be resolved. The text of the placeholder");
+				"The placeholder could not be resolved, and the literal placeholder text");
 	}
 
 	@Test

@@ -206,8 +206,9 @@ public class MembershipKeysEndpoint {
 		}
 		KeysDescriptor changed = keys();
 		logger.info(
-				this.membership.encryption().isOn() ? "Encryption keys changed (the first key encrypts): {}"
-						: "Encryption keys changed (no key encrypts, because the cipher is 'none'): {}",
+				this.membership.encryption().isOn()
+						? "Encryption keys changed (packets are encrypted with the first key): {}"
+						: "Encryption keys changed (packets are not encrypted, because the cipher is 'none'): {}",
 				changed.keys());
 		return changed;
 	}

@@ -147,9 +147,8 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 		}
 		catch (InvalidPayloadException ex) {
 			if (this.unpublished.isEmpty()) {
-				logger.warn("This instance cannot tell other members which services it calls. Its cluster metadata "
-						+ "('membership.payload') has reached the size limit. Calls to any further service will not"
-						+ " use zone-aware load balancing. Remove metadata entries, or raise "
+				logger.warn("This instance cannot use zone-aware load balancing for additional services, because its "
+						+ "cluster metadata is full. Remove entries from 'membership.payload', or raise "
 						+ "'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
 			}
 		}

@@ -78,7 +78,8 @@ public final class MembershipBalanceAutoConfiguration {
 				Environment environment, DelayedTaskScheduler timer) {
 			String zone = config.getZone();
 			if (!StringUtils.hasText(zone)) {
-				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true, "This application has no zone.",
+				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true,
+						"Zone-aware load balancing requires a zone, but none is configured for this instance.",
 						"Set 'membership.payload.zone'.");
 			}
 			if ("zone-preference"

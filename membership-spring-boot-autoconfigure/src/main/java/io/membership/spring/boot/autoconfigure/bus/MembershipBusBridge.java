@@ -101,10 +101,11 @@ final class MembershipBusBridge implements BusBridge {
 		}
 		catch (InvalidPayloadException ex) {
 			throw new BusDeliveryException("Cannot send " + event.getClass().getSimpleName()
-					+ " to other instances. The event is too large: its JSON has "
+					+ " to other instances, because the event is too large ("
 					+ json.getBytes(StandardCharsets.UTF_8).length
-					+ " bytes. Split it into several events. Or change the values in the configuration source, "
-					+ "and then call the actuator endpoint busrefresh. Cause: " + ex.getMessage(), ex);
+					+ " bytes of JSON). Send several smaller events. To distribute configuration changes, "
+					+ "update the configuration source and call the busrefresh actuator endpoint instead. " + "Cause: "
+					+ ex.getMessage(), ex);
 		}
 	}
 

@@ -146,10 +146,10 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 		// creates this cache when asked for it.
 		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
 				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
-			logger.warn("No CacheManager bean has the cache '{}' listed in 'membership.cache.evict'. Existing "
-					+ "caches: {}. Instances will keep stale values, unless a child application context "
-					+ "provides the cache. Correct the cache name in the property. Or add @EnableCaching and "
-					+ "declare the cache's CacheManager as a bean.", name, existing);
+			logger.warn("The cache '{}' is listed in 'membership.cache.evict', but no CacheManager bean provides "
+					+ "that cache. Existing caches: {}. Instances may keep stale values. Correct the cache "
+					+ "name, or add @EnableCaching and declare the CacheManager as a bean. Ignore this warning "
+					+ "if a child application context provides the cache.", name, existing);
 		}
 	}
 
@@ -158,10 +158,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 		if (!BroadcastingCacheManagerPostProcessor.isProxied(manager)
 				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
 				&& this.completedChecks.add("announces " + type)) {
-			logger.warn("Evictions from the cache manager {} may not reach other instances. Spring did not "
-					+ "post-process this bean, so 'membership.cache.evict' cannot intercept its evictions. "
-					+ "Declare the bean in the main Spring Boot context, and do not inject it into a "
-					+ "BeanPostProcessor.", type);
+			logger.warn("Evictions from the cache manager {} may not reach other instances, because "
+					+ "'membership.cache.evict' could not be applied to that bean. Declare the bean in the main"
+					+ " Spring Boot context, and do not inject the bean into a BeanPostProcessor.", type);
 		}
 	}
 

@@ -64,10 +64,9 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 
 	private static Object createProxy(Class<?> type, EvictionBroadcastingCache cache) {
 		if (Modifier.isFinal(type.getModifiers())) {
-			logger.warn(
-					"Evictions through the class {} do not reach other instances, because the class is final "
-							+ "and cannot be proxied. Get the cache '{}' through the CacheManager interface instead.",
-					type.getName(), cache.getName());
+			logger.warn("Evictions made through the class {} do not reach other instances, because the class is "
+					+ "final. Declare the cache manager as CacheManager, not as its concrete type, where you "
+					+ "get the cache '{}'.", type.getName(), cache.getName());
 			return cache.target();
 		}
 		ProxyFactory factory = factory(type);

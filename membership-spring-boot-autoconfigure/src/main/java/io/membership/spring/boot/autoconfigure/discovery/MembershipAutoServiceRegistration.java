@@ -184,9 +184,8 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		catch (RuntimeException ex) {
 			// The failure must not abort the startup or shutdown of the context
-			logger.warn("Failed to publish the readiness state {} to the cluster. Other instances still see the "
-					+ "previous state. They use that state to decide whether to send requests to this instance.", state,
-					ex);
+			logger.warn("Failed to publish the readiness state {} to the cluster. Other instances will keep "
+					+ "routing requests based on this instance's previous state.", state, ex);
 		}
 	}
 

@@ -164,9 +164,9 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	 */
 	private void discard(ClusterEventName name) {
 		count(name, "refused");
-		logger.warn("An event was not sent to other instances, because the commit of its transaction failed. "
-				+ "The database may have saved the changes despite the error. In that case, the data has "
-				+ "changed and other instances have not been told. event={}", name);
+		logger.warn("An event was not sent to other instances, because its transaction failed to commit. If "
+				+ "the database saved the changes despite the error, other instances are unaware of those "
+				+ "changes. event={}", name);
 	}
 
 	/**

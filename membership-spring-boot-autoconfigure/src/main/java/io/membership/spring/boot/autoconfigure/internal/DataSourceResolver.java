@@ -39,7 +39,7 @@ public final class DataSourceResolver {
 		if (!beans.containsBean(bean) || !beans.isTypeMatch(bean, DataSource.class)) {
 			throw new InvalidMembershipPropertyException(property, name,
 					isNamed ? "No DataSource has this name"
-							: "It is not set, and none of the DataSource beans is primary",
+							: "This property is not set, and none of the DataSource beans is primary",
 					"Set '" + property + "' to one of " + names + ". Choose the database that all instances share.");
 		}
 		return Optional.of(beans.getBean(bean, DataSource.class));

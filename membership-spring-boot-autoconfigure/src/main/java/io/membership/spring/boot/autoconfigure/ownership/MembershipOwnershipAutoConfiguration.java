@@ -76,7 +76,8 @@ public final class MembershipOwnershipAutoConfiguration {
 		checkRoles(properties.getRoles());
 		if (properties.getStartupTimeout().isNegative()) {
 			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".startup-timeout",
-					properties.getStartupTimeout(), "It is negative", "Use 0 or more.");
+					properties.getStartupTimeout(), "The startup timeout must not be negative",
+					"Use a duration of 0s or longer.");
 		}
 		return new OwnerOnlyJobRegistry(context, properties);
 	}

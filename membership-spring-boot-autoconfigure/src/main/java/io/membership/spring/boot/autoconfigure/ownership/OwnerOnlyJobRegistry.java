@@ -133,9 +133,9 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 		}
 		this.roles.values().forEach(this::registerCandidate);
 		if (!this.roles.isEmpty() && node() == null) {
-			logger.warn("Cluster membership is not running in this application. Every instance therefore runs "
-					+ "these @OwnerOnly jobs and holds these leader roles: {}. If you run several instances, "
-					+ "make sure that membership.enabled is true.", this.roles.keySet());
+			logger.warn("Cluster membership is not running, so every instance of this application runs the "
+					+ "following @OwnerOnly jobs and leader roles: {}. If you run more than one instance, set "
+					+ "membership.enabled to true.", this.roles.keySet());
 		}
 	}
 

@@ -167,8 +167,7 @@ final class OwnerOnlyStartupGate {
 	void warnSkipped(Method method) {
 		if (this.warnedMethods.add(method)) {
 			logger.warn(
-					"Skipped the @OwnerOnly method {}. Only one chosen instance, the owner, runs this method,"
-							+ " and no owner of '{}' is known yet. {}",
+					"Skipped the @OwnerOnly method {}, because no instance has been chosen to run '{}' yet. " + "{}",
 					ClassUtils.getQualifiedMethodName(method), this.name, skipAdvice());
 		}
 	}

@@ -27,7 +27,7 @@ final class RoleEventPublisher {
 	RoleEventPublisher(RoleOwnershipTracker role, AbstractApplicationContext context) {
 		this.role = role;
 		this.listeners = new ContextHierarchyEventPublisher(context, (failure) -> logger.error(
-				"A listener threw an exception while it handled a change of the leader or job owner: " + "role={}",
+				"A listener failed to handle a change of owner for an @OwnerOnly job or leader role: " + "role={}",
 				role, failure), role::submit);
 		this.observers = context.getBeanFactory().getBeanProvider(LeaderRoleListener.class);
 	}

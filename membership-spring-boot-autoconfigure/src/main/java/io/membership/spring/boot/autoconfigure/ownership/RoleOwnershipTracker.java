@@ -184,9 +184,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 		// runs. That listener may itself be stopping the application, and waiting for
 		// this thread.
 		if (this.granted && !tryRunLocked(revocation)) {
-			logger.warn("This instance is giving up an @OwnerOnly job or leader role, but a listener did not stop"
-					+ " the work in time. Another instance may start the same work while it still runs here. "
-					+ "Check whether a listener for ownership changes blocks. name={}", this.name);
+			logger.warn("A listener did not return in time while this instance was giving up an @OwnerOnly job or"
+					+ " leader role. The same work may briefly run on both this instance and the new owner. "
+					+ "Make sure that listeners for ownership changes do not block. name={}", this.name);
 			submit(revocation);
 		}
 	}

@@ -82,7 +82,8 @@ class MembershipKeysEndpointTests {
 	void changesAreLoggedByTheirFingerprints(CapturedOutput output) {
 		this.endpoint.install(NEW);
 		assertThat(output)
-			.contains("Encryption keys changed (the first key encrypts): [" + OLD_FINGERPRINT + ", " + NEW_FINGERPRINT)
+			.contains("Encryption keys changed (packets are encrypted with the first key): [" + OLD_FINGERPRINT + ", "
+					+ NEW_FINGERPRINT)
 			.doesNotContain("AAAA");
 	}
 
@@ -155,7 +156,7 @@ class MembershipKeysEndpointTests {
 	void logsThatNoKeyEncryptsIfTheCipherIsNone(CapturedOutput output) {
 		this.encryption = this.encryption.withCipher(MembershipCipher.NONE);
 		this.endpoint.install(NEW);
-		assertThat(output).contains("no key encrypts, because the cipher is 'none'");
+		assertThat(output).contains("packets are not encrypted, because the cipher is 'none'");
 	}
 
 	@Test

@@ -318,7 +318,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	void earlyLookupWithoutSeedsLogsOneWarning(CapturedOutput output) {
 		this.contextRunner.withBean(EarlyCaller.class).run((context) -> {
 			assertThat(context.getBean(EarlyCaller.class).found).isEmpty();
-			assertThat(output).containsOnlyOnce("or do the lookup in an ApplicationRunner");
+			assertThat(output).containsOnlyOnce("or move the lookup to an ApplicationRunner");
 		});
 	}
 

@@ -321,7 +321,7 @@ class MembershipClusterEventAutoConfigurationTests {
 			FailingCommitTransactionManager.run(new TransactionSystemException("lost"),
 					() -> context.publishEvent(new StockCounted(1)));
 			assertThat(this.cluster.events()).isEmpty();
-			assertThat(output).contains("other instances have not been told. event=shop/stock-counted");
+			assertThat(output).contains("other instances are unaware of those changes. event=shop/stock-counted");
 		});
 	}
 

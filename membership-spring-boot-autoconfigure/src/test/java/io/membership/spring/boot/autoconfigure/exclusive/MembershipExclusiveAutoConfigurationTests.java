@@ -124,7 +124,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			assertThat(other.getBean(Payouts.class).pay()).isNull();
 			assertThat(meters.get("membership.exclusive.held").tag("work", "payouts").gauge().value()).isZero();
 			assertThat(output.getAll())
-				.containsOnlyOnce("The first run under the lock 'payouts' had no fenced transaction");
+				.containsOnlyOnce("with the lock 'payouts' had no transaction protected by that lock");
 
 			one.stop();
 			await().until(() -> Objects.equals(other.getBean(Payouts.class).pay(), 2L));
@@ -159,7 +159,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			assertThatIllegalStateException()
 				.isThrownBy(() -> new TransactionTemplate(new JdbcTransactionManager(this.database))
 					.execute((status) -> payouts.pay()))
-				.withMessageContaining("within a transaction");
+				.withMessageContaining("inside an existing transaction");
 		});
 	}
 
@@ -396,14 +396,15 @@ class MembershipExclusiveAutoConfigurationTests {
 		assertStartupFails(
 				this.runner.withBean(Payouts.class)
 					.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
-				"cannot be fenced with the transaction manager");
+				"does not support exclusive jobs");
 		assertStartupFails(this.runner.withBean(ReactiveJob.class), "returns before its work begins");
 	}
 
 	@Test
 	void contradictoryAttributesFailStartup() {
 		assertStartupFails(this.runner.withBean(NegativeRetries.class), "has retries = -1");
-		assertStartupFails(this.runner.withBean(NeverResumed.class), "catchUp = false forbids that");
+		assertStartupFails(this.runner.withBean(NeverResumed.class),
+				"cannot combine resumable = true with catchUp = false");
 	}
 
 	@Test

@@ -103,7 +103,7 @@ class OwnerOnlyJobRegistryTests {
 		Thread.interrupted();
 		listener.complete(null);
 		role.close();
-		assertThat(output).containsOnlyOnce("for ownership changes blocks. name=endless");
+		assertThat(output).containsOnlyOnce("for ownership changes do not block. name=endless");
 	}
 
 	@Test

@@ -110,8 +110,7 @@ class OwnerOnlyStartupGateTests {
 	}
 
 	private static String skipped(String method) {
-		return "Jobs." + method
-				+ ". Only one chosen instance, the owner, runs this method, and no owner of 'first' is known yet. ";
+		return "Jobs." + method + ", because no instance has been chosen to run 'first' yet. ";
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -102,10 +102,8 @@ final class NodeSettingsUpdate {
 					+ "packets from: {}", this.updated.allowedNetworks());
 		}
 		if (!this.skippedKeys.isEmpty()) {
-			logger.info(
-					"The configuration refresh did not update the keys {} in this node's metadata "
-							+ "('membership.payload'). Application code has set these keys, and its values are kept.",
-					this.skippedKeys);
+			logger.info("The configuration refresh did not update the keys {} in 'membership.payload', because "
+					+ "values set by application code take precedence.", this.skippedKeys);
 		}
 	}
 

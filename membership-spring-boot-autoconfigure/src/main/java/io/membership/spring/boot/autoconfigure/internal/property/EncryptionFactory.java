@@ -41,7 +41,7 @@ public final class EncryptionFactory {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidMembershipPropertyException(PREFIX + "keys", null, ex,
-					"Remove each key from the list that no member uses for encryption any more.");
+					"Remove old keys that no member encrypts with any more.");
 		}
 	}
 
@@ -49,7 +49,7 @@ public final class EncryptionFactory {
 		String single = properties.getKey();
 		if (single != null && !properties.getKeys().isEmpty()) {
 			throw new InvalidMembershipPropertyException(PREFIX + "keys", null,
-					"'" + PREFIX + "key' is set as well. The node cannot tell which key to use for encryption",
+					"Both '" + PREFIX + "key' and this property are set, but only one of the two is allowed",
 					"Remove '" + PREFIX + "key' or '" + PREFIX + "keys'.");
 		}
 		List<EncryptionKey> keys = new ArrayList<>();

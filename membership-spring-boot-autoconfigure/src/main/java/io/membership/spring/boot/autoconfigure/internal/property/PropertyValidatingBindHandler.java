@@ -196,9 +196,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 				: null;
 		if (problem != null) {
 			throw new InvalidMembershipPropertyException(property.toString(), name, problem.reason(),
-					problem.remedy()
-							+ " If the value shown is really what you meant, set it as a separate list element with the"
-							+ " property '" + property + "'.");
+					problem.remedy() + " If the value is correct as shown, set '" + property
+							+ "' as a separate property instead of using a comma-separated list.");
 		}
 		return name;
 	}
@@ -373,8 +372,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 			Exception error) {
 		if (KUBERNETES_SERVICE_URL.matcher(text).matches()) {
 			return new InvalidMembershipPropertyException(name, text,
-					"The name of a Kubernetes Service matches this property. Kubernetes injected this value "
-							+ "as an environment variable for that Service",
+					"Kubernetes set this property by accident, through an environment variable that was "
+							+ "generated for a Service with a matching name",
 					"Set 'enableServiceLinks: false' in the pod spec, or rename the service.", error);
 		}
 		return new InvalidMembershipPropertyException(name, text, "It is not " + expected,

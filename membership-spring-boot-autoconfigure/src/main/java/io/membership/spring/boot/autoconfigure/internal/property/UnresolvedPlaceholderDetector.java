@@ -26,8 +26,8 @@ public final class UnresolvedPlaceholderDetector {
 	public static void check(String property, String value) {
 		if (containsPlaceholder(value)) {
 			throw new InvalidMembershipPropertyException(property, null,
-					"The placeholder could not be resolved. The text of the placeholder itself would become "
-							+ "the secret, and that text is easy to guess",
+					"The placeholder could not be resolved, and the literal placeholder text is too easy to "
+							+ "guess to be used as a secret",
 					REMEDY);
 		}
 	}

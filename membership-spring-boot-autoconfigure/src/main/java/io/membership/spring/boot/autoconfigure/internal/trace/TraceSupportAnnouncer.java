@@ -72,9 +72,9 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 			this.node.setPayload(PAYLOAD_KEY, entry);
 		}
 		catch (InvalidPayloadException ex) {
-			logger.warn("Cluster events are sent without trace context. This node must announce tracing support "
-					+ "in its cluster metadata, which has reached the size limit. Shorten 'membership.payload',"
-					+ " or raise 'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
+			logger.warn("Cluster events are sent without trace context, because this node's cluster metadata is "
+					+ "too full to announce tracing support. Remove entries from 'membership.payload', or raise"
+					+ " 'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
 		}
 	}
 

@@ -116,9 +116,9 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 		BootstrapMemberLookup seedLookup = this.seedLookupFactory.get();
 		if (!seedLookup.isPossible()) {
 			this.remainingSeedTime = Duration.ZERO;
-			logger.warn("A service lookup found nothing because the node has not started yet. This instance does "
-					+ "not know any other cluster members so far. Set 'membership.seeds' to allow lookups "
-					+ "during startup, or do the lookup in an ApplicationRunner.");
+			logger.warn("A service lookup found no instances, because this application has not joined the cluster"
+					+ " yet. Set 'membership.seeds' to allow lookups during startup, or move the lookup to an "
+					+ "ApplicationRunner.");
 			return;
 		}
 		long startNanos = System.nanoTime();

@@ -127,8 +127,9 @@ public record LocalWebServer(ApplicationContext context, @Nullable Integer port,
 				return candidates.get(0);
 			}
 			if (configuredPort == null) {
-				logger.warn("This application cannot be discovered because {} does not report exactly one HTTP port."
-						+ " Set 'membership.discovery.port', and 'membership.discovery.secure' if that port uses TLS.",
+				logger.warn("This application cannot be registered for service discovery, because its HTTP port is "
+						+ "unknown: {} reports either no port or several. Set 'membership.discovery.port'. If the "
+						+ "port uses TLS, also set 'membership.discovery.secure' to true.",
 						servletContext.getServerInfo());
 			}
 			return new LocalWebServer(context, null, null, servletContext.getContextPath());

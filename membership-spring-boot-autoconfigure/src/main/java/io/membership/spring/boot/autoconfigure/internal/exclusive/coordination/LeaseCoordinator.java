@@ -200,9 +200,8 @@ public final class LeaseCoordinator {
 			saveEndedRuns();
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.warn("A run of an exclusive job ended, but this instance could not record that in the "
-					+ "database. The next instance that acquires the job's lock will report the run as "
-					+ "interrupted. Error: {}", LeaseSession.describe(ex));
+			logger.warn("Failed to record the end of an exclusive job's run in the database. The run will later "
+					+ "be reported as interrupted. Error: {}", LeaseSession.describe(ex));
 		}
 		this.session.close();
 	}

@@ -126,8 +126,8 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 			// the rollback and re-enable auto-commit, and that would commit the
 			// transaction.
 			throw new ConcurrencyFailureException(
-					"The commit was refused. This instance could not verify that it still holds these locks "
-							+ "for exclusive jobs: " + runs,
+					"The commit was refused, because this instance could not verify that it still holds the "
+							+ "locks of these exclusive jobs: " + runs,
 					ex);
 		}
 	}
@@ -154,10 +154,11 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 			this.foreignUrls.add(url);
 		}
 		if (!this.hasWarned.getAndSet(true)) {
-			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that stores the "
-					+ "lock '{}'. An exclusive job may therefore still commit just after this instance has lost"
-					+ " the lock. If the job's data and the lock tables are in different schemas of one "
-					+ "database, set membership.exclusive.table-prefix=<schema of the lock tables>.MEMBERSHIP_.",
+			logger.warn(
+					"The transaction manager '{}' does not use a JDBC transaction in the database that stores"
+							+ " the lock '{}'. As a result, an exclusive job could commit just after losing its lock. "
+							+ "If the job's data and the lock tables are in different schemas of the same database, set"
+							+ " membership.exclusive.table-prefix=<schema of the lock tables>.MEMBERSHIP_.",
 					this.name, run.work());
 		}
 		return true;

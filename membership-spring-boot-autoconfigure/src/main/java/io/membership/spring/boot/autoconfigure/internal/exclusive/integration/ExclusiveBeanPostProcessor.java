@@ -71,8 +71,8 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 				+ annotation(method).retries() + ". Use 0 or more.");
 		Assert.state(annotation(method).catchUp() || !annotation(method).resumable(),
 				() -> "@Exclusive on " + method
-						+ " is resumable, but catchUp = false. A resumable job may repeat a run, and catchUp = "
-						+ "false forbids that. Remove one of the two attributes.");
+						+ " cannot combine resumable = true with catchUp = false, because catchUp = false prevents "
+						+ "an interrupted run from being repeated. Remove one of the two attributes.");
 		String name = LocalLockState.checkName(name(method));
 		List<Scheduled> annotations = this.annotationParser.annotations(method);
 		// Register only the locks of scheduled methods now. Other locks are registered at
@@ -91,9 +91,9 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 				: this.annotationParser.schedule(annotations, exclusiveWork().databaseClock());
 		if (schedule == null) {
 			Assert.state(!annotation(method).catchUp() || annotations.stream().noneMatch(this.annotationParser::isCron),
-					() -> "@Exclusive cannot tell which cron time a call of " + method
-							+ " belongs to. The method is @Async, or it has a second schedule. Remove @Async or the "
-							+ "second schedule, or set catchUp = false.");
+					() -> "@Exclusive cannot catch up on missed cron runs of " + method
+							+ ", because the method is @Async or has more than one schedule. Remove @Async or the extra"
+							+ " schedule, or set catchUp = false.");
 			return;
 		}
 		Runnable task = new ScheduledMethodRunnable(proxy, AopUtils.selectInvocableMethod(method, proxy.getClass()),

@@ -152,9 +152,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		}
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
 			throw new IllegalStateException("The exclusive job with the lock '" + lock.name()
-					+ "' was called within a transaction. That transaction would commit after the job has "
-					+ "ended, and without a check that this instance still holds the lock. Begin the "
-					+ "transaction inside the job.");
+					+ "' cannot be called inside an existing transaction, because the transaction could commit "
+					+ "after the lock is lost. Begin the transaction inside the job instead.");
 		}
 		LeaseCoordinator current = ensureCoordinator();
 		if (current != null && current.runner().run(lock, jobCall, body)) {
@@ -172,8 +171,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	public long processId() {
 		LeaseCoordinator current = ensureCoordinator();
 		Assert.state(current != null,
-				"The process id is available only while the application is running. This id identifies "
-						+ "the instance in the database tables of exclusive jobs.");
+				"Cannot get this instance's process id for exclusive jobs, because the application has "
+						+ "not started yet or has stopped");
 		return current.session().id();
 	}
 
@@ -251,10 +250,10 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	private void installFencing() {
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
 			.forEach((name, manager) -> Assert.state(FencingTransactionListener.install(name, manager),
-					() -> "Exclusive jobs cannot be fenced with the transaction manager '" + name
-							+ "'. That means that this manager cannot refuse a job's commit after the job's lock is "
-							+ "lost. Use a non-JTA ConfigurableTransactionManager, such as JdbcTransactionManager or "
-							+ "JpaTransactionManager."));
+					() -> "The transaction manager '" + name
+							+ "' does not support exclusive jobs, because it cannot stop a job from committing after "
+							+ "the job has lost its lock. Use a non-JTA ConfigurableTransactionManager, such as "
+							+ "JdbcTransactionManager or JpaTransactionManager."));
 	}
 
 	@Override
@@ -309,9 +308,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 						+ "that script.");
 		String chosen = current.jobReport().resolveJobName(name, job);
 		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
-				"This exclusive job cannot be started on demand. That needs the tables of the run "
-						+ "history, and the instance that holds the job's lock does not use them. Upgrade or "
-						+ "restart that instance.");
+				"This exclusive job cannot be started on demand, because the instance that holds the "
+						+ "job's lock is running without the run history tables. Upgrade or restart that instance.");
 		try {
 			current.runs().request(name, chosen);
 		}

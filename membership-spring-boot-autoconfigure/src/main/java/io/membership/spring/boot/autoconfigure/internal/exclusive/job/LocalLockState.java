@@ -242,11 +242,11 @@ public final class LocalLockState {
 	public synchronized void onRunReturned(boolean fenced) {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
-			logger.warn("The first run under the lock '{}' had no fenced transaction. A fenced transaction "
-					+ "commits only while this instance holds the lock. Without one, the exclusive job could "
-					+ "still write after the lock is lost. Use @Transactional on the job's own thread. Or send "
-					+ "Lease.epoch() with each write as a fencing token, so that the receiving system can "
-					+ "reject outdated writers.", this.name);
+			logger.warn("The first run of the exclusive job with the lock '{}' had no transaction protected by "
+					+ "that lock. The job could therefore keep writing after another instance has taken over. "
+					+ "Write in a @Transactional method on the job's own thread, or send Lease.epoch() with "
+					+ "each write as a fencing token, so that the receiving system can reject writes from a "
+					+ "previous lock holder.", this.name);
 		}
 		this.hasCheckedFencing = true;
 	}

@@ -157,8 +157,8 @@ public final class RunRecorder {
 		this.runs.finish(run);
 		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
 			logger.info(
-					"A run of an exclusive job ended after this instance had lost the job's lock: lock={} job={} scheduledFor={} reason={}."
-							+ " The instance that now holds the lock decides whether to run the job again.",
+					"This instance lost the lock of an exclusive job before the run ended: lock={} job={} "
+							+ "scheduledFor={} reason={}. The new lock holder may run the job again.",
 					lock.name(), name, Instant.ofEpochMilli(run.trigger().time()), end.reason());
 		}
 		else {
@@ -196,9 +196,9 @@ public final class RunRecorder {
 			lock.counter(ABANDONED).increment();
 			if (this.hasRestartableTask.test(lock.name())) {
 				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}. "
-						+ "The instance that holds the lock restarts that Batch job once the interrupted process "
-						+ "has ended. Any code that follows the Batch job in the @Exclusive method will not run. "
-						+ "Check whether the method has such code.", details);
+						+ "The Batch job will be restarted automatically once the interrupted process has ended, "
+						+ "but the rest of the @Exclusive method will not run. Check whether the method has work to"
+						+ " do after the Batch job.", details);
 			}
 			else {
 				logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,

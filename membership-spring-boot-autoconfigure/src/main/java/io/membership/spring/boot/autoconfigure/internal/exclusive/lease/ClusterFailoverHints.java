@@ -128,9 +128,9 @@ public final class ClusterFailoverHints {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.warn("This instance could not tell the cluster which locks for exclusive jobs it holds. If it "
-					+ "fails, other instances may have to wait for membership.exclusive.lease before they take "
-					+ "over. Error: {}", ex.toString());
+			logger.warn("Failed to tell other instances which exclusive jobs this instance runs. If this instance"
+					+ " crashes, failover may be delayed until its locks expire ('membership.exclusive.lease')."
+					+ " Error: {}", ex.toString());
 		}
 	}
 

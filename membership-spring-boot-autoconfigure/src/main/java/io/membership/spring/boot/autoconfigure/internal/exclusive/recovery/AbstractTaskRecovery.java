@@ -62,9 +62,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		if (this.repository.isInstance(bean)) {
 			Assert.state(bean instanceof Advised,
-					() -> "Tasks in the repository '" + beanName
-							+ "' cannot be recovered, because it is not transactional. Store the repository's data in "
-							+ "the database that holds the locks of exclusive jobs.");
+					() -> "Cannot enable crash recovery for the repository '" + beanName
+							+ "', because the repository is not transactional. Store the repository's data in the same "
+							+ "database as the locks of exclusive jobs.");
 			((Advised) bean).addAdvice((MethodInterceptor) this::invoke);
 		}
 		return bean;
@@ -76,8 +76,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 			return intercept(call, table);
 		}
 		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
-			logger.warn("A {} began during bean creation. If this instance crashes or stops, no other instance "
-					+ "will recover that work. Start such work after the application has started.", this.kind);
+			logger.warn("A {} was started before the application had finished starting, and will not be recovered"
+					+ " if this instance crashes or stops. Start this work after startup, not during bean "
+					+ "creation.", this.kind);
 		}
 		return call.proceed();
 	}

@@ -80,9 +80,9 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 				.stream()
 				.filter((run) -> run.heldLease().row().session() == row.session())
 				.forEach(ExclusiveRun::refused);
-			throw new OptimisticLockingFailureException("Job execution " + id
-					+ " was taken over for recovery by another instance, so this instance can no longer update "
-					+ "it. This instance had stopped renewing the database record that shows it is alive.");
+			throw new OptimisticLockingFailureException("Cannot update Spring Batch job execution " + id
+					+ ". Another instance took over the execution after this instance stopped sending "
+					+ "heartbeats to the database.");
 		}
 		Object result = call.proceed();
 		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution

@@ -108,8 +108,8 @@ final class LockScopedTaskRecovery {
 		}
 		catch (RuntimeException ex) {
 			logger.warn(
-					"A database query failed. It looks for Spring Batch jobs and event publications that "
-							+ "crashed or stopped instances left unfinished. Retrying in {} ms. Error: {}",
+					"Failed to query the database for Spring Batch jobs and event publications that crashed "
+							+ "or stopped instances left unfinished. Retrying in {} ms. Error: {}",
 					this.retryIntervalMillis, LeaseSession.describe(ex));
 		}
 	}
@@ -122,8 +122,8 @@ final class LockScopedTaskRecovery {
 		catch (Throwable ex) {
 			this.failedAt.put(lock.name(), this.clock.millis());
 			logger.error(
-					"A crashed or stopped instance left a Spring Batch job or event publication unfinished. "
-							+ "This instance could not recover that work. Retrying in {} ms: lock={}",
+					"Failed to recover a Spring Batch job or event publication that a crashed or stopped "
+							+ "instance left unfinished. Retrying in {} ms: lock={}",
 					this.retryIntervalMillis, lock.name(), ex);
 		}
 		finally {

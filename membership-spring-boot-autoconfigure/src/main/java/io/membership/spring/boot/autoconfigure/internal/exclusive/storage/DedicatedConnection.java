@@ -90,8 +90,8 @@ public final class DedicatedConnection {
 		return submit(() -> {
 			if (this.connection == null) {
 				throw new NotSentException(
-						"Exclusive jobs use a dedicated database connection for their locks. That connection is "
-								+ "not open");
+						"Cannot access the locks of exclusive jobs, because the database connection reserved for "
+								+ "the locks is not open");
 			}
 			return action.apply(this.connection);
 		});
@@ -167,13 +167,13 @@ public final class DedicatedConnection {
 		}
 		catch (RejectedExecutionException ex) {
 			throw new NotSentException(
-					"Exclusive jobs use a dedicated database connection for their locks. That connection is "
-							+ "closed");
+					"Cannot access the locks of exclusive jobs, because the database connection reserved for "
+							+ "the locks has been closed");
 		}
 		if (!awaitBegin(begun)) {
 			throw new NotSentException(
-					"Exclusive jobs use a dedicated database connection for their locks. The database did not"
-							+ " answer an earlier statement on that connection in time");
+					"Cannot access the locks of exclusive jobs, because the database has not yet answered an "
+							+ "earlier statement");
 		}
 		try {
 			return result.join();

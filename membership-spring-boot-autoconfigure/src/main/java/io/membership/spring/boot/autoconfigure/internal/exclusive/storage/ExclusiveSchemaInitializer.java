@@ -127,10 +127,10 @@ public final class ExclusiveSchemaInitializer {
 		if (exist(tables) || (script.shouldRun(this.settings.initializeSchema()) && tryRun(script) && exist(tables))) {
 			return true;
 		}
-		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read. Other "
-				+ "instances will not resume or report an interrupted run. Each instance measures "
-				+ "fixedDelay from its own last run. Create the tables with {}, then restart the " + "application.",
-				tables, script);
+		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read. As a "
+				+ "result, interrupted runs are neither resumed nor reported, and fixedDelay applies per "
+				+ "instance instead of across the cluster. Create the tables with {}, then restart the "
+				+ "application.", tables, script);
 		return false;
 	}
 

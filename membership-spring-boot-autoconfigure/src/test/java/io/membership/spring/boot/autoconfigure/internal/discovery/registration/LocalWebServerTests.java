@@ -123,7 +123,7 @@ class LocalWebServerTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void warnsIfTheContainerReportsNoPort(CapturedOutput output) {
 		war().run((context) -> assertThat(output)
-			.containsOnlyOnce(this.engine + " does not report exactly one HTTP port. Set 'membership.discovery.port'"));
+			.containsOnlyOnce(this.engine + " reports either no port or several. Set 'membership.discovery.port'"));
 	}
 
 	private static MembershipServiceInstance instance(ApplicationContext context) {
