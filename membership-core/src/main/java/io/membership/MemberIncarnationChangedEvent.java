@@ -2,13 +2,18 @@ package io.membership;
 
 /**
  * Signals that a member raised its incarnation while its status and payload stayed the
- * same. Either the member restarted before its failure was detected (see
- * {@link Evidence#restarted()}), or it refuted a suspicion that never reached this node.
+ * same. There are two possible causes:
+ * <ul>
+ * <li>The member restarted before its failure was detected. See
+ * {@link Evidence#restarted()}.</li>
+ * <li>The member refuted a suspicion that never reached this node.</li>
+ * </ul>
+ * <p>
+ * This node may receive the new incarnation first, and learn of the restart later. In the
+ * event for such a restart, {@code previous} equals the member's current incarnation.
  *
  * @param member the member after the change
- * @param previous the incarnation before the change. This node may learn of a restart
- * only after it has received the new incarnation. In that case, this value equals the
- * current incarnation.
+ * @param previous the incarnation before the change
  * @param evidence how this node learned of the change
  */
 public record MemberIncarnationChangedEvent(Member member, long previous,

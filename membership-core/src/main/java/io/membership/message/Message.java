@@ -37,8 +37,8 @@ public sealed interface Message {
 	MessageType type();
 
 	/**
-	 * Adds the time that this message waited in a send queue to the age of each published
-	 * event in the message.
+	 * Returns a copy in which the published events are older by the given time. This
+	 * accounts for the time that the message waited in a send queue.
 	 * @param millis the time spent in the queue
 	 * @return the adjusted copy, or this message if it contains no event ages
 	 */
@@ -47,10 +47,12 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Returns whether this message must be sent without delay, which applies to probes
-	 * and their replies. The node may delay any other message until the recipient has
-	 * proven that its address is not forged. An urgent message to such a recipient is
-	 * sent at once, with fewer rumors if necessary.
+	 * Returns whether this message must be sent without delay. Probes and their replies
+	 * are urgent.
+	 * <p>
+	 * Urgency matters while the recipient has not yet proven that its address is genuine.
+	 * The node may delay other messages until it has that proof. The node sends an urgent
+	 * message at once, with fewer rumors if necessary.
 	 * @return {@code true} for a probe or a reply to a probe
 	 */
 	default boolean isUrgent() {
@@ -339,13 +341,15 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The sender's member list entries for one range of URI hashes, for anti-entropy.
+	 * An anti-entropy message with the sender's member list entries for one range of URI
+	 * hashes.
 	 *
 	 * @param sender the sender
 	 * @param from the lowest hash of the range, unsigned
 	 * @param to the highest hash of the range, unsigned
-	 * @param complete whether these are all of the sender's entries in the range. If so,
-	 * the recipient responds with its newer and additional entries.
+	 * @param complete whether the message contains all of the sender's entries in the
+	 * range. The recipient answers a complete message with the entries that the sender
+	 * lacks or has in an older version.
 	 * @param entries the entries
 	 * @param rumors the piggybacked rumors
 	 */
@@ -505,9 +509,11 @@ public sealed interface Message {
 	}
 
 	/**
-	 * An optional protocol feature that a node announces, and the messages that require
-	 * it. Capabilities are sent as a bit mask, so a bit must never be reassigned. The
-	 * value 8 is reserved: an older release of this library uses it to announce crash
+	 * An optional protocol feature that a node announces to other members. Each constant
+	 * lists the message types that require the feature.
+	 * <p>
+	 * Capabilities are sent as a bit mask, so a bit must never be reassigned. The value 8
+	 * is reserved. An older release of this library uses that value to announce crash
 	 * detection on a fixed TCP port.
 	 */
 	enum Capability {

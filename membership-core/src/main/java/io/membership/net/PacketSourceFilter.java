@@ -101,8 +101,9 @@ public final class PacketSourceFilter {
 	}
 
 	/**
-	 * Records that this node sent a packet. The destination becomes a known source with
-	 * its own rate limit, so that a flood from unknown sources cannot block its replies.
+	 * Records that this node sent a packet. The destination gets a rate limit of its own,
+	 * separate from the limit for unknown sources. A flood of packets from unknown
+	 * sources therefore cannot block the destination's replies.
 	 * @param to the destination
 	 */
 	public void onPacketSent(InetSocketAddress to) {

@@ -209,8 +209,8 @@ final class RunningNode {
 	}
 
 	/**
-	 * Connects this node to the registry that assigns the keys of jobs to members. Must
-	 * be called before {@link #start()}.
+	 * Connects this node to the ownership registry, which decides which member owns each
+	 * key. Must be called before {@link #start()}.
 	 */
 	void attachOwnership(OwnershipRegistry ownership, boolean isSearching) {
 		ownership.start(isSearching, this.environment, this.protocol);
@@ -455,8 +455,8 @@ final class RunningNode {
 
 	/**
 	 * Returns whether a packet with this source address came from this node itself. The
-	 * source filter must accept such packets. The operating system may choose any address
-	 * of this host as their source.
+	 * source filter must accept this node's own packets. Every address of this host
+	 * counts, because the operating system may send from any of them.
 	 */
 	private boolean isOwnSource(InetSocketAddress from) {
 		boolean isSamePort = from.getPort() == boundAddress().getPort();

@@ -37,7 +37,7 @@ public record SeedSettings(Set<Seed> listed, List<Iterable<? extends SeedProvide
 		return this.listed.stream().filter((seed) -> !(seed instanceof MemberUri)).toList();
 	}
 
-	/** Returns whether the seeds can yield a member other than this node. */
+	/** Returns whether these settings could lead to any member other than this node. */
 	boolean mayFindOthers(MemberUri self) {
 		return this.broadcastPort != 0 || !providers().isEmpty()
 				|| this.listed.stream().anyMatch((seed) -> !seed.equals(self));

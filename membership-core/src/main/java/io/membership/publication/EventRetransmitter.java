@@ -44,7 +44,10 @@ final class EventRetransmitter {
 
 	/**
 	 * Sends the requested events, up to about {@code maxPacketSize} bytes in total.
-	 * @return whether any event was retransmitted to this member for the first time
+	 * @param member the member that requested the events
+	 * @param ids the ids of the events
+	 * @return {@code true} if at least one of the sent events had never been
+	 * retransmitted to this member before
 	 */
 	boolean retransmit(MemberUri member, List<Long> ids) {
 		long now = this.cluster.environment().nanoTime();

@@ -24,11 +24,13 @@ public final class RandomOrderIterator<T> implements Iterator<T> {
 	private final IntFunction<T> elementAt;
 
 	/**
-	 * Records the swaps of the shuffle, because the array itself must not change. This is
-	 * an open-addressing hash table that maps a position to the index of the element that
-	 * is now at that position. The high 32 bits of an entry hold the position plus one,
-	 * and the low 32 bits hold the index. A {@code HashMap} would allocate too much,
-	 * because dozens of elements are drawn for each packet.
+	 * The swaps that the shuffle has made so far. They are stored here because the array
+	 * itself must not change.
+	 * <p>
+	 * This field is an open-addressing hash table. The key is a position in the shuffled
+	 * order, and the value is an index into the original array. Each entry stores the key
+	 * plus one in its high 32 bits, and the value in its low 32 bits. A {@code HashMap}
+	 * would allocate too much, because dozens of elements are drawn for each packet.
 	 */
 	private long[] swaps = new long[32];
 

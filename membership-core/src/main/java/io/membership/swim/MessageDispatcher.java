@@ -103,9 +103,10 @@ final class MessageDispatcher {
 	 * Routes an ACK. An ACK for one of this node's probes goes to the {@link AckHandler}.
 	 * Any other ACK is forwarded to the member that started the probe.
 	 * <p>
-	 * The ACK may also answer a challenge, which is a PING that
-	 * {@link EventReplayProtection} sends to rule out replayed packets. This node then
-	 * asks the sender for any published events that it has missed.
+	 * An ACK may also answer a challenge. A challenge is a PING that
+	 * {@link EventReplayProtection} sends to check that a member's packets are not
+	 * replays. After a challenge is answered, this node asks the ACK's sender for the
+	 * published events that this node has missed.
 	 */
 	private void receive(Message.Ack ack) {
 		if (ack.sender() != null && this.replayProtection.completeChallenge(ack.sender(), ack.data())) {

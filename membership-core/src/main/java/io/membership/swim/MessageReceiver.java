@@ -91,9 +91,12 @@ public final class MessageReceiver {
 	}
 
 	/**
-	 * Counts a received packet toward the number of bytes that this node may send back.
-	 * If an address has never answered a ping, this node sends it only a small multiple
-	 * of the bytes received from it. This limit prevents amplification attacks.
+	 * Records a received packet, which raises the number of bytes that this node may send
+	 * to the sender.
+	 * <p>
+	 * That number is limited to prevent amplification attacks. Until an address has
+	 * answered a ping, this node sends the address only a small multiple of the bytes
+	 * received from there.
 	 * @param sender the URI in the packet's sender field, or {@code null}
 	 * @param length the packet size in bytes
 	 */

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Decodes one message, which is the array {@code [sender, type, data, rumors]}. The
- * piggybacked rumors are read before {@code data}, because they must be applied even if
- * {@code data} is invalid. The {@link MessageTypeCodec} for the type then reads the
- * fields of {@code data} through this class. If a field is invalid, all further reads
- * return default values, and the result is a {@link Message.Unknown}.
+ * Decodes one message, which is the array {@code [sender, type, data, rumors]}.
+ * <p>
+ * This class reads the piggybacked rumors before {@code data}, because the rumors must be
+ * applied even if {@code data} is invalid. Next, the {@link MessageTypeCodec} of the
+ * message type calls this class to read each field of {@code data}. After an invalid
+ * field, all further reads return default values, and the result is a
+ * {@link Message.Unknown}.
  */
 final class MessageReader {
 
@@ -72,8 +74,8 @@ final class MessageReader {
 		this.in.skip();
 		this.piggybackedRumors = this.in.skipIfEmptyArray() ? List.of() : rumors();
 		if (!this.valid) {
-			// If even the sender is invalid, the bytes are probably not a message at all,
-			// but ciphertext whose first byte happens to be an array header
+			// If the sender field is invalid too, the packet is probably not a message.
+			// It may be ciphertext whose first byte happens to look like an array header.
 			return new PacketDecodeResult.Dropped(
 					(this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
 		}

@@ -38,8 +38,8 @@ final class RumorReader {
 	private final UriCache uris;
 
 	/**
-	 * Whether the packet is nested deeply enough to contain a payload that exceeds the
-	 * depth limit. If not, the depth check of each payload is skipped.
+	 * Whether the depth of each payload must be checked. The check is needed only if the
+	 * packet as a whole is nested more deeply than the limit for payloads.
 	 */
 	private final boolean mayBeTooDeep;
 

@@ -9,8 +9,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Detects resource leaks. A metric leaks if its upward trend is statistically significant
- * and would add more than a given fraction in one day.
+ * Detects resource leaks in recorded metrics. A metric indicates a leak if two conditions
+ * hold. The metric's upward trend is statistically significant. The growth per day also
+ * exceeds a given fraction of the metric's median.
  */
 final class LeakDetector {
 
@@ -67,7 +68,11 @@ final class LeakDetector {
 		return table.toString();
 	}
 
-	/** Formats the range across all processes and the steepest trend. */
+	/**
+	 * Formats the table row of a metric. The row shows the lowest and highest values
+	 * among the processes, and the trend of the process in which the metric grows
+	 * fastest.
+	 */
 	private String row(ResourceMetric figure) {
 		String name = figure.key();
 		MetricTrend worst = this.processes.stream()

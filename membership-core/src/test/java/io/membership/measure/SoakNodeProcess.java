@@ -27,9 +27,9 @@ import io.membership.MembershipState;
 import io.membership.Subscription;
 
 /**
- * A child process of the soak test. It runs one node that repeatedly leaves, rejoins and
- * moves (the churned node), and optionally a stable node. It responds to each command
- * with one line.
+ * A child process of the soak test. The process runs one <em>churned node</em>, which is
+ * a node that repeatedly leaves, rejoins and changes its port. The process may also run a
+ * stable node. Each command on standard input is answered with one line.
  */
 final class SoakNodeProcess {
 
@@ -151,8 +151,8 @@ final class SoakNodeProcess {
 	}
 
 	/**
-	 * Changes the payload and probes a member within a short-lived subscription, as an
-	 * application might.
+	 * Imitates an application's use of a node: subscribes, changes the payload, probes a
+	 * member and unsubscribes.
 	 */
 	private static void changePayload(Membership node, int number) {
 		try (Subscription subscription = node.subscribe((event) -> {

@@ -90,9 +90,11 @@ class UdpSocketTests {
 	}
 
 	/**
-	 * Runs an action while the {@code -XX:OnOutOfMemoryError} command of a killed JVM is
-	 * still running. To get there, this method starts a JVM that binds a port and runs
-	 * out of memory, and then kills that JVM.
+	 * Runs an action while a child process of a killed JVM is still running.
+	 * <p>
+	 * This method starts a JVM that binds a port and then runs out of memory. The JVM's
+	 * {@code -XX:OnOutOfMemoryError} option starts the child process. This method then
+	 * kills the JVM, and passes the port and the child process to the action.
 	 */
 	private static void withOrphanedCommand(BiConsumer<Integer, ProcessHandle> action) throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();

@@ -12,9 +12,10 @@ import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 
 /**
- * A fixture of one complete node among scripted peers, with random seed 40. The node
- * supports lifelines (idle TCP connections for crash detection). It runs no protocol
- * periods, so it sends only the probes that a test causes.
+ * A test fixture with one real node and fake peers that the test controls. The node does
+ * not run its periodic probes, so it sends a probe only when the test causes one. The
+ * node supports lifelines, which are idle TCP connections for crash detection. The random
+ * seed is 40.
  */
 public final class ScriptedCluster {
 
@@ -38,7 +39,10 @@ public final class ScriptedCluster {
 		tick();
 	}
 
-	/** Keeps the node from treating its idle time as a pause. */
+	/**
+	 * Runs an empty timer once per protocol period. Without this timer, the node would
+	 * mistake its idle time for a process pause.
+	 */
 	private void tick() {
 		this.parts.clock().runAfter(OPTIONS.protocolPeriod(), this::tick);
 	}
@@ -81,7 +85,10 @@ public final class ScriptedCluster {
 			.toList();
 	}
 
-	/** Returns the data of the pings that a peer received for a probe of the target. */
+	/**
+	 * Returns the probe data of each ping that {@code recipient} received and that probes
+	 * {@code target}.
+	 */
 	public static List<ProbeData> pings(FakePeer recipient, FakePeer target) {
 		return recipient.received(Message.Ping.class)
 			.stream()

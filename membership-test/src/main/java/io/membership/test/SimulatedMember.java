@@ -36,9 +36,9 @@ import io.membership.wire.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a member in a {@link SimulatedMesh}, from start to stop. It runs the
- * real protocol and wire encoding, and provides them with virtual time and a simulated
- * network.
+ * Simulates one member's process in a {@link SimulatedMesh}, from start to stop. The
+ * member runs the real protocol and the real wire encoding. Only the time and the network
+ * are simulated.
  */
 final class SimulatedMember implements ProtocolEnvironment {
 
@@ -132,8 +132,8 @@ final class SimulatedMember implements ProtocolEnvironment {
 	}
 
 	/**
-	 * Returns this member's entry for the initial member lists, when all members start as
-	 * an already formed cluster.
+	 * Creates the entry that describes this member in the initial member lists. Such
+	 * lists are used when the simulation starts with a cluster that has already formed.
 	 */
 	Rumor initialRumor(Map<String, Object> payload) {
 		long incarnation = this.protocol.options().uses(MembershipExtension.IDENTITY)

@@ -198,8 +198,8 @@ final class SimulationContext {
 	}
 
 	/**
-	 * Records that a member's entry in some member list has changed while its status
-	 * stayed the same.
+	 * Records that an entry in a member list has changed in something other than its
+	 * status, such as its incarnation or payload.
 	 */
 	void changed() {
 		this.dirty = true;

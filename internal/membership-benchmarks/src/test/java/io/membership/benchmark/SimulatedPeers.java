@@ -129,11 +129,12 @@ final class SimulatedPeers implements AutoCloseable {
 	}
 
 	/**
-	 * Pings the node from the members in round-robin order.
+	 * Sends PINGs to the real node. The simulated members take turns as the sender.
 	 * @param senders the number of members that send
 	 * @param perSecond the total PING rate
-	 * @param full whether to send full PINGs with the sender's state instead of short
-	 * PINGs
+	 * @param time how long to send
+	 * @param full whether to send full PINGs, which carry the sender's state, instead of
+	 * short PINGs
 	 */
 	void ping(int senders, int perSecond, Duration time, boolean full) throws IOException, InterruptedException {
 		long begin = System.nanoTime();

@@ -30,8 +30,9 @@ import io.membership.node.state.ReadableMemberList;
 public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> members) {
 
 	/**
-	 * The maximum number of members in a snapshot. It is far more than a node contacts at
-	 * startup, so that enough of the stored members are still running after an outage.
+	 * The maximum number of members in a snapshot. The limit is far higher than the
+	 * number of members that a node contacts at startup. The surplus is there because
+	 * many stored members may no longer be running after an outage.
 	 */
 	static final int MAX_MEMBERS = 1000;
 

@@ -124,8 +124,9 @@ public final class SnapshotPersister {
 		 */
 		private boolean saveNext() {
 			boolean isLast = awaitStop();
-			// Set the longer write interval before doing any work. If the code below
-			// throws, the next attempt then waits for that interval.
+			// Set the delay to the write interval first. If the code below throws, the
+			// retry then waits for the write interval instead of the shorter check
+			// interval.
 			this.nextDelay = SnapshotPersister.this.writeInterval;
 			NodeSnapshot snapshot = isLast ? this.last : this.current.get();
 			// Clear the interrupt status, which would close the file channel during the

@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
  * node connect.</li>
  * </ol>
  * <p>
- * The server ignores a request until {@link #maintain} has been called for that client.
- * When that call happens, the server sends a request of its own, which prompts the client
- * to repeat its request.
+ * Both members must call {@link #maintain} for each other. If the client calls it first,
+ * the server ignores the client's request. When the server calls it later, the server
+ * sends a request packet to the client. That packet prompts the client to start again at
+ * step 1.
  * <p>
  * The wire protocol document calls the client the guest, and the server the host.
  */
@@ -251,11 +252,12 @@ public final class LifelineHandshake {
 		}
 
 		/**
-		 * Handles a request for a lifeline that this node considers open. The request
-		 * usually means that the peer has lost the connection. A request can be forged,
-		 * however, so this method tests the connection instead of closing it. If the
-		 * connection has only just opened, the request was probably sent before that and
-		 * is ignored.
+		 * Tests an open lifeline after the peer has requested a new one. Such a request
+		 * usually means that the peer has lost the connection. The connection is tested
+		 * rather than closed, because the request could be forged.
+		 * <p>
+		 * The request is ignored if the connection has only just opened. In that case,
+		 * the peer probably sent the request before the connection opened.
 		 */
 		private void check(Cancellable connection, long sinceNanos) {
 			if (LifelineHandshake.this.scheduler.nanoTime() - sinceNanos >= MIN_BACKOFF.toNanos()) {

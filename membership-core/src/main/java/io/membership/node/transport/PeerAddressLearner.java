@@ -13,10 +13,11 @@ import io.membership.net.NodeAddressManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns the IP addresses of members from received messages, so that a member is
- * reachable before DNS knows its name. It learns nothing in Tarantool mode (all
- * extensions off), because Tarantool sends only to the addresses that a name resolves to.
- * Confined to the protocol thread.
+ * Learns the IP addresses of members from received messages. A member is then reachable
+ * even before its host name appears in DNS. Confined to the protocol thread.
+ * <p>
+ * This class does nothing in Tarantool mode, in which all protocol extensions are off.
+ * That mode imitates Tarantool, which sends only to addresses from DNS.
  */
 public final class PeerAddressLearner {
 

@@ -26,20 +26,27 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps clusters with different names from merging. Nodes identify their cluster by a
- * <em>cluster tag</em>, which is derived from the cluster name and sent in PINGs and
- * ACKs. This class drops messages with the tag of another cluster.
+ * Keeps clusters with different names from merging. Each PING and ACK carries a
+ * <em>cluster tag</em>, which is a number derived from the cluster name. This class drops
+ * messages with the tag of another cluster.
  * <p>
- * A member without protocol extensions, such as a Tarantool node, ignores the tag. Such a
- * member can belong to several clusters, and gossip the members of each cluster to the
- * others. This node therefore does not trust it to report a new node. Instead, this node
- * pings the new node, which answers only if it belongs to this cluster. A new node that
- * announces itself in a message without a tag is pinged too. Reports from members with
- * extensions are trusted, because those members have already made this check.
+ * Members without protocol extensions, such as Tarantool nodes, ignore the tag. A
+ * Tarantool node can therefore belong to clusters A and B at once, and gossip the members
+ * of B to A. To prevent a merge, this node verifies a new node by pinging it. The new
+ * node answers only if it belongs to this cluster.
  * <p>
- * A node in a named cluster always checks new nodes with such a ping. A node with the
- * default cluster name does so only after it has seen another cluster. No check is needed
- * if packets are authenticated, because such packets already identify their cluster.
+ * The ping is sent in two cases:
+ * <ul>
+ * <li>A member without extensions reports the new node.</li>
+ * <li>The new node announces itself in a message without a tag.</li>
+ * </ul>
+ * <p>
+ * Reports from members with extensions are trusted, because those members have already
+ * verified the new node.
+ * <p>
+ * A node in a named cluster verifies new nodes from the start. A node with the default
+ * cluster name begins to verify only after it has seen another cluster. Authenticated
+ * packets already identify their cluster, so they need no verification.
  */
 public final class ForeignClusterFilter {
 
@@ -99,11 +106,13 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Checks which cluster a message comes from. Call this before the gossip in the
-	 * message is applied.
-	 * @return whether to drop the message. A PING or an ACK is dropped if it has the tag
-	 * of another cluster. Other messages carry no tag, and are dropped if the sender's
-	 * last tag was foreign
+	 * Checks whether a message comes from another cluster. Call this method before the
+	 * gossip in the message is applied.
+	 * <p>
+	 * A PING or an ACK is judged by its own cluster tag. Other messages carry no tag, and
+	 * are judged by the last tag that their sender sent.
+	 * @param message the received message
+	 * @return whether to drop the message
 	 */
 	public boolean isFromAnotherCluster(Message message) {
 		MemberUri sender = message.sender();
@@ -147,16 +156,16 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Records that a node of another cluster has used a URI. If the URI is in the member
-	 * list, there are two cases:
+	 * Records that a node of another cluster has used a URI. If a member with that URI is
+	 * in the member list, there are two cases:
 	 * <ul>
-	 * <li>The member is known to have protocol extensions. It has therefore belonged to
-	 * this cluster, and the foreign node may merely share its URI. The member stays in
-	 * the list, but its capabilities are cleared. As a result, this node sends it regular
-	 * PINGs, which carry the tag, instead of compact PINGs. The member then either
-	 * answers as a member of this cluster or is declared dead.</li>
-	 * <li>The member is not known to have extensions. It was therefore added through
-	 * gossip from a node that belongs to both clusters. The member is removed.</li>
+	 * <li>A member that is known to have protocol extensions stays in the list. That
+	 * member has belonged to this cluster, and the foreign node may merely share its URI.
+	 * To find out, this node clears the member's capabilities. The member then receives
+	 * regular PINGs instead of compact PINGs, which lack the tag. The member either
+	 * answers with this cluster's tag or is declared dead.</li>
+	 * <li>Any other member is removed. Such a member was added through gossip from a node
+	 * that belongs to both clusters.</li>
 	 * </ul>
 	 */
 	private void markForeign(MemberUri foreignUri) {
@@ -174,9 +183,10 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Returns whether to ignore a rumor (gossiped member state) because it describes an
-	 * unknown node that may belong to another cluster. If the rumor reports that node
-	 * alive, the node is pinged to find out.
+	 * Returns whether a rumor (gossiped member state) must be ignored. A rumor is ignored
+	 * if it describes an unknown node that may belong to another cluster. If such a rumor
+	 * has the status alive, this method pings the unknown node to check its cluster.
+	 * @param rumor the rumor
 	 * @param reporter the sender of the rumor, or {@code null} if unknown
 	 */
 	boolean isUnverified(Rumor rumor, @Nullable MemberUri reporter) {

@@ -33,10 +33,9 @@ public final class GossipHandler {
 	private static final Duration LEAVE_REPEAT_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * The limit for forwarding rumors about members outside the allow list. Such a rumor
-	 * is queued only while the gossip queue is shorter than this. A separate limit is
-	 * needed because those members are not stored, so the member table's size limit does
-	 * not apply to them.
+	 * The gossip queue length at which this node stops forwarding rumors about members
+	 * outside the allow list. Those members are not stored in the member table, so the
+	 * table's size limit does not restrict their rumors.
 	 */
 	private static final int MAX_UNLISTED = 32;
 
@@ -57,9 +56,9 @@ public final class GossipHandler {
 	private final PauseAwareClock.Timer leaveRepeatTimer;
 
 	/**
-	 * Graceful leaves since this time must be gossiped again, because a member that was
-	 * unreachable has returned and may have missed them. The value is {@code null} if
-	 * there is nothing to repeat.
+	 * The start of the period whose graceful leaves must be gossiped again, or {@code
+	 * null} if there is nothing to repeat. The value is set when an unreachable member
+	 * returns, because that member may have missed the leaves.
 	 */
 	private @Nullable Long leavesMissedSinceNanos;
 
@@ -135,12 +134,15 @@ public final class GossipHandler {
 
 	/**
 	 * Adds witnesses to a DEAD rumor that has none. Witnesses are the members that
-	 * suspected the dead member or found its port closed. They let other members verify
-	 * the death faster.
+	 * suspected the dead member or found its port closed. Witnesses let other members
+	 * verify the death faster.
 	 * <p>
-	 * The witnesses are added if this node has its own proof of the crash: the port is
-	 * known to be closed, and this node's lifeline (idle TCP connection for crash
-	 * detection) to the member broke. Otherwise the rumor is returned unchanged.
+	 * The rumor is changed only if both of these signs of a crash are present:
+	 * <ul>
+	 * <li>The dead member's port is known to be closed.</li>
+	 * <li>This node's lifeline to the member broke. A lifeline is an idle TCP connection
+	 * for crash detection.</li>
+	 * </ul>
 	 */
 	private Rumor withWitnesses(Rumor rumor) {
 		boolean isWitness = rumor.status() == MemberStatus.DEAD && !DeathBroadcast.isCrashReport(rumor)
@@ -151,9 +153,11 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Returns whether a rumor adds witnesses to a death that is queued for gossip without
-	 * any. Witnesses are members that found the dead member's port closed. The caller
-	 * gossips such a rumor although the member's state is unchanged, because the
+	 * Returns whether a rumor names witnesses of a death, while the queued rumor about
+	 * the same death names none. Witnesses are members that found the dead member's port
+	 * closed.
+	 * <p>
+	 * The caller gossips the new rumor although the member's state is unchanged. The
 	 * witnesses let other members verify the death without a full probe.
 	 */
 	private boolean addsWitnesses(Rumor rumor) {
@@ -173,10 +177,11 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Gossips recent graceful leaves again, because a member that was considered dead has
-	 * returned and may have missed them. Finding those leaves requires a scan, which runs
-	 * no more than once per second. One scan therefore serves all members that return
-	 * within that second.
+	 * Schedules recent graceful leaves to be gossiped again. This is needed when a member
+	 * that was considered dead returns, because that member may have missed the leaves.
+	 * <p>
+	 * The scan for recent leaves runs no more than once per second. Members that return
+	 * within the same second share one scan.
 	 */
 	private void scheduleLeaveRepeat(long sinceNanos) {
 		if (this.leavesMissedSinceNanos == null || sinceNanos - this.leavesMissedSinceNanos < 0) {
@@ -196,9 +201,9 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Gossips a graceful leave again. A member that was cut off by a partition has missed
-	 * the leave, and considers the departed member dead instead. Anti-entropy does not
-	 * correct this, because it compares only alive and suspect members.
+	 * Gossips a graceful leave again. For example, member A left while member B was cut
+	 * off by a partition. B missed the leave and now lists A as dead. Anti-entropy does
+	 * not correct B's list, because anti-entropy compares only alive and suspect members.
 	 */
 	private void repeatLeave(Rumor left) {
 		if (this.dissemination.pendingAbout(left.uri()) == null) {
@@ -222,9 +227,10 @@ public final class GossipHandler {
 	}
 
 	/**
-	 * Removes a member and any queued rumor about it. The rumor must be removed because
-	 * this node also pings itself. Such a ping would carry the rumor, and this node would
-	 * add the member again on receiving it.
+	 * Removes a member and any queued rumor about that member.
+	 * <p>
+	 * A rumor that stayed in the queue could bring the member back. This node sometimes
+	 * pings itself, and would receive its own piggybacked rumor with that ping.
 	 */
 	public void removeMember(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);

@@ -26,30 +26,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * Joins a cluster, and reconnects the cluster after a network partition. This class pings
  * addresses in rounds with exponential backoff. Jitter keeps nodes that started together
- * from retrying together. The rounds continue after the first member has answered,
- * because that member may belong to only one of several groups that have not found each
- * other yet. There are three kinds of address.
+ * from retrying together.
  * <p>
- * <em>Configured seeds</em> are retried indefinitely while they are not alive. There are
- * few of them, and each costs one PING per round. While all seeds are alive, no round
- * runs, and this class only checks their status at the start of each protocol period.
+ * The rounds continue after the first member has answered. The cluster may still consist
+ * of several separate groups, and one answer connects this node to only one group.
  * <p>
- * <em>Discovered seeds</em>, such as those from DNS, can be numerous. They are looked up
- * once per round, or every 30 seconds while all seeds are alive. Each round pings a
- * sample of the discovered seeds that are not alive.
+ * This class pings three kinds of address:
+ * <ul>
+ * <li><em>Configured seeds</em> are retried indefinitely while they are not alive. There
+ * are few of them, and each costs one PING per round. While all seeds are alive, no round
+ * runs. Their status is then only checked at the start of each protocol period.</li>
+ * <li><em>Discovered seeds</em>, such as those from DNS, can be numerous. They are looked
+ * up once per round, or every 30 seconds while all seeds are alive. Each round pings a
+ * sample of the discovered seeds that are not alive.</li>
+ * <li><em>Contacts</em> are the members that this node knew before it restarted. Contacts
+ * let a cluster form again after a full outage, even without seeds. Many contacts never
+ * return, so this node gives up after a few rounds, unless this node is still alone.</li>
+ * </ul>
  * <p>
- * <em>Contacts</em> are the members that this node knew before it restarted. They let a
- * cluster form again after a full outage, even without seeds. Many contacts never return,
- * so this node gives up on them after a few rounds. If this node is still alone, it keeps
- * trying. Contacts do not help if most addresses change during an outage. Such a cluster
- * needs seeds from a name service.
+ * Contacts do not help if most addresses change during an outage. Such a cluster needs
+ * seeds from a name service.
  */
 public final class ClusterJoiner {
 
 	/**
-	 * The maximum number of discovered seeds to contact in one round. Each node may pick
-	 * different seeds, and the nodes still form one cluster: a random graph of N nodes is
-	 * connected once each node has about ln(N) links.
+	 * The maximum number of discovered seeds to contact in one round.
+	 * <p>
+	 * The nodes form one cluster even if each node picks different seeds. The reason is
+	 * that a random graph of N nodes is connected once each node has about ln(N) links.
 	 */
 	static final int MAX_SEEDS_PER_ROUND = 16;
 

@@ -19,18 +19,19 @@ import io.membership.swim.state.PauseAwareClock;
  * Seed nodes are never removed, so that the two sides of a long network partition can
  * find each other again.
  * <p>
- * This class also removes members with the status {@code NON_DECRYPTABLE}, which means
- * that the member uses another encryption key. That status does not change to dead when
- * the member stops, so the member would otherwise stay in the list indefinitely. Each
- * packet from such a member postpones its removal.
+ * This class also removes members that use another encryption key. Such a member has the
+ * status {@code NON_DECRYPTABLE}, and keeps that status after it stops. Without this
+ * removal, the member would stay in the list indefinitely. Each packet from the member
+ * postpones the removal.
  */
 public final class DeadMemberReaper {
 
 	private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
 
 	/**
-	 * How often the reaper runs within the retention time ({@code forgetAfter}). More
-	 * runs mean that a member is removed sooner after its retention has expired.
+	 * The number of reaper runs per retention time. The retention time ({@code
+	 * forgetAfter}) is how long a dead member stays in the list. A higher number shortens
+	 * the delay between the end of that time and the member's removal.
 	 */
 	private static final int RUNS_PER_RETENTION = 16;
 

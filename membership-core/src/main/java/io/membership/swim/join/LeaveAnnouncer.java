@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Announces that a member is leaving gracefully. This class sends a LEAVE message, which
- * recipients apply immediately and then gossip. It corresponds to {@code leave} and
- * {@code mark_left} in Tarantool's {@code membership} module.
+ * recipients apply immediately and then gossip. The class corresponds to {@code leave}
+ * and {@code mark_left} in Tarantool's {@code membership} module.
  * <p>
- * A LEAVE is not acknowledged. Tarantool sends it once, to alive members only. If
- * protocol extensions are enabled, this node also sends it to suspect and dead members,
- * and to seed nodes that are not in the member list but may know this node. In a small
- * cluster each recipient gets several copies, in case packets are lost.
+ * A LEAVE is not acknowledged. Tarantool sends the LEAVE once, to alive members only.
+ * With protocol extensions, this node also sends the LEAVE to suspect and dead members.
+ * Seed nodes receive the LEAVE even if they are not in the member list, because they may
+ * know this node. In a small cluster, each recipient gets several copies, in case packets
+ * are lost.
  * <p>
- * The LEAVE carries the member's payload (its metadata), as in release 2.5.4 of
- * Tarantool's module. The LEAVE may be the first message that a recipient gets about the
- * member, or about the member's latest incarnation. Without the payload, that recipient
- * would keep empty or outdated metadata.
+ * The LEAVE carries the member's payload (metadata), as in release 2.5.4 of Tarantool's
+ * module. A recipient may not have received the member's latest payload yet. Without the
+ * payload in the LEAVE, that recipient would keep empty or outdated metadata.
  */
 public final class LeaveAnnouncer {
 
@@ -120,10 +120,11 @@ public final class LeaveAnnouncer {
 	 * Returns the LEAVE messages for one recipient. Delivering the LEAVE matters more
 	 * than delivering the payload, so the result depends on the size of the message:
 	 * <ul>
-	 * <li>If it exceeds the maximum packet size, the payload is omitted.</li>
-	 * <li>If it exceeds only {@link #SAFE_PACKET_SIZE}, some networks may drop it. A
-	 * second copy without the payload is then added, unless all protocol extensions are
-	 * off.</li>
+	 * <li>A message that exceeds the maximum packet size is sent without the
+	 * payload.</li>
+	 * <li>A message that fits, but exceeds {@link #SAFE_PACKET_SIZE}, may be dropped by
+	 * some networks. That message is sent twice: with and without the payload. If all
+	 * protocol extensions are off, only the copy with the payload is sent.</li>
 	 * </ul>
 	 */
 	private List<Message> messages(Rumor left, @Nullable Payload payload) {

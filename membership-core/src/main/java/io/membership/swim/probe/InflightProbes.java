@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class InflightProbes {
 
 	/**
-	 * The maximum number of concurrent probes with the same {@link Probe.Reason}. It
-	 * limits probes that start in addition to the periodic probe.
+	 * The maximum number of concurrent probes with the same {@link Probe.Reason}. The
+	 * limit applies to extra probes, which this node starts in addition to its one probe
+	 * per protocol period.
 	 */
 	static final int MAX_CONCURRENT = 16;
 
@@ -137,9 +138,11 @@ public final class InflightProbes {
 	}
 
 	/**
-	 * Closes the answered probes of a target, because the target has now sent its own
-	 * member state. A probe that the application requested stays open after its ACK until
-	 * that state arrives.
+	 * Closes the answered probes of a target. Call this method when the target has sent
+	 * its own member state.
+	 * <p>
+	 * An answered probe can still be open if the application requested it. Such a probe
+	 * waits for both the ACK and the target's state.
 	 */
 	void closeAnswered(@Nullable MemberUri target) {
 		if (!this.byTimestamp.isEmpty()) {

@@ -14,19 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks departed members and the time of their departure. A member has departed if its
- * status is DEAD, LEFT or NON_DECRYPTABLE (this node cannot decrypt its packets). After a
- * retention time, the member is reaped (removed from the member list), and this class
- * keeps a tombstone for it.
+ * status is DEAD, LEFT or NON_DECRYPTABLE. The last status means that this node cannot
+ * decrypt the member's packets. After a retention time, the member is removed from the
+ * member list, and this class keeps a tombstone for the member.
  * <p>
- * The retention time is shorter for a member that had already departed when this node
- * learned of it. Otherwise each new node would keep the member for the full retention
- * time, and pass the member on to the next new node. A cluster with daily joins would
- * then never reap any member.
+ * The retention time is shorter if the member had already departed when this node learned
+ * of it. For example, node A joins and learns of the dead member X. With the full
+ * retention time, A would still list X when node B joins a day later, and B would pass X
+ * on in the same way. A cluster with daily joins would never remove X.
  * <p>
- * A tombstone prevents outdated gossip from reviving the member. It rejects every rumor
- * (gossiped member state) that is not newer than the member's last state. Each rejected
- * rumor extends the tombstone's lifetime, because Tarantool nodes and other nodes that
- * never reap keep gossiping about departed members indefinitely.
+ * A tombstone prevents outdated gossip from reviving the member. The tombstone rejects
+ * every rumor (gossiped member state) that is not newer than the member's last state.
+ * Each rejected rumor extends the tombstone's lifetime. This is needed because some
+ * nodes, such as Tarantool nodes, never remove departed members and gossip about them
+ * indefinitely.
  */
 public final class DepartedMembers {
 
@@ -107,9 +108,9 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * Returns whether a member may have been departed for at least the given time. If the
-	 * member had already departed when this node learned of it, the time of departure is
-	 * unknown, so the result is always true.
+	 * Returns whether a member's departure may be at least the given time ago. The result
+	 * is always true for a member that had already departed when this node learned of it.
+	 * The departure time of such a member is unknown.
 	 */
 	boolean mayBeDepartedFor(MemberUri uri, Duration time) {
 		Absence absence = absence(uri);
@@ -132,8 +133,10 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * Returns the departed members in eviction order. Members that this node has only
-	 * ever known as departed come first, and each group is ordered oldest first.
+	 * Returns the departed members in eviction order. The first group contains the
+	 * members that had already departed when this node learned of them. The second group
+	 * contains the members whose departure this node observed. Each group is ordered
+	 * oldest first.
 	 */
 	public Stream<DepartureRecord> members() {
 		return Stream.concat(this.secondhand.values().stream(), this.observed.values().stream());
@@ -221,14 +224,14 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * The record of a departed member.
+	 * The record of a departed member. The record omits the member's payload (metadata),
+	 * because a copy here would not count toward the member table's memory limit for
+	 * payloads.
 	 *
-	 * @param last the last status and incarnation. The payload (metadata) is omitted,
-	 * because a copy in this record would bypass the member table's memory limit for
-	 * payloads
+	 * @param last the last status and incarnation
 	 * @param nanos the start of the retention time
-	 * @param restarted whether the retention time was restarted, in which case the member
-	 * departed before {@code nanos}
+	 * @param restarted whether the retention time was restarted. If so, the member
+	 * departed earlier than {@code nanos}
 	 * @param hadExtensions whether this is the tombstone of a Java member with protocol
 	 * extensions
 	 */

@@ -29,14 +29,16 @@ public interface Transport {
 	SendResult send(MemberUri to, Message message);
 
 	/**
-	 * Resends a message in a way that detects a refusal (ICMP port unreachable) from the
-	 * recipient's host. The call is harmless on networks that do not deliver refusals.
+	 * Resends a message to find out whether the recipient's host refuses it. A refusal is
+	 * an ICMP port unreachable error. The call is harmless on networks that do not
+	 * deliver refusals. The absence of a refusal does not prove that the port is open.
+	 * <p>
 	 * Nothing is sent if the recipient's address is unknown, or if too many earlier calls
 	 * are still waiting for a refusal.
 	 * @param to the recipient of the original message
 	 * @param message the message
 	 * @param onRefused called asynchronously, at most once, if the host refuses the
-	 * packet. The absence of a refusal does not prove that the port is open
+	 * packet
 	 */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused);
 
@@ -62,10 +64,10 @@ public interface Transport {
 	}
 
 	/**
-	 * Returns the extra time that a member's response may take because TCP connections
-	 * must first be opened in both directions.
+	 * Returns how much longer to wait for a member's response when messages travel over
+	 * TCP. The extra time is needed to open a TCP connection in each direction.
 	 * @param member the member
-	 * @return zero unless this node reaches members by TCP
+	 * @return the extra time, or zero if this node does not reach members by TCP
 	 */
 	default Duration connectionDelay(MemberUri member) {
 		return Duration.ZERO;
@@ -126,10 +128,10 @@ public interface Transport {
 	}
 
 	/**
-	 * Returns the fingerprints of this node's encryption keys, which it announces to
-	 * other members.
-	 * @return the fingerprints of all keys that this node can decrypt with, starting with
-	 * the key that it encrypts with; empty if the keys have no fingerprints
+	 * Returns the fingerprints of this node's encryption keys. The node announces these
+	 * fingerprints to other members. The list covers every key that this node can decrypt
+	 * with. The first entry belongs to the key that this node encrypts with.
+	 * @return the fingerprints, or an empty list if the keys have no fingerprints
 	 */
 	default List<Integer> keys() {
 		return List.of();

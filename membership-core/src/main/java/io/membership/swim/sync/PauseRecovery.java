@@ -29,11 +29,13 @@ import io.membership.swim.state.Scheduler;
  * it exceeds the time for which dead members stay in the member list.</li>
  * </ul>
  * <p>
- * During a long pause, a member may have died and been removed from all other member
- * lists. This node still lists that member as alive, so its gossip could add the member
- * again. This node therefore does not gossip about a member until the member answers a
- * ping or another node gossips about it. This node pings all members. It marks the silent
- * ones as dead in its own list, and does not gossip these deaths.
+ * Stale states must not be gossiped. Suppose that member A died during a long pause, and
+ * all other nodes have already removed A. This node still lists A as alive, so gossip
+ * from this node would add A to their lists again.
+ * <p>
+ * After a long pause, this node therefore pings all members. Gossip about A resumes only
+ * when A answers, or when another node gossips about A. If neither happens, this node
+ * marks A as dead in its own list, but does not gossip the death.
  * <p>
  * A forward jump of the wall clock looks like a pause. The recovery is harmless in that
  * case.

@@ -55,9 +55,12 @@ public interface Lease {
 	boolean isValid();
 
 	/**
-	 * Returns the time for which this run was scheduled. A run that is caught up or
-	 * repeated has the original time, so use it instead of the current time to select the
-	 * period that the job processes.
+	 * Returns the time for which this run was scheduled. A late or repeated run returns
+	 * the originally scheduled time.
+	 * <p>
+	 * Use this time, not the current time, to decide which data to process. For example,
+	 * a report that was due on Monday at 23:00 should cover Monday, even if it runs on
+	 * Tuesday.
 	 * @return the trigger time, or the time of the call if no schedule caused the run
 	 * @throws UnsupportedOperationException if an implementation outside this library
 	 * does not override the method

@@ -35,8 +35,9 @@ import org.springframework.core.retry.RetryTemplate;
 final class RollingRefreshCoordinator extends PublishedEventReceiver {
 
 	/**
-	 * The key of the payload entry that announces support for rolling refresh. The value
-	 * is a list of the format version and the name under which bus events are published.
+	 * The key of the payload entry that announces support for rolling refresh. The
+	 * entry's value is a list with two elements. The first is the format version. The
+	 * second is the event name under which bus events are published.
 	 */
 	static final String PAYLOAD_KEY = "bus-turns";
 

@@ -26,13 +26,15 @@ import org.springframework.util.ClassUtils;
  * A {@link Cache} decorator that broadcasts evictions and replaced values, so that other
  * instances evict their stale entries.
  * <p>
- * A {@link #put} is broadcast only if it is a replacement. Storing a value that was
- * loaded after a cache miss is not a replacement. A put from {@code @CachePut} is always
- * a replacement, and a put from {@code @Cacheable} never is.
- * <p>
- * A direct call of {@code put} is a replacement in two cases. In the first case, the call
- * overwrites a different cached value. In the second case, the call runs in a read-write
- * transaction and does not follow a cache miss on the key.
+ * A {@link #put} is broadcast only if it replaces data. Storing a value that was loaded
+ * after a cache miss does not replace data. The decision depends on the caller:
+ * <ul>
+ * <li>A put from {@code @CachePut} is always broadcast.</li>
+ * <li>A put from {@code @Cacheable} is never broadcast.</li>
+ * <li>A direct call is broadcast if it overwrites a different cached value.</li>
+ * <li>A direct call in a read-write transaction is also broadcast, unless a cache miss on
+ * the key preceded the call.</li>
+ * </ul>
  */
 final class EvictionBroadcastingCache implements Cache {
 
@@ -180,14 +182,14 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	/**
-	 * Returns whether this put comes from a {@code @CachePut} method that
-	 * {@link OperationAwareCacheInterceptor} did not intercept, as happens with AspectJ
-	 * weaving.
+	 * Returns whether this put comes from a {@code @CachePut} method that bypassed
+	 * {@link OperationAwareCacheInterceptor}. AspectJ weaving bypasses that interceptor,
+	 * for example.
 	 * <p>
-	 * This decorator is then not told which annotation caused the put, so it infers the
-	 * annotation. {@code @Cacheable} always reads the cache before it puts a value. If
-	 * Spring's cache aspect is on the call stack and this decorator was never read, the
-	 * annotation must therefore be {@code @CachePut}.
+	 * Without the interceptor, this decorator must infer which annotation caused the put.
+	 * If Spring's cache aspect is on the call stack, the annotation is {@code @Cacheable}
+	 * or {@code @CachePut}. {@code @Cacheable} always reads the cache first. So if this
+	 * decorator was never read, the annotation is {@code @CachePut}.
 	 */
 	private boolean isPutOfAnotherAspect() {
 		return !this.wasRead && StackWalker.getInstance()
@@ -209,10 +211,12 @@ final class EvictionBroadcastingCache implements Cache {
 
 	/**
 	 * Returns whether the new value certainly has the same data as the cached value.
-	 * {@code equals} proves this only for simple values and records. Other objects, such
-	 * as entities, may be equal by ID although their data differs. A record must also be
-	 * a different object than the cached record, because the application may have
-	 * modified the cached record's contents in place.
+	 * <p>
+	 * {@code equals} is trusted only for simple values and records. Other objects, such
+	 * as entities, may be equal by ID although their data differs.
+	 * <p>
+	 * Putting the very same record instance again counts as a change. The application may
+	 * have modified the record's contents in place, for example by adding to a list.
 	 */
 	private static boolean isCertainlyUnchanged(@Nullable Object previous, @Nullable Object value) {
 		return Objects.equals(previous, value) && (value == null || ClassUtils.isSimpleValueType(value.getClass())

@@ -48,9 +48,10 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 		.getLogger("io.membership.spring.boot.autoconfigure.dashboard.DashboardFeed");
 
 	/**
-	 * The lifecycle phase. This bean stops after the node has left the cluster, so
-	 * clients see the leave. It stops before the web server's graceful shutdown, which
-	 * would wait for the open streams.
+	 * The lifecycle phase, which makes this bean stop between two other shutdown steps.
+	 * First, the node leaves the cluster, and the clients see that event. Then this bean
+	 * stops and closes the streams. Finally, the web server shuts down gracefully, and
+	 * has no open streams to wait for.
 	 */
 	static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
 
@@ -65,10 +66,10 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
 
 	/**
-	 * The delay before clients receive the cleared member list after this node has left
-	 * the cluster. If the node left because the application is shutting down, this bean
-	 * stops before the delay ends. Browsers then keep showing the last member list
-	 * instead of an empty one.
+	 * How long this class waits to publish the cleared member list after this node has
+	 * left the cluster. During an application shutdown, this bean stops before the delay
+	 * ends, so the cleared list is never published. Browsers then keep showing the last
+	 * member list.
 	 */
 	private static final Duration LEAVE_REFRESH_DELAY = Duration.ofSeconds(3);
 
@@ -97,9 +98,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	private final Clock clock = Clock.systemUTC();
 
 	/**
-	 * A random prefix for SSE event IDs, renewed at each start. A reconnecting client
-	 * sends the last ID that it received. If that ID has another prefix, it predates a
-	 * restart, and the client gets the full state.
+	 * A random prefix for SSE event IDs, which changes each time this stream starts. A
+	 * reconnecting client sends the last ID that it received. An ID with a different
+	 * prefix was issued before a restart, so the client then receives the full state.
 	 */
 	private volatile String eventIdPrefix = "";
 
@@ -194,10 +195,10 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			return new SseFrameCursor(this.frames, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
 		}
 		long last = this.frames.lastNumber();
-		// Diagnostics are published only if they differ from this field. The new client
-		// receives the current diagnostics instead, so the field no longer describes what
-		// all clients have. Clear the field, so that the next frame sends the diagnostics
-		// to all clients.
+		// Make the next frame send the diagnostics to all clients. Normally, a frame
+		// omits diagnostics that equal this field, because all clients already have them.
+		// The new client, however, starts with the current diagnostics, which may differ
+		// from this field.
 		this.diagnostics = null;
 		return new SseFrameCursor(this.frames, last, frame(RETRY_FIELD, "state", last, state()));
 	}
@@ -249,9 +250,11 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Serializes the current state of the given members, not their state at the time of
-	 * the membership event. A client that has just connected already has the current
-	 * state, and older data would overwrite it.
+	 * Serializes the current state of the given members.
+	 * <p>
+	 * The state in the membership event is not used, because that state may be outdated.
+	 * A client that has just connected already has the current state, and an outdated
+	 * state would overwrite it.
 	 */
 	private String change(List<MemberUri> uris, @Nullable NodeDiagnostics changedDiagnostics) {
 		List<Member> members = new ArrayList<>();

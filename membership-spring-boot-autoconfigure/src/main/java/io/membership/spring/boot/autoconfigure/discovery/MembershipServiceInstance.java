@@ -84,7 +84,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	 * Returns the member that this instance represents.
 	 * @return the URI of the member
 	 */
-	@JsonIgnore // MemberUri is not a JavaBean, and the JSON has it as instanceId
+	@JsonIgnore // MemberUri is not a JavaBean; instanceId holds the same URI
 	public MemberUri getMemberUri() {
 		return this.memberUri;
 	}

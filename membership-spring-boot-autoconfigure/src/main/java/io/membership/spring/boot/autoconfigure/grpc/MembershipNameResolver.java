@@ -85,10 +85,11 @@ final class MembershipNameResolver extends NameResolver implements MembershipLis
 	}
 
 	/**
-	 * Updates the server address of the member that the event is about. When this node
-	 * leaves the cluster, it keeps the known addresses, so that calls during shutdown
-	 * still work. When this node rejoins, it removes the addresses of members that are
-	 * gone.
+	 * Updates the server address of the member that the event is about.
+	 * <p>
+	 * This resolver keeps the known addresses when this node leaves the cluster, so that
+	 * calls during shutdown still work. When this node rejoins, the resolver removes the
+	 * addresses of members that are no longer in the member list.
 	 */
 	@Override
 	public void onEvent(MembershipEvent event) {

@@ -45,9 +45,11 @@ public final class MembershipReadinessAutoConfiguration {
 	}
 
 	/**
-	 * Adds the indicator to the readiness group. Spring Boot creates that group in its
-	 * own post-processor, which must therefore run first. It does: both post-processors
-	 * have the same order value, and Spring Boot's is registered earlier.
+	 * Adds the indicator to the readiness group.
+	 * <p>
+	 * This post-processor must run after Spring Boot's post-processor, which creates the
+	 * group. Both have the same order value, so they run in the order of registration.
+	 * Spring Boot's post-processor is registered first.
 	 */
 	@Bean
 	HealthEndpointGroupsPostProcessor membershipReadinessGroupsPostProcessor() {

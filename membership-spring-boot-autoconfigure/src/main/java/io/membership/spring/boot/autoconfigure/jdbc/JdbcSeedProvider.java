@@ -38,9 +38,9 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	static final Duration EXPIRY = Duration.ofMinutes(2);
 
 	/**
-	 * The age at which any node deletes a row. A node whose clock is hours ahead
-	 * overestimates the age of all rows. The value is high enough that such a node does
-	 * not delete the rows of running nodes.
+	 * The age at which any node deletes a row. The value is high to tolerate clock skew.
+	 * To a node whose clock is hours ahead, even the rows of running nodes look hours
+	 * old. That node must not delete those rows.
 	 */
 	static final Duration RETENTION = Duration.ofDays(1);
 

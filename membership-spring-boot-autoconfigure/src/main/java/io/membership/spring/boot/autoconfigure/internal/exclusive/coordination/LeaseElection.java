@@ -24,12 +24,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which process holds each database lock. Each process has a session, which is a
- * row that it renews in a heartbeat every second. Every heartbeat applies three rules:
+ * database row. A heartbeat renews the session every second. The cluster ranks the
+ * candidates for each lock, and the first candidate is called the preferred process.
+ * <p>
+ * Every heartbeat applies three rules:
  * <ul>
  * <li>If another process has stopped renewing its session, end that session.</li>
- * <li>If a lock is free and the cluster prefers this process, acquire the lock.</li>
- * <li>If this process holds a lock that it no longer wants, or that another process
- * requests, release the lock.</li>
+ * <li>If a lock is free and this process is the preferred process, acquire the lock.</li>
+ * <li>Release a lock if this process no longer wants the lock, or if another process
+ * requests the lock.</li>
  * </ul>
  */
 public final class LeaseElection {
@@ -204,11 +207,12 @@ public final class LeaseElection {
 	 * Returns whether the holder should hand over a lock because another process has
 	 * asked for it. There are two ways to ask:
 	 * <ul>
-	 * <li>A request comes from the process that the cluster prefers as the holder. That
-	 * process makes a request whenever one of the lock's jobs is called there.</li>
-	 * <li>A claim can come from any process. It means that a job is due, but the holder
-	 * is not running it. The holder ignores claims for a few seconds after acquiring the
-	 * lock, so that it has time to start the job.</li>
+	 * <li>A <em>request</em> counts only if it comes from the preferred process. The
+	 * preferred process requests the lock whenever its application calls a job that needs
+	 * the lock.</li>
+	 * <li>A <em>claim</em> can come from any process. A process claims the lock when a
+	 * job is due but the holder is not running the job. The holder ignores claims for a
+	 * few seconds after acquiring the lock, which leaves time to start the job.</li>
 	 * </ul>
 	 */
 	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row,

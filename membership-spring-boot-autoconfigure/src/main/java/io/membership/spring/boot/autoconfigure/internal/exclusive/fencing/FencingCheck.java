@@ -22,11 +22,14 @@ import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 /**
  * Verifies before a commit that this process still holds the job's lock. Thread-safe.
  * <p>
- * Each job lock has a database row. The row contains an epoch, which is a counter that
- * increases each time the lock is acquired. The check selects the row only if it still
- * has the epoch in which the run began. If another process has taken over, no row is
- * found, and the commit is refused. If the row is found, the check holds a row lock on it
- * until the commit, so a takeover has to wait.
+ * Each job's lock is stored as a database row. The row contains an epoch, which is a
+ * counter that increases each time the lock is acquired. The check looks for the row with
+ * the epoch in which the run began:
+ * <ul>
+ * <li>If no row is found, another process has taken over, and the commit is refused.</li>
+ * <li>If the row is found, the transaction locks the row until the commit. A takeover
+ * then has to wait.</li>
+ * </ul>
  * <p>
  * The first check of a run also sets the {@code COMMITTED} flag in the run's database
  * record, within the same transaction.
@@ -78,8 +81,8 @@ public final class FencingCheck {
 		if (SqlDialect.of(connection.getMetaData()) != dialect()) {
 			return false;
 		}
-		// The statement fails if the table is missing. PostgreSQL alone then aborts the
-		// whole transaction, so only PostgreSQL may need a savepoint.
+		// The statement fails if the table is missing. Only PostgreSQL aborts the whole
+		// transaction after such an error, so other databases need no savepoint.
 		boolean abortsOnError = dialect() == SqlDialect.POSTGRESQL;
 		boolean needsSavepoint = abortsOnError && !this.storage.hasSameLogin(connection.getMetaData());
 		try {
@@ -128,16 +131,20 @@ public final class FencingCheck {
 	}
 
 	/**
-	 * Returns whether this process still holds the job's lock. If it does, the run's
-	 * database record is marked as committed. This check keeps no row lock, so another
-	 * process can take over immediately afterward.
+	 * Returns whether this process still holds the job's lock. If so, the run's database
+	 * record is marked as committed. This check keeps no row lock, so another process can
+	 * take over immediately afterward.
 	 * <p>
-	 * The check uses the connection that is reserved for the lock tables. It avoids the
-	 * job's own transaction, which could see outdated data or be in another database.
-	 * @param hasTriedToLock whether the job's transaction has already looked for the
-	 * lock's row without finding it. On MySQL, that attempt leaves a row lock on the
-	 * run's record, so an update from this method would block. This method therefore
-	 * first checks with a read, and skips the update if the job's lock is lost.
+	 * The check uses the connection that is reserved for the lock tables. The job's own
+	 * transaction is not used, because that transaction could see outdated data or be in
+	 * another database.
+	 * <p>
+	 * On MySQL, a failed check in the job's transaction leaves the run's record locked.
+	 * An update of that record from this method would block. After such a check, this
+	 * method therefore reads first, and skips the update if the job's lock is lost.
+	 * @param run the run that is about to commit
+	 * @param hasTriedToLock whether a check in the job's transaction has already failed
+	 * to find the lock's row
 	 */
 	boolean checkWithoutLock(ExclusiveRun run, boolean hasTriedToLock) throws SQLException {
 		boolean readsFirst = hasTriedToLock && run.recordToMark() != null;
@@ -177,9 +184,10 @@ public final class FencingCheck {
 		}
 		String select = "SELECT 1" + LeaseStorage.HELD_ROW + dialect().lockClause;
 		List<Object> key = run.heldLease().key();
-		// The UPDATE checks the epoch and marks the run as committed. If it matches no
-		// row, the lock is not necessarily lost: the run may already be marked, or its
-		// record may have been deleted. The SELECT decides in that case.
+		// The UPDATE checks the epoch and marks the run as committed. The UPDATE can
+		// match no row even though the lock is still held: the run may already be marked,
+		// or the run's record may have been deleted. If no row matches, the SELECT
+		// therefore checks the epoch alone.
 		boolean isEpochCurrent = (record != null && executor.execute(
 				"UPDATE {RUN} SET COMMITTED = 1 WHERE JOB = ? AND SEQ = ? AND EXISTS (" + select + ")",
 				Stream.concat(Stream.of(record.job(), record.sequence()), key.stream()).toList()))

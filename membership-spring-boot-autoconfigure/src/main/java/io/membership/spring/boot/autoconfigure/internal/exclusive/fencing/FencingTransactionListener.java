@@ -56,8 +56,9 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 
 	/**
 	 * The JDBC URLs of databases that are known not to store the locks. A URL is added
-	 * when a transaction on that database cannot find the row of a lock, but a separate
-	 * check shows that this process still holds the lock.
+	 * after two checks disagree. The job's transaction on that database does not find the
+	 * lock's row. A separate check, however, shows that this process still holds the
+	 * lock. The row must therefore be stored elsewhere.
 	 */
 	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
 
@@ -165,10 +166,12 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Makes MariaDB close the connection if this process pauses for too long before the
-	 * commit. The timeout is a connection setting, and must be restored after the commit.
-	 * It is therefore set only if the transaction manager still holds the connection at
-	 * that point.
+	 * Sets a timeout that makes MariaDB close the connection if this process pauses for
+	 * too long before the commit.
+	 * <p>
+	 * The timeout is a connection setting, so the previous value must be restored after
+	 * the commit. Some transaction managers have already released the connection by then.
+	 * With those managers, the timeout is not set.
 	 */
 	private void limitIdleTime(Connection connection, FencingCheck fence, PendingCommit commit) throws SQLException {
 		if (commit.idleLimit == null && fence.dialect() == SqlDialect.MARIADB && holdsConnection()) {
@@ -186,10 +189,12 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Checks whether an exception from the fencing check means that another process has
-	 * taken the lock. If so, marks the run's commit as refused. This is needed under
-	 * snapshot isolation, where a takeover makes the check fail with an SQL error instead
-	 * of finding no row.
+	 * Marks the run's commit as refused if the fencing check failed because another
+	 * process has taken the lock.
+	 * <p>
+	 * Normally, a takeover makes the check find no row. Under snapshot isolation, a
+	 * takeover makes the check throw an SQL error instead. This method tells that error
+	 * apart from other failures.
 	 */
 	private static void detectTakeover(ExclusiveRun run, Exception failure) {
 		try {
@@ -235,10 +240,11 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	/**
-	 * Returns whether the transaction's connection is broken. If possible, this method
-	 * tests the connection itself. The exception is less reliable, because a failed
-	 * rollback hides the original exception. The exception is examined only if the
-	 * connection has already returned to the pool.
+	 * Returns whether the transaction's connection is broken.
+	 * <p>
+	 * If the transaction manager still holds the connection, this method tests the
+	 * connection. Otherwise, this method examines the exception. The exception is the
+	 * second choice, because a failed rollback hides the original exception.
 	 * @param failure the exception of the commit or the rollback
 	 */
 	private boolean hasLostConnection(@Nullable Throwable failure) {

@@ -42,7 +42,10 @@ public final class LockRegistry {
 		return lock;
 	}
 
-	/** Returns a job, and adds it and its lock if they are new. */
+	/**
+	 * Returns the job with the given definition. Registers the job and the job's lock if
+	 * they are not registered yet.
+	 */
 	public ExclusiveJob job(JobDefinition definition, InterruptedRunPolicy policy) {
 		return lock(definition.lockName()).job(definition, policy, this.databaseClock);
 	}

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class ScheduledCallerInvocation {
 
 	/**
-	 * How long the calls are treated as a group that must all run or all be skipped. The
-	 * limit is needed because a scheduled method may be an endless loop that keeps
+	 * The time during which the calls of one execution form a group. The calls in a group
+	 * either all run or are all skipped.
+	 * <p>
+	 * The time is limited because a scheduled method may be an endless loop that keeps
 	 * calling the job. Without the limit, one skipped call would cause all later calls of
 	 * that loop to be skipped.
 	 */
@@ -43,8 +45,9 @@ final class ScheduledCallerInvocation {
 	}
 
 	/**
-	 * Records the start or the end of a run. A run that will be retried is forgotten,
-	 * because the retry starts again from the first call.
+	 * Records the start or the end of a run. If the run is going to be retried, this
+	 * object does not keep the run. The retry executes the scheduled method again from
+	 * its first call.
 	 */
 	void onRun(RunRecord latest) {
 		this.run = latest.isRepeatable() ? null : latest;

@@ -144,9 +144,16 @@ public final class ClusterFailoverHints {
 	}
 
 	/**
-	 * Returns the sessions of the healthy processes that are willing to hold a lock.
-	 * Cluster members come first, in the cluster's order of preference. This process
-	 * comes next if it is not one of those members. All remaining processes come last.
+	 * Returns the sessions of the healthy processes that are willing to hold a lock. The
+	 * order is:
+	 * <ol>
+	 * <li>Cluster members, in the order in which the cluster ranks them as owners of the
+	 * lock.</li>
+	 * <li>This process, if the ranking does not include it.</li>
+	 * <li>All other processes.</li>
+	 * </ol>
+	 * @param lockName the name of the lock
+	 * @param snapshot the content of the lock and session tables
 	 * @param ownSessionId the id of this process's session, which always counts as
 	 * healthy
 	 */
@@ -202,12 +209,13 @@ public final class ClusterFailoverHints {
 
 	/**
 	 * Returns the cluster member that opened a session, or {@code null} if that member is
-	 * unknown. The member must have the session's URI and also its boot id, which is a
-	 * random number that a node chooses at startup.
+	 * unknown. The member must match the session's URI and boot id. A boot id is a random
+	 * number that a node chooses at startup.
 	 * <p>
-	 * A member with the same URI but another boot id is a different process. This method
-	 * ignores such a member, because the random ids do not show whether it started before
-	 * or after the session's process.
+	 * A member with the same URI but another boot id is a different process, and is
+	 * ignored. Such a member does not prove that the session's process has been replaced.
+	 * The member could also be the older process, because random ids do not show which
+	 * process started first.
 	 */
 	private @Nullable Member member(SessionRow session) {
 		long bootId = session.profile().bootId();

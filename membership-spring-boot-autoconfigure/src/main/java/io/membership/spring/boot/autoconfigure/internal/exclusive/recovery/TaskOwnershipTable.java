@@ -61,9 +61,11 @@ final class TaskOwnershipTable {
 
 	/**
 	 * Returns a view of the tasks that were started by exclusive jobs with the given
-	 * lock. The rows of these tasks have a separate {@code KIND} value, so older releases
-	 * of this library do not see them. An older release would restart the tasks without
-	 * holding the lock.
+	 * lock.
+	 * <p>
+	 * The rows of these tasks have a separate {@code KIND} value, which hides the rows
+	 * from older releases of this library. An older release would otherwise restart the
+	 * tasks without holding the lock.
 	 */
 	TaskOwnershipTable under(String lockName) {
 		return new TaskOwnershipTable(lockedPrefix() + lockName, true, this.coordinator);
@@ -89,8 +91,9 @@ final class TaskOwnershipTable {
 	}
 
 	/**
-	 * Finds the unfinished tasks that dead processes started from exclusive jobs, and
-	 * returns the lock names of those jobs.
+	 * Returns the names of the locks that have orphaned tasks. A task is orphaned if it
+	 * is unfinished and its process has died. A task belongs to the lock of the exclusive
+	 * job that started the task.
 	 */
 	Set<String> locksWithOrphans() {
 		String prefix = lockedPrefix();

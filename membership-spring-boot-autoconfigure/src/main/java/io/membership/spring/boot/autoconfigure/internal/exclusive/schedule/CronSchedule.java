@@ -10,9 +10,9 @@ import java.time.Clock;
 public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSchedule {
 
 	/**
-	 * The time that Spring's scheduler may need at startup to register its cron tasks.
-	 * The scheduler may not fire for a trigger time within that period, so such a trigger
-	 * time is treated as missed.
+	 * The time that Spring's scheduler may need at startup to register its cron tasks. A
+	 * trigger time within this period is treated as missed, because the task may not have
+	 * been registered yet.
 	 */
 	private static final long REGISTRATION_MILLIS = 1000;
 
@@ -71,7 +71,7 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 		return count;
 	}
 
-	/** Returns the latest trigger time that has a run. */
+	/** Returns the most recent trigger time for which a run was started. */
 	private long lastTriggerTime(StoredJobState history) {
 		RunRecord last = history.last();
 		return Math.max(ignoreIfFarAhead(history.lastDoneTriggerTime()),
@@ -79,10 +79,12 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	}
 
 	/**
-	 * Returns the time up to which all trigger times have been dealt with. Normally, that
-	 * is the previous run's trigger time plus the run's duration. The duration is added
-	 * because Spring's scheduler also skips trigger times that pass during a run. If the
-	 * previous run started late, its delay is not added.
+	 * Returns the time up to which no trigger time counts as missed. Normally, the result
+	 * is the previous run's trigger time plus that run's duration. The duration is added
+	 * because Spring's scheduler also skips trigger times that pass during a run.
+	 * <p>
+	 * For example, a run was due at 10:00, started at 10:02 and took 5 minutes. The
+	 * result is 10:05, because the late start does not count.
 	 */
 	private long coveredUntil(StoredJobState history) {
 		long lastTriggerTime = lastTriggerTime(history);

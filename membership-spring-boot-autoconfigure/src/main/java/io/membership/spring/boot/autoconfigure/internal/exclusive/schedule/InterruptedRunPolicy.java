@@ -34,8 +34,8 @@ public record InterruptedRunPolicy(Repetition repetition, int retries) {
 		NEVER,
 
 		/**
-		 * Repeats a run only if it committed nothing, or if it stopped cleanly because
-		 * {@code Lease.isValid()} returned {@code false}.
+		 * Repeats a run in two cases only. Either the run committed nothing, or the run
+		 * stopped cleanly after {@code Lease.isValid()} returned {@code false}.
 		 */
 		IF_SAFE,
 

@@ -15,23 +15,29 @@ import org.springframework.util.StringUtils;
  * @param lockName the name of the lock
  * @param key the job's primary key in the database
  * @param name the display name
+ * @param schedule the schedule, or {@code null} if the job has none
  * @param task invokes the job as the scheduler would
- * @param caller the {@code @Scheduled} method that calls the exclusive code, or {@code
- * null} if the exclusive method is scheduled itself or has no schedule
+ * @param caller the {@code @Scheduled} method that calls the exclusive code. The value is
+ * {@code null} if the exclusive method has its own {@code @Scheduled} annotation, or if
+ * the job has no schedule
  */
 public record JobDefinition(String lockName, String key, String name, @Nullable JobSchedule schedule,
 		@Nullable Runnable task, @Nullable ScheduledCaller caller) {
 
-	/** Defines the job that represents all unscheduled calls under a lock. */
+	/**
+	 * Defines the job for calls that have no schedule. All such calls that use the same
+	 * lock count as one job.
+	 */
 	public static JobDefinition ofCalls(String lockName) {
 		return new JobDefinition(lockName, key(lockName, "calls"), lockName, null, null, null);
 	}
 
 	/**
-	 * Defines the job of a method that is both scheduled and exclusive. The cron
-	 * expressions are part of the job's key, so changing them creates a new job. If the
-	 * job kept its key, past times that match the new expressions would count as missed
-	 * runs.
+	 * Defines the job of a method that is both scheduled and exclusive.
+	 * <p>
+	 * The cron expressions are part of the job's key, so changing them creates a new job.
+	 * This prevents false missed runs. For example, a daily job is changed to run hourly.
+	 * With an unchanged key, every hour since the last daily run would count as missed.
 	 */
 	public static JobDefinition ofMethod(String lockName, String name, JobSchedule schedule, Runnable task) {
 		String variant = (schedule instanceof CronSchedule cron) ? cron.times().text() : "interval";

@@ -39,10 +39,11 @@ public record ScheduledCallStack(List<StackWalker.StackFrame> frames) {
 	}
 
 	/**
-	 * Returns whether the scheduler is calling the given method directly. The result is
-	 * {@code false} if the scheduler has called another application method, even one with
-	 * the same name, and that method calls the given one.
-	 * @param interceptor the class that intercepts the call, whose frames are ignored
+	 * Returns whether the scheduler is calling the given method directly. For example, if
+	 * the scheduler calls {@code A.run()}, which calls {@code B.run()}, only the call to
+	 * {@code A.run()} is direct. The equal method names make no difference.
+	 * @param method the method to check
+	 * @param interceptor the class that intercepts the call; its stack frames are ignored
 	 */
 	public boolean callsDirectly(Method method, Class<?> interceptor) {
 		return entry().getMethodName().equals(method.getName()) && this.frames.stream()

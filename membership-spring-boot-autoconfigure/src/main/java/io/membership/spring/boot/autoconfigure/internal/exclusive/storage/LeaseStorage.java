@@ -23,9 +23,9 @@ import org.springframework.jdbc.core.RowMapper;
  * renews every second to show that it is alive. Each statement checks its own
  * precondition, so a statement that arrives late does no harm. Thread-safe.
  * <p>
- * The renewal time is stored in the session table, not in the lock table. During each
- * commit, a job holds a row lock in the lock table. A renewal that updated the same row
- * would have to wait for the commit.
+ * The renewal time is stored in the session table, so that a renewal never waits for a
+ * job's commit. A committing job locks a row in the lock table. If the renewal time were
+ * in that row, the commit would block the renewal.
  */
 public final class LeaseStorage {
 
@@ -156,9 +156,9 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Returns whether a transaction holds a row lock on the row of the named job lock. If
-	 * so, a job is about to commit. The query does not wait for that transaction, because
-	 * waiting would delay the lease renewal.
+	 * Returns whether a transaction has locked the table row of the named lock. A locked
+	 * row means that a job is about to commit. The query does not wait for the
+	 * transaction, because waiting would delay the lease renewal.
 	 */
 	public boolean isRowLocked(String lockName) throws SQLException {
 		return query("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", (row, index) -> index, lockName)
