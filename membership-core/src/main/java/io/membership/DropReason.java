@@ -13,9 +13,9 @@ public enum DropReason {
 	RATE_LIMITED("rate-limited"),
 
 	/**
-	 * An incoming packet is larger than this node accepts. Also used if a packet contains
-	 * unusually large member metadata (a payload), and the member list has no memory left
-	 * for that metadata.
+	 * An incoming packet is larger than this node accepts. This reason also applies if
+	 * the member list has no memory left for unusually large member metadata (a payload)
+	 * in the packet.
 	 */
 	OVERSIZED("oversized"),
 
@@ -77,9 +77,9 @@ public enum DropReason {
 	FORWARD_REFUSED("forward-refused"),
 
 	/**
-	 * One of two rate limits was exceeded. The first limits how many requests this node
-	 * forwards or answers for one sender. The second limits how much this node sends to
-	 * an address that has not responded yet.
+	 * A rate limit for outgoing packets was exceeded. There are two such limits. One
+	 * limits how many requests from a single sender this node forwards or answers. The
+	 * other limits how much this node sends to an address that has not responded yet.
 	 */
 	FORWARD_LIMITED("forward-limited"),
 

@@ -229,16 +229,21 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		REFUTED("refuted a rumor"),
 
 		/**
-		 * A member refuted its status by raising its incarnation. That status was
-		 * suspect, dead or {@linkplain MemberStatus#NON_DECRYPTABLE non-decryptable}
-		 * (dead, but still sending packets that this node cannot decrypt).
+		 * A member refuted its status by raising its incarnation. The refuted status was
+		 * suspect, dead or {@linkplain MemberStatus#NON_DECRYPTABLE non-decryptable}. A
+		 * non-decryptable member counts as dead, but still sends packets that this node
+		 * cannot decrypt.
 		 */
 		REFUTATION("refutation"),
 
 		/**
-		 * The member was removed for one of two reasons. Either it belongs to another
-		 * cluster, or it stopped being alive and is missing from the
-		 * {@linkplain Membership#setAllowedMembers configured list of members to keep}.
+		 * The member was removed because it is not allowed in the member list. There are
+		 * two cases:
+		 * <ul>
+		 * <li>The member belongs to another cluster.</li>
+		 * <li>The member is no longer alive, and is not one of the
+		 * {@linkplain Membership#setAllowedMembers allowed members}.</li>
+		 * </ul>
 		 */
 		NOT_ALLOWED("not an allowed member"),
 

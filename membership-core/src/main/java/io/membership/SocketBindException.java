@@ -44,8 +44,8 @@ public final class SocketBindException extends MembershipException {
 	}
 
 	/**
-	 * Returns whether the bind failed because of the address and not the port, which
-	 * typically means that the address does not belong to this host.
+	 * Returns whether the address, and not the port, caused the bind to fail. Typically,
+	 * such an address does not belong to this host.
 	 * @return {@code true} if no port can be bound on the address
 	 */
 	public boolean isAddressUnusable() {

@@ -29,13 +29,13 @@ public final class PacketSizeValidator {
 
 	/**
 	 * Checks that a payload fits in the largest message that must carry it. That message
-	 * is an ACK with one rumor about this node and one about the recipient. Every number
-	 * in it has its longest encoding.
+	 * is an ACK with one rumor about this node and one about the recipient. The check
+	 * assumes the longest encoding for every number in the ACK.
 	 * <p>
-	 * The check assumes a fixed, long URI for the recipient, so that the result does not
-	 * depend on which members exist. A real recipient may have an even longer URI. To
-	 * make the ACK fit, this node then omits the rumor about the recipient. If that is
-	 * not enough, it also omits the payload.
+	 * The check also assumes a fixed, long URI for the recipient, so that the result does
+	 * not depend on which members exist. If a real recipient has an even longer URI, the
+	 * real ACK may be too large. This node then omits the rumor about the recipient from
+	 * the ACK. If the ACK is still too large, this node also omits the payload.
 	 */
 	public static void checkPayload(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
 		MemberUri uri = (self.port() != 0) ? self : MemberUri.of(self.host(), MemberUri.MAX_PORT);
@@ -54,9 +54,10 @@ public final class PacketSizeValidator {
 	}
 
 	/**
-	 * Returns the largest possible capability announcements of a probe, one for the
-	 * probing node and one for the probed node. They take space in the same packet as the
-	 * payload.
+	 * Returns the largest possible capability announcements of a probe. An announcement
+	 * lists the protocol extensions that a node supports. An ACK can carry two
+	 * announcements: one for the probing node and one for the probed node. Both reduce
+	 * the space that is left for the payload.
 	 */
 	private static Map<?, ?> largestAnnouncements(MembershipOptions options) {
 		if (TarantoolMode.isEnabled(options)) {

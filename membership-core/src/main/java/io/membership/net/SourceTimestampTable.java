@@ -183,8 +183,9 @@ final class SourceTimestampTable {
 	}
 
 	/**
-	 * Hashes a source. Two sources collide with a probability of 1 in 2<sup>32</sup>, and
-	 * then share a rate limit.
+	 * Hashes a source. Two sources have the same hash with a probability of 1 in
+	 * 2<sup>32</sup>. Such sources share one entry in this table, and therefore share one
+	 * rate limit.
 	 */
 	private int key(InetSocketAddress source) {
 		InetAddress address = source.getAddress();

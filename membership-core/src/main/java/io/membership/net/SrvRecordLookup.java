@@ -102,8 +102,9 @@ final class SrvRecordLookup {
 	}
 
 	/**
-	 * Parses a record. Returns {@code null} if the target is not a valid member host,
-	 * including the target "." that marks a service as unavailable.
+	 * Parses an SRV record. Returns {@code null} if the record's target is not a valid
+	 * host name for a member. One such target is ".", which marks the service as
+	 * unavailable.
 	 */
 	private static @Nullable MemberUri parseTarget(String record) {
 		String[] fields = record.split(" ", -1);

@@ -24,8 +24,8 @@ final class StoppedNodeState {
 	private final Set<MemberUri> added = new LinkedHashSet<>();
 
 	/**
-	 * The members to contact at the next start. The set is replaced when the node stops.
-	 * While the node runs, the set still holds the members from before the start.
+	 * The members to contact at the next start. Each stop of the node replaces this set.
+	 * The set does not follow the member list while the node runs.
 	 */
 	private volatile Set<MemberUri> contacts = Set.of();
 
@@ -80,9 +80,11 @@ final class StoppedNodeState {
 
 	/**
 	 * Restores the known members and the incarnation from the snapshot file of an earlier
-	 * process. The incarnation is restored only if this node has the same URI as that
-	 * process. Does nothing if the node has already run in this process, because the
-	 * state in memory is newer.
+	 * process. The incarnation is restored only if this node has the same URI as the
+	 * earlier process.
+	 * <p>
+	 * This method does nothing if the node has already run in the current process. In
+	 * that case, the state in memory is newer than the file.
 	 */
 	void restore(SnapshotPersister snapshots, MemberUri self) {
 		NodeSnapshot earlier = (this.lastIncarnation == 0) ? snapshots.read() : null;

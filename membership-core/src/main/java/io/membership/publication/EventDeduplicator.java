@@ -24,8 +24,9 @@ import io.membership.message.Publication;
 final class EventDeduplicator {
 
 	/**
-	 * The size limit of each map. It is more than twice the number of event ids that can
-	 * accumulate within the rate limit.
+	 * The maximum number of entries in each map of this class. Events are published at a
+	 * limited rate, so only a limited number of ids must be remembered at one time. This
+	 * maximum is more than twice that number.
 	 */
 	static final int MAX_ENTRIES = 8192;
 
@@ -45,9 +46,10 @@ final class EventDeduplicator {
 	private final Map<Long, Long> highestExpired = new LinkedHashMap<>(0, 0.75f, true);
 
 	/**
-	 * The events that may have been published just before this node started. Maps an
-	 * event id to the uptime at which this node may accept the event. The value is
-	 * {@link #NEVER} if a member has reported an age above this node's uptime.
+	 * The events that may have been published just before this node started. The key is
+	 * the event id. The value is the uptime from which this node may accept the event.
+	 * The value is {@link #NEVER} if a member has reported that the event is older than
+	 * this node's uptime.
 	 */
 	private final Map<Long, Long> borderline = new HashMap<>(0);
 
@@ -88,11 +90,14 @@ final class EventDeduplicator {
 	/**
 	 * Returns whether a forwarded event was certainly published after this node started.
 	 * <p>
-	 * A forwarding member may have been paused briefly without noticing, and then reports
-	 * an age that is too low. An event whose age is close to this node's uptime is
-	 * therefore not accepted at once. This method returns {@code false} for a short
-	 * waiting time, during which another member can report a higher age. If no member
-	 * does, later calls return {@code true}.
+	 * A forwarding member may have been paused briefly without noticing. That member then
+	 * reports an age that is too low. For example, this node started 10 s ago, and the
+	 * reported age is 9.9 s. If the forwarding member was paused for 0.2 s, the event was
+	 * really published before this node started.
+	 * <p>
+	 * If the age is close to this node's uptime, this method therefore returns {@code
+	 * false} for a short waiting time. During that time, another member can report a
+	 * higher age. If no member does, later calls return {@code true}.
 	 * @param originKnown whether the publisher is in the member list. The waiting time
 	 * starts with the first call in which this parameter is {@code true}.
 	 */
@@ -100,8 +105,9 @@ final class EventDeduplicator {
 		long now = this.uptime.getAsLong();
 		long pause = Math.min(undetectedPauseNanos, MAX_AGE_NANOS);
 		// NEVER means that another member reported an age above this node's uptime. If
-		// the current report is lower, some member was paused without noticing. This node
-		// may have been paused too, so allow for three pauses instead of one.
+		// the age reported now is lower, the two reports disagree, so some member was
+		// paused without noticing. This node may have been paused too. Therefore require
+		// a safety margin of three pauses instead of one.
 		int pauses = (this.borderline.getOrDefault(id, 0L) == NEVER) ? 3 : 1;
 		if (ageNanos + pauses * pause <= now) {
 			return true;

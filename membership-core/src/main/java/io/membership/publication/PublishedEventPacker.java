@@ -15,10 +15,13 @@ import io.membership.swim.state.ProtocolEnvironment;
  * Packs the events that applications publish into packets.
  * <p>
  * Some networks silently drop large packets, so this class distinguishes two sizes. A
- * <em>small</em> packet has up to {@link ProtocolEnvironment#SAFE_BYTES} bytes, which
- * every network delivers. A <em>large</em> event is an event that does not fit in a small
- * packet. Missed events are resent in small packets wherever possible, so that they
- * arrive even if {@code maxPacketSize} is too high for the network.
+ * <em>small</em> packet has up to {@link ProtocolEnvironment#SAFE_BYTES} bytes. Every
+ * network delivers small packets. A <em>large</em> event is an event that does not fit in
+ * a small packet.
+ * <p>
+ * If a member has missed events, the events are resent in small packets wherever
+ * possible. The events then arrive even if {@code maxPacketSize} is too high for the
+ * network.
  */
 final class PublishedEventPacker {
 
@@ -53,8 +56,8 @@ final class PublishedEventPacker {
 
 	/**
 	 * Starts an empty packet of events.
-	 * @param staysSmall whether to stop adding events when the packet would no longer be
-	 * small. A single large event is still accepted.
+	 * @param staysSmall whether to limit the packet to the size of a small packet. The
+	 * limit does not apply to the first event, so that a large event can be sent alone.
 	 */
 	Batch newBatch(List<MemberUri> recipients, boolean staysSmall) {
 		return new Batch(recipients, staysSmall);

@@ -12,18 +12,19 @@ import io.membership.swim.EventProtocolBridge;
 import io.membership.swim.state.PauseAwareClock;
 
 /**
- * Sends offers to random members. An offer lists the ids of recently published events, so
- * that the recipient can request the events that it missed (see
- * {@link MissedEventRequester}).
+ * Tells random members which events were published recently. The message is called an
+ * <em>offer</em>, and lists the ids of those events. The recipient can then request the
+ * events that it missed (see {@link MissedEventRequester}).
  * <p>
  * Normally, this node sends an offer to one member in each protocol period. When a new
  * event arrives or a member requests a missed event, this node runs a few <em>eager
- * rounds</em>. Eager rounds are more frequent and reach more members. A node that stores
- * no events sends nothing.
+ * rounds</em>. In eager rounds, this node sends offers more often and to more members. A
+ * node that stores no events sends no offers.
  * <p>
- * An offer normally lists the newest events. If this node stores more events than one
- * offer can list, half of the offers start at a random older event. Offers are split into
- * small packets that fit any path MTU.
+ * An offer normally lists the newest events. This node may store more events than one
+ * offer can list. In that case, half of the offers start at a random older event, so that
+ * older events are offered too. Offers are split into small packets that fit any path
+ * MTU.
  */
 final class RecentEventAdvertiser {
 
@@ -91,10 +92,11 @@ final class RecentEventAdvertiser {
 	private void offer(int count) {
 		List<MemberUri> unknown = new ArrayList<>();
 		List<MemberUri> recipients = this.cluster.selectRecipients(count, unknown);
-		// Some members were skipped because this node does not know whether they support
-		// events. That happens when Tarantool nodes relay the gossip, because they drop
-		// this information. Ping the skipped members: their ACKs provide the information
-		// before the next round.
+		// The selection skips a member if this node does not know whether the member
+		// supports events. This information is missing if a Tarantool node relayed the
+		// gossip about the member, because Tarantool drops the information. Ping the
+		// skipped members, so that their ACKs provide the information before the next
+		// round.
 		unknown.stream().limit(count).forEach(this.cluster.replayProtection()::challenge);
 		int limit = Math.min(MAX_EVENTS_PER_OFFER,
 				this.cluster.newPacketBuilder(recipients, this::offerMessage).roomFor(ENTRY_BYTES));

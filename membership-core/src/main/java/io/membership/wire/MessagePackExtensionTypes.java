@@ -4,9 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * The MessagePack extension types that map to Java types (Tarantool manual, "MessagePack
- * extensions"), and the UUID codec. Every Tarantool version can read these types. A node
- * forwards other extension types, but never creates them.
+ * Defines the MessagePack extension types that map to Java types, and encodes and decodes
+ * UUIDs. Every Tarantool version can read these types (Tarantool manual, "MessagePack
+ * extensions"). A node forwards values of other extension types, but never creates such
+ * values.
  */
 final class MessagePackExtensionTypes {
 

@@ -11,11 +11,13 @@ import io.membership.InvalidPayloadException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes Java values as MessagePack: the types that
- * {@link io.membership.Membership#setPayload} accepts, and those that
- * {@link MessagePackValueReader} returns. Rejects values that a peer could not read. A
- * value that is too large for a packet is rejected before it is fully encoded, so that
- * passing a huge object by mistake wastes no time or memory.
+ * Encodes Java values as MessagePack. The writer supports the types that
+ * {@link io.membership.Membership#setPayload} accepts, and the types that
+ * {@link MessagePackValueReader} returns.
+ * <p>
+ * The writer rejects values that a peer could not read. The writer also rejects a value
+ * that is too large for a packet, without first encoding all of it. A huge object that is
+ * passed by mistake therefore wastes no time or memory.
  */
 final class MessagePackValueWriter {
 

@@ -28,9 +28,9 @@ public sealed interface PacketDecodeResult {
 	 * @param reason why the packet is dropped
 	 * @param sender the sender's URI if the packet was authenticated, otherwise {@code
 	 * null}
-	 * @param cluster the hash of the sender's cluster name, if the packet is dropped
-	 * because it comes from another cluster. It is 0 for the default cluster name and for
-	 * all other drop reasons.
+	 * @param cluster the hash of the sender's cluster name. The hash is set only if the
+	 * packet is dropped because it comes from another cluster, and is otherwise 0. The
+	 * hash of the default cluster name is also 0.
 	 */
 	record Dropped(DropReason reason, @Nullable MemberUri sender, long cluster) implements PacketDecodeResult {
 

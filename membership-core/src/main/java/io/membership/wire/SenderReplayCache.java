@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class SenderReplayCache {
 
 	/**
-	 * The maximum number of senders. A restarted member counts as a new sender, so the
-	 * limit leaves room for recent restarts in addition to all members.
+	 * The maximum number of senders in the cache. A restarted member counts as a new
+	 * sender. The limit must therefore cover all current members, and also the earlier
+	 * processes of recently restarted members.
 	 */
 	private static final int MAX_SENDERS = 1 << 14;
 

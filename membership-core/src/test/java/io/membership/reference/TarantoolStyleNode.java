@@ -24,8 +24,8 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Replaces a server process of Tarantool's tests: a node that can crash and restart on
- * the same port.
+ * A node that can crash and restart on the same port. Tests that were ported from
+ * Tarantool use this node where the original test uses a server process.
  */
 final class TarantoolStyleNode {
 
@@ -77,10 +77,11 @@ final class TarantoolStyleNode {
 
 	/**
 	 * Returns whether a receiver would mistake this node's encrypted packets for
-	 * plaintext. Every packet starts with the node's URI, so every encrypted packet
-	 * starts with the same byte. For about 1 in 256 ports, that byte equals the
-	 * MessagePack header of a plaintext packet. The receiver then treats the packet as
-	 * malformed instead of non-decryptable, as Tarantool does.
+	 * plaintext. Every packet starts with the node's URI, so all encrypted packets of
+	 * this node start with the same byte. That byte depends on the port in the URI. For
+	 * about 1 in 256 ports, the byte equals the MessagePack header of a plaintext packet.
+	 * The receiver then treats the packet as malformed instead of non-decryptable.
+	 * Tarantool behaves in the same way.
 	 */
 	boolean looksLikePlaintext(String key) {
 		PacketCodec codec = new PacketCodec(PacketCipher.aes256Cbc(EncryptionKey.of(key)));

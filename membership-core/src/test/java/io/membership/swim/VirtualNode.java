@@ -166,9 +166,10 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 	}
 
 	/**
-	 * Gives this node a status in its own member list. Without protocol extensions, this
-	 * happens when the node's probes of itself fail. The node also stops receiving its
-	 * own packets, so that it does not refute the status.
+	 * Makes this node list itself with the given status. A real node without protocol
+	 * extensions can reach such a state if its probes of itself fail. This method also
+	 * drops the packets that the node sends to itself, so that the node does not refute
+	 * the status.
 	 */
 	public void declareSelf(MemberStatus status) {
 		this.cluster.cut(uri(), uri());

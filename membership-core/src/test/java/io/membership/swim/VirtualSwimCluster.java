@@ -30,8 +30,9 @@ import static org.assertj.core.api.Assertions.fail;
 public final class VirtualSwimCluster {
 
 	/**
-	 * Options that enable only one protocol extension, which does not change any packet.
-	 * Use them to test the behavior that is switched on by having any extension at all.
+	 * Options that enable a single protocol extension. That extension does not change any
+	 * packet. Some behavior is active as soon as a node has at least one extension. Use
+	 * these options to test that behavior.
 	 */
 	public static final MembershipOptions MINIMAL_EXTENSIONS = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.ADAPTIVE_TIMEOUT))
@@ -134,7 +135,10 @@ public final class VirtualSwimCluster {
 		this.endpoints.put(other, endpoint);
 	}
 
-	/** Routes the packets that one endpoint sends to a URI to the given endpoint. */
+	/**
+	 * Overrides the recipient of a URI for one sender. Packets that {@code from} sends to
+	 * {@code name} then arrive at {@code to}.
+	 */
 	void route(Endpoint from, MemberUri name, Endpoint to) {
 		this.routes.put(new Route(from, name), to);
 	}

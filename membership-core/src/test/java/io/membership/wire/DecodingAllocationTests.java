@@ -18,8 +18,8 @@ import static io.membership.wire.TestPackets.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that decoding an untrusted packet allocates less than 16 times the packet's size,
- * however densely it is packed.
+ * Tests that decoding an untrusted packet allocates less than 16 times the packet's size.
+ * The test packets contain as many tiny values as possible.
  */
 class DecodingAllocationTests {
 
@@ -37,8 +37,9 @@ class DecodingAllocationTests {
 	Stream<DynamicTest> allocationIsProportionalToThePacketSize() {
 		return IntStream.of(1400, 60_000)
 			.boxed()
-			.flatMap((size) -> Stream.of(// Rumors and entries that are read, skipped, or
-											// partly read
+			.flatMap((size) -> Stream.of(// Lists of rumors or sync entries. The decoder
+											// reads some of these elements
+					// completely, reads others partly, and skips the rest
 					rumors(size, "95", "0101c000"), rumors(size, "94", "0101c0"), rumors(size, "95", "01018000"),
 					rumors(size, "95", "01019000"), rumors(size, "95", "010181a0a000"),
 					rumors(size, "95", "010191c000"), rumors(size, "96", "0101c00080"),

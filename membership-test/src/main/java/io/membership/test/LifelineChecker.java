@@ -10,11 +10,14 @@ import java.util.stream.Stream;
 import io.membership.MemberStatus;
 
 /**
- * Checks the guarantees of lifelines, the idle TCP connections for crash detection
- * (docs/extensions.md). If lifelines are enabled, each member keeps lifelines to four
- * other members. If they are disabled, a member has no lifeline sockets. All members
- * detect a killed process quickly. No member is suspected merely because its lifelines
- * break or close.
+ * Checks the guarantees of lifelines (docs/extensions.md). A lifeline is an idle TCP
+ * connection for crash detection. The guarantees are:
+ * <ul>
+ * <li>If lifelines are enabled, each member keeps lifelines to four other members.</li>
+ * <li>If lifelines are disabled, a member has no lifeline sockets.</li>
+ * <li>All members detect a killed process quickly.</li>
+ * <li>No member is suspected merely because its lifelines break or close.</li>
+ * </ul>
  *
  * @param cluster the cluster to check
  */
@@ -121,9 +124,9 @@ record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker
 	}
 
 	/**
-	 * Returns whether the scenario blocks UDP at any point. After such a block, members
-	 * ignore ICMP port unreachable until UDP has worked for a while, so they detect a
-	 * crash more slowly.
+	 * Returns whether the scenario blocks UDP at any point. After UDP was blocked,
+	 * members ignore ICMP port unreachable errors until UDP has worked for a while.
+	 * During that time, the members need longer to detect a crash.
 	 */
 	private boolean wasUdpBlocked() {
 		return Stream

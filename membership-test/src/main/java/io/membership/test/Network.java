@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  * cluster.network().heal();
  * </pre>
  * <p>
- * If several {@link Link links} match a packet, the most specific link applies: first the
- * link between the two members, then the recipient's link, then the sender's link, and
- * finally the default link. Cuts and partitions apply in addition.
+ * A {@link Link} describes the quality of a path, such as its latency and packet loss. If
+ * several links match a packet, the most specific link applies. The order is: the link
+ * between the two members, the recipient's link, the sender's link, and the default link.
+ * Cuts and partitions drop packets regardless of the link.
  * <p>
- * For {@link Invariant#NO_FALSE_DEATHS}, a member counts as faulty while it has a
- * specific link or a cut, and all members count as faulty during a partition. A poor
- * default link does not make any member faulty.
+ * {@link Invariant#NO_FALSE_DEATHS} does not apply to faulty members. A member counts as
+ * faulty while a cut or a link other than the default link affects the member. All
+ * members count as faulty during a partition. A poor default link does not make any
+ * member faulty.
  */
 public final class Network {
 

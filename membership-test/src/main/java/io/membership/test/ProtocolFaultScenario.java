@@ -138,11 +138,13 @@ record ProtocolFaultScenario(long seed, int size, List<FaultScenarioStep> steps)
 	}
 
 	/**
-	 * Returns whether the cluster can still converge if this step is applied. Only one
-	 * kind of step prevents convergence: a payload change at a member that lacks the
-	 * {@code IDENTITY} extension and that also restarts in this scenario. Without that
-	 * extension, the restarted member begins with a low incarnation. The other members
-	 * still hold its higher, earlier incarnation, so they ignore its new payload.
+	 * Returns whether the cluster can still converge if this step is applied.
+	 * <p>
+	 * A payload change prevents convergence if the member lacks the {@code IDENTITY}
+	 * extension and also restarts in this scenario. Without that extension, the restarted
+	 * member begins with a low incarnation. The other members still hold the higher
+	 * incarnation from before the restart, so they ignore the new payload. All other
+	 * steps allow convergence.
 	 */
 	private boolean allowsConvergence(FaultScenarioStep step) {
 		return step.kind() != Kind.PAYLOAD || extensions(step.member()).contains(MembershipExtension.IDENTITY)

@@ -21,8 +21,8 @@ final class ReachabilityHistory {
 
 	/**
 	 * For each member, the time at which its last individual fault ended. An individual
-	 * fault, such as a pause or a wrong DNS record, affects the member instead of a
-	 * network path.
+	 * fault affects one member instead of a network path. Examples are a pause and a
+	 * wrong DNS record.
 	 */
 	private final Map<FaultScenarioNode, Duration> impairedUntil = new HashMap<>();
 
@@ -31,9 +31,9 @@ final class ReachabilityHistory {
 	}
 
 	/**
-	 * Records the current faults. The caller invokes this method just before it advances
-	 * virtual time. The faults count as active until {@code end}, because a scenario
-	 * injects faults only between such advances.
+	 * Records the current faults. The caller invokes this method just before advancing
+	 * virtual time to {@code end}. A scenario cannot change the faults while time
+	 * advances, so the current faults stay active until {@code end}.
 	 * @param end the time to which the caller is about to advance
 	 */
 	void record(List<FaultScenarioNode> running, Duration end) {

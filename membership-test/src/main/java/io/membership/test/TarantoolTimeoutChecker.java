@@ -15,17 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that Java members do not shorten Tarantool's suspect timeout in a mixed cluster
- * (docs/tarantool.md). A Tarantool member must not see another Tarantool member dead
- * earlier than it could in a cluster without Java members.
+ * (docs/tarantool.md). Java members must not cause a Tarantool member to see another
+ * Tarantool member as dead before that timeout has passed.
  * <p>
  * In a pure Tarantool cluster, every death begins when some member's suspicion times out.
  * That member declares the suspect's incarnation dead and gossips the death. The other
  * members accept the death immediately, even if the gossip arrives late or they can reach
  * the suspect.
  * <p>
- * This class therefore checks each {@code DEAD} event at a Tarantool member. Some
- * Tarantool member must have suspected that incarnation for the whole timeout. The rule
- * holds under every fault, even if the suspect has really crashed.
+ * This class therefore checks each {@code DEAD} event at a Tarantool member. At least one
+ * Tarantool member must have suspected the dead member's incarnation for the whole
+ * timeout. That member need not be the one that receives the event. The rule holds under
+ * every fault, even if the suspect has really crashed.
  * <p>
  * The check is skipped if a Java member has ever used the dead member's URI, because the
  * death may then refer to the Java process.

@@ -41,8 +41,8 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 
 	/**
 	 * Records that the node has produced the result, and then completes this future on
-	 * the given executor. The executor runs in real time, so the future completes a
-	 * moment later. During that moment, {@code get} and {@code join} wait without
+	 * the given executor. The executor runs in real time, so there is a short delay until
+	 * the future completes. During that delay, {@code get} and {@code join} wait without
 	 * advancing virtual time.
 	 */
 	@Override

@@ -144,7 +144,7 @@ final class EventDispatcher {
 		/**
 		 * Returns the heap size of the member metadata (payload) that only this event
 		 * references. A payload that is still in the member list is not counted, because
-		 * it would use memory without the event too.
+		 * the member list keeps that payload in memory anyway.
 		 */
 		private static long retainedBytes(MembershipEvent event) {
 			if (event instanceof MemberPayloadChangedEvent change) {
@@ -179,9 +179,10 @@ final class EventDispatcher {
 		}
 
 		/**
-		 * Moves the oldest merged change into the queue, which must be empty. The change
-		 * leaves the overflow map only after it was queued, so that an {@code
-		 * OutOfMemoryError} in between cannot lose it.
+		 * Moves the oldest merged change from the overflow map into the queue. The queue
+		 * must be empty. The change is queued first and removed from the map afterwards.
+		 * With this order, an {@code OutOfMemoryError} between the two steps cannot lose
+		 * the change.
 		 */
 		private void takeMerged() {
 			Iterator<Overflow> merged = this.overflow.values().iterator();

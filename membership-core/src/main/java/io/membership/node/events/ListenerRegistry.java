@@ -124,8 +124,9 @@ public final class ListenerRegistry {
 
 	/**
 	 * Notifies the ownership listeners if keys of a job may have moved to other members
-	 * since the last call. A key can move because of a membership change or because a
-	 * delay has expired, so this method must be called after both.
+	 * since the last call. A key can move when the membership changes, or when a delay
+	 * expires. This method must therefore be called after each membership change and
+	 * after each expired delay.
 	 * @return whether the owners may have changed
 	 */
 	public boolean checkOwners() {

@@ -15,8 +15,9 @@ import io.membership.MembershipEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the events for one member while the listeners are behind. The result describes a
- * single change from the state before the first event to the state after the last one.
+ * Merges the events for one member while the listeners cannot keep up with the events.
+ * The result describes a single change, from the state before the first event to the
+ * state after the last event.
  */
 final class MergedMemberChange {
 
@@ -85,11 +86,12 @@ final class MergedMemberChange {
 	}
 
 	/**
-	 * Reduces the memory that a queued removal event uses. Such an event normally
-	 * contains the member's last payload. If the payload from before the first merged
-	 * event is smaller, this method returns an event with that payload instead. The
-	 * node's limit on payload memory does not cover removed members, so their queued
-	 * events could otherwise fill the heap.
+	 * Reduces the memory that a queued removal event uses. A removal event normally
+	 * contains the member's last payload. This method substitutes the payload of
+	 * {@link #before} if that payload is smaller.
+	 * <p>
+	 * The node limits the memory for payloads, but the limit does not cover removed
+	 * members. Without the substitution, queued removal events could fill the heap.
 	 */
 	private MembershipEvent withSmallerPayload(MembershipEvent event) {
 		if (event instanceof MemberRemovedEvent && this.before != null && HeapSizeEstimator

@@ -35,8 +35,8 @@ public final class LargePacketLossDetector {
 	static final int SAFE_BYTES = ProtocolEnvironment.SAFE_BYTES;
 
 	/**
-	 * A warning is logged only after more than this many consecutive losses. Fewer may be
-	 * ordinary packet loss.
+	 * The number of consecutive losses that are tolerated without a warning. A few losses
+	 * in a row may be ordinary packet loss.
 	 */
 	static final int TOLERATED_LOSSES = 4;
 

@@ -20,14 +20,18 @@ import io.membership.support.BoundedMap;
  * of a host name, so this node can receive one packet twice. The second copy is always
  * dropped. This class only decides whether the drop is reported.
  * <p>
- * A copy is harmless if it arrives within a second and probably comes from the same
- * socket as the first packet. The two packets must have the same source port and
- * different source addresses. Either both addresses belong to this host, or one is IPv4
- * and the other IPv6.
+ * A copy is harmless if it probably comes from the same socket as the first packet. All
+ * of these conditions must hold:
+ * <ul>
+ * <li>The copy arrives within a second of the first packet.</li>
+ * <li>The two packets have the same source port, but different source addresses.</li>
+ * <li>Both source addresses belong to this host, or one is IPv4 and the other is
+ * IPv6.</li>
+ * </ul>
  * <p>
- * In one case, a harmless copy has the same source address as the first packet. This
- * node's name may resolve to a loopback address such as 127.0.1.1. A local sender may
- * then send to both that address and 127.0.0.1, and both packets have the source
+ * The source addresses may be equal in one case. Suppose that this node's host name
+ * resolves to a loopback address such as 127.0.1.1. A sender on the same host may then
+ * send to both 127.0.1.1 and 127.0.0.1. Both packets arrive with the source address
  * 127.0.0.1.
  * <p>
  * Not thread-safe.

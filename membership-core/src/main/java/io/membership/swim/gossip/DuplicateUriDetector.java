@@ -24,13 +24,14 @@ import org.slf4j.LoggerFactory;
  * configuration was copied. Processes are distinguished by their <em>boot id</em>, a
  * random number chosen at startup.
  * <p>
- * One gossip message with this URI and another boot id proves nothing, because it may
- * describe this node before a restart. This class therefore counts how often it observes
- * the other boot id. A running duplicate is observed repeatedly: it keeps sending
- * packets, and raises its incarnation after each refutation by this node.
+ * One gossip message with this URI and another boot id proves nothing, because the
+ * message may describe this node before a restart. This class therefore counts how often
+ * it observes the other boot id. A running duplicate is observed repeatedly, because the
+ * duplicate keeps sending packets. The duplicate also raises its incarnation after each
+ * refutation by this node.
  * <p>
- * The two processes would refute each other indefinitely. Once a duplicate is detected,
- * this node therefore spaces its refutations with exponential backoff.
+ * The two processes would refute each other indefinitely. After detecting a duplicate,
+ * this node therefore delays its refutations with exponential backoff.
  */
 public final class DuplicateUriDetector {
 
@@ -115,9 +116,14 @@ public final class DuplicateUriDetector {
 	 * <p>
 	 * For other senders, this node rules out a replay by pinging the sender (see {@code
 	 * EventReplayProtection}). That check cannot work for this node's own URI, because
-	 * this node might answer the ping itself. Instead, a message is known to be recent if
-	 * its incarnation is higher than this node's, or if it is a PING that was sent after
-	 * this process started. Every other authenticated message may be a replay.
+	 * this node might answer the ping itself.
+	 * <p>
+	 * An authenticated message therefore counts as a possible replay, except in two
+	 * cases:
+	 * <ul>
+	 * <li>The incarnation in the message is higher than this node's incarnation.</li>
+	 * <li>The message is a PING that was sent after this process started.</li>
+	 * </ul>
 	 */
 	private boolean mayBeReplayed(Message message, Rumor aboutSelf) {
 		return this.transport.format().isAuthenticated() && aboutSelf.incarnation() <= this.table.self().incarnation()
@@ -125,9 +131,12 @@ public final class DuplicateUriDetector {
 	}
 
 	/**
-	 * Decides whether to refute a rumor (gossiped member state) that reports this node
-	 * alive in a state that this process never announced. A rumor with the boot id of
-	 * another process also counts as an observation of that process.
+	 * Decides whether to refute a rumor about this node now. A rumor is a gossiped member
+	 * state. The given rumor reports this node as alive, but with a state that this
+	 * process never announced.
+	 * <p>
+	 * If the rumor has the boot id of another process, this method also counts the rumor
+	 * as an observation of that process.
 	 * @return {@code true} to refute now, or {@code false} while the backoff for a known
 	 * duplicate is running. Skipping the refutation is safe, because the rumor will
 	 * arrive again

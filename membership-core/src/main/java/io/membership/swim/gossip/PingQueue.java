@@ -14,11 +14,13 @@ import io.membership.swim.state.Scheduler;
 
 /**
  * Pings missing members at a limited rate. A member is missing if it is unknown or not
- * listed as alive. Its reply adds it to the member list, or refutes its death. A member
- * that reappears before its turn is skipped.
+ * listed as alive. If an unknown member replies, the member is added to the member list.
+ * If a dead member replies, the reply refutes the death. A queued member is skipped if it
+ * is no longer missing when its turn comes.
  * <p>
- * Each component that sends such pings has its own queue. Forged gossip can therefore
- * fill one queue without delaying the pings to seed nodes, which use another queue.
+ * Each component that sends such pings has its own queue. For example, the pings to seed
+ * nodes have a separate queue. Forged gossip that fills another queue therefore cannot
+ * delay those pings.
  */
 public final class PingQueue {
 
@@ -131,8 +133,8 @@ public final class PingQueue {
 		BATCHED,
 
 		/**
-		 * Pings one address at a time. Use this if one response is enough, because the
-		 * responding member gossips the other members.
+		 * Pings one address at a time. Use this if one response is enough. This node then
+		 * learns about the other members through gossip from the member that responded.
 		 */
 		ONE_BY_ONE,
 

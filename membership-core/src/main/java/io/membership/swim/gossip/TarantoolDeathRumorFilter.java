@@ -14,27 +14,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this node from telling a Tarantool member that another Tarantool member is dead.
- * A <em>verdict</em> is a rumor (gossiped member state) with the status DEAD or
- * NON_DECRYPTABLE (the member's packets cannot be decrypted). If an outgoing verdict is
- * about a Tarantool member and goes to a Tarantool member, this filter downgrades the
- * verdict to a suspicion.
+ * <p>
+ * A rumor is a gossiped member state. A <em>verdict</em> is a rumor with the status DEAD
+ * or NON_DECRYPTABLE. The latter status means that the member's packets cannot be
+ * decrypted. If an outgoing verdict is about a Tarantool member and goes to a Tarantool
+ * member, this filter downgrades the verdict to a suspicion.
  * <p>
  * A Tarantool node accepts a verdict immediately, and Tarantool's cluster manager
  * (Cartridge) then fails over. This node's suspect timeout would thus override the
- * timeout that the database's operator chose. A suspicion leaves the decision to the
- * recipient, which waits for its own timeout. The suspicion is still worth sending,
- * because in a large cluster the recipient rarely probes the failed member itself.
+ * timeout that the database's operator chose. After a suspicion, the recipient instead
+ * waits for its own timeout. The suspicion is still worth sending, because in a large
+ * cluster the recipient rarely probes the failed member itself.
  * <p>
  * If this node {@linkplain CapabilityNegotiator#usesBootIds can distinguish Java members
- * from Tarantool nodes}, it withholds the suspicion until the
- * {@link TarantoolSuspicionVerifier} has ruled out a partition. A verdict about a member
- * that died long ago is dropped. The recipient may have reaped that member, and a
- * suspicion would add the member again.
+ * from Tarantool nodes}, the suspicion is not sent at once. The
+ * {@link TarantoolSuspicionVerifier} must first rule out a network partition.
+ * <p>
+ * If the member died long ago, the filter drops the verdict instead of downgrading it.
+ * The recipient may have reaped that member, and a suspicion would add the member again.
  * <p>
  * Every member counts as a Tarantool member unless it is
  * {@linkplain CapabilityNegotiator#hasExtensions known to have protocol extensions}. The
- * filter changes only outgoing messages, never this node's member list. It does nothing
- * if all of this node's protocol extensions are off.
+ * filter changes only outgoing messages, never this node's member list. The filter does
+ * nothing if all of this node's protocol extensions are off.
  */
 public final class TarantoolDeathRumorFilter {
 
@@ -86,9 +88,10 @@ public final class TarantoolDeathRumorFilter {
 
 	/**
 	 * Filters a list of rumors, and copies the list only if a rumor changes.
-	 * @param isRefutable whether the recipient refutes wrong rumors about itself in this
-	 * list. Pass {@code false} for push-pull entries: a Tarantool node accepts and
-	 * gossips those entries even if one of them reports its own death
+	 * @param isRefutable whether the recipient would refute a wrong rumor about itself in
+	 * this list. Pass {@code false} for push-pull entries. A Tarantool node does not
+	 * refute a push-pull entry that reports its own death. The node accepts the entry and
+	 * gossips it
 	 */
 	@SuppressWarnings("ReferenceEquality") // The filter returns the same rumor instance
 											// if it changes nothing
@@ -125,8 +128,9 @@ public final class TarantoolDeathRumorFilter {
 	}
 
 	/**
-	 * Sends a verified suspicion directly, because the rumor may have left the gossip
-	 * queue during the check.
+	 * Sends a verified suspicion to the recipient in a message of its own. Gossip alone
+	 * might not deliver the suspicion, because the rumor may have left the gossip queue
+	 * during the verification.
 	 */
 	private void report(MemberUri to, Rumor verified) {
 		Rumor known = this.table.get(verified.uri());

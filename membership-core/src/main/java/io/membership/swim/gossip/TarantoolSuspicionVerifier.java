@@ -17,17 +17,17 @@ import io.membership.swim.state.PauseAwareClock;
  * suspicion to a Tarantool node. {@link TarantoolDeathRumorFilter} requests the checks.
  * <p>
  * The checks are needed because a node that returns from a partition suspects healthy
- * members. Those members refute the suspicion, but Tarantool nodes spread a refutation
- * slowly, by piggybacking it on their probes. In a cluster of about ten nodes or more,
- * the default suspect timeout expires before the refutation has spread. The Tarantool
- * nodes would then declare the healthy members dead.
+ * members. Those members refute the suspicion. But Tarantool nodes spread a refutation
+ * slowly, because they only piggyback it on their probes. In a cluster of about ten nodes
+ * or more, the default suspect timeout expires before the refutation has spread. The
+ * Tarantool nodes would then declare the healthy members dead.
  * <p>
- * A check involves the suspected member (the <em>subject</em>) and the Tarantool node
- * (the <em>recipient</em>). It pings the recipient, then the subject, then the recipient
- * again. The subject counts as unreachable if it stays silent while the recipient answers
- * both pings. Those two answers show that this node was not cut off just before or just
- * after it pinged the subject. The ping to the subject carries the suspicion, so a
- * healthy subject refutes it.
+ * The suspected member is called the <em>subject</em>. The Tarantool node is called the
+ * <em>recipient</em>. A check pings the recipient, then the subject, and then the
+ * recipient again. The subject counts as unreachable if the subject does not answer and
+ * the recipient answers both pings. The recipient's answers show that this node's own
+ * network worked just before and just after the ping to the subject. The ping to the
+ * subject carries the suspicion, so that a healthy subject can refute it.
  */
 public final class TarantoolSuspicionVerifier {
 
@@ -72,8 +72,8 @@ public final class TarantoolSuspicionVerifier {
 	}
 
 	/**
-	 * Returns whether a check found the suspected member unreachable, in the incarnation
-	 * that the suspicion names.
+	 * Returns whether a check found the suspected member unreachable. The check must have
+	 * been for the same incarnation as the given suspicion.
 	 */
 	boolean isVerified(Rumor suspicion) {
 		Long incarnation = this.unreachable.get(suspicion.uri());

@@ -26,10 +26,10 @@ import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects published application events against replay attacks. It checks that a message
- * is <em>fresh</em>: sent recently, and after this process started. Gossiped member
- * states need no such check, because a replayed state loses to the member's newer
- * incarnation.
+ * Protects published application events against replay attacks by checking that their
+ * messages are fresh. A message is <em>fresh</em> if it was sent recently and after this
+ * process started. Gossiped member states need no such check, because the member's newer
+ * incarnation overrides a replayed state.
  * <p>
  * When a member answers a request from this process, the answer is known to be fresh.
  * Authenticated packets carry sequence numbers, so every later packet from that member is
@@ -37,16 +37,16 @@ import org.jspecify.annotations.Nullable;
  * §B.1.2).
  * <p>
  * The ACK of any probe can serve as that answer. If there is no recent ACK, this node
- * sends a <em>challenge</em>: a PING with a token, which members of every release echo in
- * their ACK. An unanswered challenge starts no suspicion, and the answer is accepted even
- * after the ack timeout.
+ * sends a <em>challenge</em>. A challenge is a PING that contains a token. Members of
+ * every release echo the token in their ACK. Unlike a probe, an unanswered challenge
+ * starts no suspicion. The answer to a challenge is accepted even after the ack timeout.
  */
 public final class EventReplayProtection {
 
 	/**
-	 * The key of the boot id in the PING of a challenge. The boot id is a random number
-	 * that identifies this process. Together with the uptime, it forms the token that the
-	 * member must echo.
+	 * The map key under which a challenge carries the boot id. The boot id is a random
+	 * number that identifies this process. The boot id and the uptime of this process
+	 * form the token that the challenged member must echo.
 	 */
 	private static final String BOOT_ID_KEY = "b";
 
@@ -197,9 +197,10 @@ public final class EventReplayProtection {
 	 * that is being processed. If freshness cannot be proven yet, this method challenges
 	 * the sender.
 	 * @param ageNanos the age of the event according to the sender
-	 * @param marginNanos the time from the start of this process to the claimed
-	 * publication of the event. If the claimed age is too low by more than this margin,
-	 * the event predates this process.
+	 * @param marginNanos how long after the start of this process the event was
+	 * published, according to the sender. For example, if this process started 60 s ago
+	 * and the claimed age is 10 s, the margin is 50 s. If the sender understates the age
+	 * by more than 50 s, the event is older than this process.
 	 */
 	public Verdict check(MemberUri sender, long ageNanos, long marginNanos) {
 		boolean proven = this.transport.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
@@ -212,15 +213,16 @@ public final class EventReplayProtection {
 
 	/**
 	 * Checks whether an event may be older than its sender claims. The clocks of a
-	 * suspended virtual machine stop. After resuming, the sender therefore reports ages
-	 * that are too low by the length of the suspension.
+	 * virtual machine stop while the machine is suspended. A sender that was suspended
+	 * for a minute therefore reports ages that are a minute too low.
 	 * <p>
-	 * A suspension leaves two signs: this node saw the sender as dead or unknown for some
-	 * time, and the sender's clock is now behind. One sign alone can have another cause,
-	 * such as a network partition or a wrong clock. The event is therefore stale only if
-	 * both signs indicate a suspension longer than {@code marginNanos}. Measuring the
-	 * sender's clock requires a challenge, so the result is {@code UNPROVEN} until the
-	 * sender has answered one.
+	 * A suspension leaves two signs. First, this node saw the sender as dead or unknown
+	 * for some time. Second, the sender's clock is now behind. One sign alone can have
+	 * another cause, such as a network partition or a wrong clock. The event is therefore
+	 * stale only if both signs indicate a suspension longer than {@code marginNanos}.
+	 * <p>
+	 * This node needs a challenge to measure the sender's clock. If the first sign is
+	 * present, the result is {@code UNPROVEN} until the sender has answered a challenge.
 	 */
 	private Verdict checkAge(MemberUri sender, long ageNanos, long marginNanos) {
 		long now = this.scheduler.nanoTime();

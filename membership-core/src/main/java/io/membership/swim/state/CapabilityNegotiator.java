@@ -71,9 +71,11 @@ public final class CapabilityNegotiator {
 	/**
 	 * Returns whether this node has enabled a capability.
 	 * <p>
-	 * The capability to compare member list digests (hashes) is disabled while an allow
-	 * list is set, and while a full member list rejects live members. In both cases this
-	 * node's list is incomplete, so its digest would never match another member's digest.
+	 * {@code VIEW_DIGEST} is the capability to compare member lists by their digests
+	 * (hashes). This capability is disabled in two cases: while an allow list is set, and
+	 * while this node rejects live members because its member list is full. In both
+	 * cases, this node's member list is incomplete. Its digest would therefore never
+	 * match another member's digest.
 	 */
 	public boolean has(Capability capability) {
 		return capability.isAllowedBy(this.options.get()) && switch (capability) {
@@ -152,20 +154,23 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Returns whether a member is known to run this Java library with protocol
-	 * extensions, in the member's current incarnation.
+	 * Returns whether a member currently runs this Java library with protocol extensions,
+	 * as far as this node knows.
 	 * <p>
-	 * Gossiped capabilities are not proof. A Tarantool node may have taken over the URI,
-	 * while other members still relay the capabilities of the previous process. This
-	 * method therefore uses the boot id (the random id of a process):
+	 * Gossiped capabilities are not proof. For example, a Tarantool node may have taken
+	 * over the member's URI. Other members then still relay the capabilities of the
+	 * previous process.
+	 * <p>
+	 * This method therefore uses the boot id, which is the random id of a process:
 	 * <ul>
-	 * <li>If the member has a boot id, the result is true if that boot id arrived with
-	 * the current incarnation.</li>
-	 * <li>If the member has no boot id, the result is true if its last direct PING or ACK
+	 * <li>If the member has a boot id, that boot id must have arrived with the member's
+	 * current incarnation.</li>
+	 * <li>If the member has no boot id, the member's last direct PING or ACK must have
 	 * announced capabilities.</li>
-	 * <li>If this node does not use boot ids, it falls back to any known capabilities,
-	 * including gossiped ones.</li>
 	 * </ul>
+	 * <p>
+	 * If this node does not use boot ids, any known capability is enough, even a gossiped
+	 * one.
 	 */
 	public boolean hasExtensions(MemberUri member) {
 		if (this.table.isSelf(member)) {
@@ -235,10 +240,10 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Records the capabilities of a member that answered this node's probe. A member with
-	 * capabilities announces them in its ACK whenever the PING announced this node's
-	 * capabilities. If the ACK for such a PING has no announcement, the member is
-	 * therefore recorded as having no capabilities.
+	 * Records the capabilities of a member that answered this node's probe. If a PING
+	 * announces this node's capabilities, a member with capabilities announces its own in
+	 * the ACK. If the ACK for such a PING has no announcement, this method therefore
+	 * records that the member has no capabilities.
 	 * @return the digest of the answering member's list, or {@code null} if the ACK has
 	 * no digest
 	 */
@@ -258,13 +263,16 @@ public final class CapabilityNegotiator {
 
 	/**
 	 * Returns the capabilities that are already stored for a member. The caller compares
-	 * them with the capabilities in a direct PING or ACK. To save memory, the caller
-	 * stores the new value only if the two differ.
+	 * the result with the capabilities in a direct PING or ACK. To save memory, the
+	 * caller stores the directly reported capabilities only if the two values differ.
 	 * <p>
-	 * This method normally falls back to the gossiped capabilities. It does not fall back
-	 * if this node uses boot ids and the member has none. For such a member,
-	 * {@link #hasExtensions} trusts only a directly reported value, so the caller must
-	 * store that value.
+	 * If no directly reported capabilities are stored, this method normally returns the
+	 * gossiped capabilities.
+	 * <p>
+	 * The exception is a member without a boot id, if this node uses boot ids. For such a
+	 * member, {@link #hasExtensions} trusts only directly reported capabilities. This
+	 * method then ignores the gossiped capabilities, so that the caller stores the
+	 * directly reported ones.
 	 */
 	private int recordedCapabilities(MemberUri member) {
 		Rumor known = this.table.get(member);

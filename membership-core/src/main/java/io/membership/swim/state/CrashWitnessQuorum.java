@@ -74,12 +74,13 @@ public final class CrashWitnessQuorum {
 
 	/**
 	 * Returns whether a member could serve as another independent witness. The member
-	 * must support NACKs (negative acknowledgments). Its host must differ from both the
-	 * given witness's host and the target's host.
+	 * must support NACKs (negative acknowledgments). The member's host must differ from
+	 * both the given witness's host and the target's host.
 	 * <p>
-	 * Suspect members qualify too, because a witness with a faulty network suspects the
-	 * members on all other hosts. If suspect members were excluded, that witness would
-	 * wrongly conclude that the cluster has no third host.
+	 * Suspect members qualify too. For example, suppose that the network of this node's
+	 * host fails. This node then suspects the members on all other hosts. If suspect
+	 * members did not qualify, this node would wrongly conclude that the cluster has no
+	 * third host.
 	 */
 	public boolean isOnThirdHost(Rumor member, MemberUri witness, MemberUri target) {
 		return !member.isGone() && !this.resolver.isSameHost(member.uri(), witness)

@@ -80,8 +80,8 @@ final class ExclusiveJobTestApplication implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the lifecycle bean that stops when a shutdown begins. This works with both
-	 * library versions.
+	 * Returns the {@link ExclusiveWork} bean as a lifecycle, which Spring stops when a
+	 * shutdown begins. The lookup works with each {@link LibraryVersion}.
 	 */
 	Lifecycle lifecycle() {
 		return (Lifecycle) this.context.getBean(this.version.load(ExclusiveWork.class));
@@ -114,8 +114,8 @@ final class ExclusiveJobTestApplication implements AutoCloseable {
 	}
 
 	/**
-	 * Runs a job on this thread. The call is retried, because it is skipped whenever the
-	 * lease renewal is late.
+	 * Runs a job on this thread. The library skips a job while the renewal of the lease
+	 * is overdue. This method therefore retries until the job has run.
 	 */
 	void run(String lockName, Consumer<Lease> job) {
 		DatabaseContract.eventually().until(() -> work().run(lockName, job));

@@ -27,8 +27,9 @@ import org.springframework.util.Assert;
 final class WorkerCluster {
 
 	/**
-	 * The jobs at which faults are aimed. The frequent job is listed twice, because its
-	 * downtime is the one that is measured.
+	 * The jobs from which the target of a fault is picked at random. The test measures
+	 * the downtime of the frequent job. That job is therefore listed twice, so that
+	 * faults hit it more often.
 	 */
 	private static final List<WorkerJobType> TARGETS = List.of(WorkerJobType.FREQUENT, WorkerJobType.FREQUENT,
 			WorkerJobType.LOOP, WorkerJobType.RESUMABLE);

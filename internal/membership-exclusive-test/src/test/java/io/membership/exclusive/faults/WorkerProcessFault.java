@@ -9,8 +9,9 @@ import io.membership.exclusive.faults.FaultBreakpoint.Place;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults that the test injects into a process that runs exclusive jobs. The number of
- * each constant is its probability in percent.
+ * The faults that the test injects into a process that runs exclusive jobs. The first
+ * argument of each constant is the probability, in percent, that the test picks this
+ * fault.
  */
 enum WorkerProcessFault {
 

@@ -16,11 +16,16 @@ package io.membership.spring.boot.exclusive;
 public interface Heir {
 
 	/**
-	 * Called on one instance after another process was killed, shut down or let its lease
-	 * expire. The call runs under a lock of {@link ExclusiveWork}, so it cannot commit a
-	 * transaction after this instance has lost that lock. The call is repeated if any
-	 * {@code Heir} bean throws an exception, or if this process ends before the completed
-	 * recovery is recorded. Implementations must therefore be idempotent.
+	 * Recovers the tasks of another process that has ended. A process has ended if it was
+	 * killed, was shut down, or let its lease expire. This method is called on only one
+	 * instance.
+	 * <p>
+	 * The call runs under a lock of {@link ExclusiveWork}. If this instance loses that
+	 * lock, the call can no longer commit a transaction.
+	 * <p>
+	 * Implementations must be idempotent, because the call is repeated in two cases: if
+	 * any {@code Heir} bean throws an exception, or if this process ends before it has
+	 * recorded that the recovery is complete.
 	 * @param processId the value that {@link ExclusiveWork#processId()} returned in the
 	 * ended process
 	 * @param uri the member URI of the ended process

@@ -43,9 +43,9 @@ public final class TestMembershipAutoConfiguration {
 	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership, MembershipProperties properties,
 			ConfigurableBeanFactory beans) {
 		JobOwnershipTestSwitch candidacy = new JobOwnershipTestSwitch(membership);
-		// Register the post-processor manually instead of as a bean. As a bean, it would
-		// force Spring to create the Membership bean early, and other post-processors
-		// would then not be applied to the Membership bean
+		// Register the post-processor manually instead of as a bean. A post-processor
+		// bean would force Spring to create the Membership bean early. The Membership
+		// bean would then miss the other post-processors
 		beans.addBeanPostProcessor(candidacy);
 		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(LockAcquisitionSwitch.class),
 				properties.getClusterName());

@@ -23,12 +23,12 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * Replaces missing values of some membership properties with values that work in a test.
- * A value is missing if it is blank or contains an unresolved placeholder, such as a
- * variable that exists only in production. This applies to the encryption key, the
- * cluster names, the allowed members and the seeds.
+ * The properties are the encryption key, the cluster names, the allowed members and the
+ * seeds. A value is missing if it is blank or contains an unresolved placeholder. For
+ * example, a placeholder may name a variable that exists only in production.
  * <p>
- * This class is a bean factory post-processor, so it also sees the property sources that
- * configuration classes and dynamic properties add.
+ * This class is a bean factory post-processor, so that it also sees property sources that
+ * are added late. Configuration classes and dynamic test properties add such sources.
  */
 final class UnresolvedPropertyReplacer implements BeanFactoryPostProcessor {
 

@@ -10,11 +10,13 @@ import io.membership.ownership.RendezvousHashing;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstance;
 
 /**
- * Maps an affinity key, such as a user ID, to a service instance by rendezvous hashing:
- * the instance with the highest hash score for the key is chosen. All calling
- * applications compute the same scores, so they choose the same instance. The
- * {@link Ownership} API, which assigns keys to members, computes the same scores if the
- * ownership's name is the service ID.
+ * Maps an affinity key, such as a user ID, to a service instance by rendezvous hashing.
+ * Each instance gets a hash score for the key, and the instance with the highest score is
+ * chosen. All calling applications compute the same scores, so they choose the same
+ * instance.
+ * <p>
+ * The {@link Ownership} API assigns keys to members in the same way. An ownership whose
+ * name is the service ID computes the same scores as this class.
  * <p>
  * If an instance is temporarily removed from load balancing, each of its keys goes to the
  * instance with the next highest score. Immutable.

@@ -105,10 +105,10 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	 * Returns the number of callers of a service in each zone. The count includes this
 	 * instance.
 	 * <p>
-	 * Returns an empty map if the service ID did not fit in this instance's payload. An
-	 * empty map turns zone balancing off for the service, so this instance spreads its
-	 * calls over all zones. This is necessary because the other instances cannot account
-	 * for calls that they do not know about.
+	 * Returns an empty map if the service ID did not fit in this instance's payload. The
+	 * other instances then do not know that this instance calls the service, so they
+	 * cannot account for its calls. The empty map turns zone balancing off for the
+	 * service, and this instance spreads its calls over all zones.
 	 */
 	Map<String, Integer> countByZone(String service) {
 		Long serviceHash = serviceHash(service);
@@ -166,8 +166,9 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 	public void onEvent(MembershipEvent event) {
 		updateCaller(event.member().uri());
 		if (event.member().uri().equals(this.membership.myself().uri())) {
-			// When this node leaves, it clears its member list, but the only event is
-			// about this node. Recheck all known callers, so that they are removed.
+			// When this node leaves, it clears its member list without an event for each
+			// removed member. The only event is about this node itself. Recheck all known
+			// callers, so that they are removed here too.
 			this.otherCallers.keySet().forEach(this::updateCaller);
 		}
 	}

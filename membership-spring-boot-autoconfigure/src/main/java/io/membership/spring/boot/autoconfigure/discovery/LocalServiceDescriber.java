@@ -65,8 +65,8 @@ final class LocalServiceDescriber {
 
 	/**
 	 * Returns a copy of the properties. The caller can use the copy to undo an invalid
-	 * refresh. The original bean is unsuitable for that, because Spring Cloud overwrites
-	 * its values even if the new values are invalid.
+	 * refresh. The properties bean cannot serve as that backup, because a Spring Cloud
+	 * refresh overwrites the bean even with invalid values.
 	 */
 	MembershipDiscoveryProperties properties() {
 		MembershipDiscoveryProperties copy = new MembershipDiscoveryProperties();

@@ -34,10 +34,10 @@ import org.springframework.util.StringUtils;
 public final class MembershipLoadBalancerAutoConfiguration {
 
 	/**
-	 * Registers the default load balancer configuration. {@code @LoadBalancerClients} is
-	 * the usual way to do this, but it has a drawback. Spring AOT generates the code for
-	 * that annotation in a Spring Cloud package, and code in that package cannot access
-	 * this library's non-public classes.
+	 * Registers the default load balancer configuration. The usual annotation,
+	 * {@code @LoadBalancerClients}, does not work with Spring AOT here. Spring AOT
+	 * generates the code for that annotation in a Spring Cloud package. The generated
+	 * code could not access this library's non-public classes.
 	 */
 	@Bean("membership.loadBalancerDefaults")
 	static LoadBalancerClientSpecification membershipLoadBalancerDefaults() {

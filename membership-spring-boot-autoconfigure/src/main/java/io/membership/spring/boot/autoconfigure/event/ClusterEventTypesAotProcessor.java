@@ -23,9 +23,9 @@ import org.springframework.core.io.InputStreamSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Prepares the cluster event types for a native image. It writes their names to a
- * resource, because an image cannot scan the class path, and registers reflection hints
- * for Jackson.
+ * Prepares the cluster event types for a native image. A native image cannot scan the
+ * class path, so this processor writes the names of the types to a resource. The
+ * processor also registers reflection hints for Jackson.
  */
 final class ClusterEventTypesAotProcessor implements BeanFactoryInitializationAotProcessor {
 

@@ -224,10 +224,12 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 
 	/**
 	 * Delivers events to the listeners of one context, and continues if a listener
-	 * throws. The context's own multicaster is not used, because it stops at the first
-	 * exception. An error handler would prevent that, but would also affect all other
-	 * events of the application. This class therefore keeps its own copy of the context's
-	 * listeners.
+	 * throws.
+	 * <p>
+	 * The context's own multicaster is unsuitable, because it stops at the first
+	 * exception. With an error handler, that multicaster would continue. But the handler
+	 * would also apply to all other events of the application. This class therefore keeps
+	 * its own copy of the context's listeners.
 	 */
 	private final class ContextMulticaster extends SimpleApplicationEventMulticaster {
 
@@ -282,11 +284,13 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 
 		/**
 		 * Returns whether this class may bypass a custom multicaster and call the
-		 * listeners directly. This is true if the multicaster is Spring Modulith's and
-		 * the event has no transactional listener. Without transactional listeners,
-		 * Modulith's multicaster behaves like the default one, so bypassing it is safe.
-		 * Bypassing it is useful because it stops at the first exception and accepts no
-		 * error handler.
+		 * listeners directly. Only Spring Modulith's multicaster is bypassed, and only if
+		 * the event has no transactional listener. For such an event, Modulith's
+		 * multicaster behaves like the default multicaster, so the bypass is safe.
+		 * <p>
+		 * Without the bypass, one failing listener would keep the event from the
+		 * remaining listeners. Modulith's multicaster stops at the first exception, and
+		 * accepts no error handler.
 		 */
 		private boolean canBypass(Object multicaster, ApplicationEvent event) {
 			return multicaster.getClass().getSimpleName().equals("PersistentApplicationEventMulticaster")

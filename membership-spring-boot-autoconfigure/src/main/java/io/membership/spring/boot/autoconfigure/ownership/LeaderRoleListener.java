@@ -17,7 +17,8 @@ interface LeaderRoleListener {
 	void onRoleChanged(RoleOwnershipTracker role, ApplicationEventPublisher publisher);
 
 	/**
-	 * Called when one context closes while the rest of the application keeps the role.
+	 * Called when one application context in a hierarchy closes, but this instance keeps
+	 * the role for the remaining contexts.
 	 * @param role the role
 	 * @param publisher delivers an event only to the listeners of the closing context
 	 */

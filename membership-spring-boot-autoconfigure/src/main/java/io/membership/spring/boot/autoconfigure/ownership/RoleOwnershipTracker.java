@@ -47,9 +47,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	private volatile @Nullable Ownership ownership;
 
 	/**
-	 * Publishes ownership changes as application events. It is {@code null} if this
-	 * tracker is for an {@code @OwnerOnly} job and not for a configured role, because
-	 * jobs need no events.
+	 * Publishes ownership changes of a configured role as application events. The field
+	 * is {@code null} if this tracker is only for an {@code @OwnerOnly} job, because jobs
+	 * need no events.
 	 */
 	private volatile @Nullable RoleEventPublisher eventPublisher;
 
@@ -167,9 +167,9 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	 */
 	void revokeIn(AbstractApplicationContext closing) {
 		if (!this.running) {
-			// stop() has already revoked the role in all contexts. Waiting again for each
-			// closing context could take long, because Spring Cloud LoadBalancer creates
-			// one context per service.
+			// stop() has already revoked the role in all contexts, so do not wait for the
+			// listeners again. One wait per closing context could add up to a long time,
+			// because Spring Cloud LoadBalancer creates a context for each service.
 			return;
 		}
 		revoke(() -> {

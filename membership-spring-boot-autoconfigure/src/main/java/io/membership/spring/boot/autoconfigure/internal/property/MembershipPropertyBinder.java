@@ -62,12 +62,13 @@ public final class MembershipPropertyBinder implements ConfigurationPropertiesBi
 	/**
 	 * Binds a properties class again for a configuration refresh.
 	 * <p>
-	 * The class contains a map, whose entries may have random values such as
-	 * {@code ${random.uuid}}. Such a value differs on each read, but must not count as a
-	 * change. This method detects random values by binding the class twice. An entry that
-	 * differs between the two results keeps its value from before the refresh.
-	 * @param entries the getter for that map
-	 * @param previousEntries the content of that map before the refresh
+	 * The properties class contains a map. An entry of the map may have a random value,
+	 * such as {@code ${random.uuid}}. A random value differs on each read, but must not
+	 * count as a change. To detect random values, this method binds the class twice. If
+	 * an entry differs between the two results, the entry keeps its value from before the
+	 * refresh.
+	 * @param entries the getter for the map
+	 * @param previousEntries the content of the map before the refresh
 	 */
 	public static <T> T rebind(Environment environment, String prefix, Class<T> type,
 			Function<T, Map<String, String>> entries, Map<String, String> previousEntries) {

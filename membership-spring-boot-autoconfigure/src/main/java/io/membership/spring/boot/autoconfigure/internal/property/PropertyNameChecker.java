@@ -60,9 +60,8 @@ public final class PropertyNameChecker {
 		.compile(".*_(?:service_host|service_port.*|port|port_\\d+_.*)");
 
 	/**
-	 * The name length from which the typo detection becomes more tolerant. A name of at
-	 * least this length may differ from a known name by two edits and still count as a
-	 * typo. A shorter name may differ by only one edit.
+	 * The name length at which typo detection allows two edits instead of one. A shorter
+	 * name counts as a typo only if it is within one edit of a known name.
 	 */
 	private static final int LONG_NAME_LENGTH = PREFIX.length() + 8;
 
@@ -213,10 +212,11 @@ public final class PropertyNameChecker {
 	}
 
 	/**
-	 * Throws if the text looks like {@code name:value} or {@code name=value} and the name
-	 * is a known property or group. Such a text means that YAML has read a key and its
-	 * value as one string. The exception omits the text, because the text also includes
-	 * the next lines of the file, which may contain an encryption key.
+	 * Throws if YAML has read a known property or group and its value as one string. Such
+	 * a text looks like {@code name:value} or {@code name=value}.
+	 * <p>
+	 * The exception does not quote the text. The text includes the next lines of the YAML
+	 * file, and those lines may contain an encryption key.
 	 */
 	private void rejectUnparsedEntry(String prefix, @Nullable Object text) {
 		Matcher entry = UNPARSED_YAML_ENTRY.matcher(String.valueOf(text));

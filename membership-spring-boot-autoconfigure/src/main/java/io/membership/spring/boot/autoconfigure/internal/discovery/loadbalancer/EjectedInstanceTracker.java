@@ -131,12 +131,12 @@ public final class EjectedInstanceTracker {
 		 * suspicion since this identity was recorded.
 		 * <p>
 		 * A new boot ID means a restart. A new incarnation with the same payload means a
-		 * refutation. A new incarnation with a new payload is treated as an ordinary
-		 * payload update, because every payload update raises the incarnation.
+		 * refutation. A new incarnation with a new payload counts as neither, because
+		 * every ordinary payload update raises the incarnation.
 		 * <p>
 		 * If no boot ID was recorded, a payload update cannot be distinguished from a
-		 * restart. Any change of the incarnation or the payload then returns {@code
-		 * false}.
+		 * restart. In that case, this method returns {@code false} if the incarnation or
+		 * the payload has changed.
 		 */
 		boolean isSameProcess(ProcessIdentity current) {
 			if (this.bootId == null) {

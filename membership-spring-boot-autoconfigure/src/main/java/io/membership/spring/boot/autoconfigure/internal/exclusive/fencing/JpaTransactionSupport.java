@@ -29,8 +29,9 @@ final class JpaTransactionSupport {
 
 	/**
 	 * Flushes the persistence context before the fencing check, instead of during the
-	 * commit. The check locks a database row from then until the commit. Flushing first
-	 * keeps entity listeners and slow statements out of that period.
+	 * commit. The fencing check locks a database row until the commit. Flushing first
+	 * ensures that entity listeners and slow statements do not run while that row is
+	 * locked.
 	 */
 	static void flush(Object manager, TransactionExecution transaction) {
 		if (IS_PRESENT && !transaction.isRollbackOnly() && transaction instanceof TransactionStatus status
@@ -40,8 +41,9 @@ final class JpaTransactionSupport {
 	}
 
 	/**
-	 * Whether the transaction is certain to keep its connection until the transaction
-	 * listeners have been notified of the commit.
+	 * Returns whether Hibernate is configured to keep the JDBC connection after a commit.
+	 * If so, the connection is still available when the transaction listeners are
+	 * notified of the commit.
 	 */
 	static boolean holdsConnection(Object manager) {
 		return IS_PRESENT && EntityManagers.holdsConnection(manager);

@@ -6,13 +6,13 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Opens and ends this process's session, the database row that shows other instances that
- * the process is alive. When a session ends, another instance recovers the unfinished
- * tasks of the process.
+ * Opens and ends this process's session. A session is the database row that shows other
+ * instances that the process is alive. When a session ends, another instance recovers the
+ * unfinished tasks of the process.
  * <p>
  * The session opens before the web server and the executors start, so that all their
- * tasks can be recovered. It ends after they have stopped, so that no task is recovered
- * while it is still running.
+ * tasks can be recovered. The session ends after they have stopped, so that no task is
+ * recovered while it is still running.
  */
 public final class LeaseSessionLifecycle implements SmartLifecycle {
 
@@ -48,8 +48,8 @@ public final class LeaseSessionLifecycle implements SmartLifecycle {
 
 	/**
 	 * Returns a phase in which this bean starts after the connection pools and stops
-	 * before them. The order matters for a JVM checkpoint, where Spring suspends the
-	 * pools. This bean needs a connection to open and to end the session.
+	 * before them. This bean needs a database connection to open the session and to end
+	 * it. Spring suspends the pools for a JVM checkpoint, so the session must end first.
 	 */
 	@Override
 	public int getPhase() {

@@ -8,9 +8,10 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRe
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 
 /**
- * Detects that another instance holds a lock but is not running a job that this instance
- * keeps calling. The holder's scheduler may be blocked, or the holder may not schedule
- * the job at all. This instance then asks the holder to hand over the lock. Thread-safe.
+ * Detects a stalled lock holder. A holder is stalled if it does not run a job that this
+ * instance keeps trying to run. The holder's scheduler may be blocked, or the holder may
+ * not schedule the job at all. If the holder is stalled, this instance asks the holder to
+ * hand over the lock. Thread-safe.
  */
 public final class StalledLockHolderDetector {
 
@@ -26,8 +27,8 @@ public final class StalledLockHolderDetector {
 	private final Map<ExclusiveJob, Wait> waits = new HashMap<>();
 
 	/**
-	 * The number of skipped calls of unscheduled jobs, since any instance last ran a job
-	 * under the lock. The count stops at 2.
+	 * How often this instance has skipped a call of a job that has no schedule. The count
+	 * stops at 2. The count is reset when any instance runs a job under the lock.
 	 */
 	private int skippedCalls;
 

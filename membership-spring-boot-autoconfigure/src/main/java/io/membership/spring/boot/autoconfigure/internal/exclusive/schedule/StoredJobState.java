@@ -44,10 +44,11 @@ public record StoredJobState(long created, long requested, long lastDoneTriggerT
 	}
 
 	/**
-	 * Returns whether another run has replaced the given interrupted run. An older
-	 * release of this library may have run the job since, for the same scheduled time or
-	 * a later one. Such a release does not record individual runs, so only {@code
-	 * lastDoneTriggerTime} reveals its run.
+	 * Returns whether another run has replaced the given interrupted run. An instance
+	 * with an older release of this library may have run the job after the interruption.
+	 * That run may have been for the same scheduled time or for a later time. Older
+	 * releases do not record individual runs, so only {@code lastDoneTriggerTime} shows
+	 * that the job ran again.
 	 */
 	private boolean isSuperseded(RunRecord run) {
 		return this.lastDoneTriggerTime > run.trigger().time()

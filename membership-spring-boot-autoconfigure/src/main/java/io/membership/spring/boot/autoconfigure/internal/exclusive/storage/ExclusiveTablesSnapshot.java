@@ -31,13 +31,15 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 
 	/**
 	 * Returns the entry that a process adds to {@link SessionProfile#requestedLocks()} to
-	 * claim a lock. A claim means: "I have a job waiting that the current holder is not
-	 * running."
+	 * claim a lock. A process claims a lock if it has a waiting job that the current
+	 * holder is not running.
 	 * <p>
-	 * A plain lock name in that set is a weaker request. It means: "The cluster prefers
-	 * me as the holder." The holder grants such a request only if it agrees. Without a
-	 * cluster, every process considers itself preferred, so only a claim can move the
-	 * lock.
+	 * That set can also contain plain lock names, which are weaker requests. A process
+	 * adds a plain name if it considers itself the preferred holder. The current holder
+	 * hands over the lock only if it also considers the requesting process preferred.
+	 * <p>
+	 * Without a cluster, every process considers itself preferred. The holder then never
+	 * grants a plain request, so only a claim can move the lock.
 	 */
 	public static String claimEntry(String lockName) {
 		return " claim/1 " + lockName;
@@ -111,10 +113,10 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 	 * @param bootId the random id that the process's membership node chose at startup, or
 	 * 0 if there is no node
 	 * @param offeredLocks the names of the locks that the process is willing to hold
-	 * @param requestedLocks the names of the locks that the process asks their current
-	 * holders to hand over
-	 * @param recoveryLock the name of a lock. If this process dies, the holder of that
-	 * lock recovers its unfinished tasks.
+	 * @param requestedLocks the names of the locks that the process wants to take over
+	 * from their current holders
+	 * @param recoveryLock the name of the lock whose holder recovers this process's
+	 * unfinished tasks if this process dies
 	 */
 	public record SessionProfile(String uri, long bootId, Set<String> offeredLocks, Set<String> requestedLocks,
 			@Nullable String recoveryLock) {

@@ -7,11 +7,12 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHear
 
 /**
  * The reason why a process is considered gone and loses its database locks. Each process
- * renews a row in the database, its session, every second. If the renewals stop, other
- * processes end the session after a timeout that depends on this reason.
+ * has a row in the database, which is called its session. The process renews the session
+ * every second. If the renewals stop, other processes end the session after a timeout.
+ * The timeout depends on the reason.
  * <p>
- * Information from the cluster can only shorten the timeout. A process that renews its
- * session on time never loses it.
+ * Information from the cluster, such as a detected crash, can only shorten the timeout. A
+ * process that renews its session on time never loses the session.
  */
 public enum SessionEndReason {
 
