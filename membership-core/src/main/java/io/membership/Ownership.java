@@ -65,16 +65,18 @@ public interface Ownership {
 	}
 
 	/**
-	 * Returns whether this node has settled, which means that it knows which keys it
-	 * owns. Before the node has settled, {@link #isMine} returns {@code false} for every
-	 * key. A task that runs only once should therefore wait until the node has settled,
-	 * or the task may be skipped.
+	 * Returns whether this node has settled. A settled node knows which keys it owns.
+	 * Before the node has settled, {@link #isMine} returns {@code false} for every key. A
+	 * task that runs only once should therefore wait until the node has settled, or the
+	 * task may be skipped.
 	 * <p>
-	 * A node settles one protocol period after it starts, begins to participate, or
-	 * resumes from a pause. While the node is still receiving its initial member list,
-	 * this wait starts over. Settling takes 10 seconds longer if no seed responds. If
-	 * this node participates, its {@linkplain #addListener listeners} are notified when
-	 * it has settled.
+	 * A node settles after a wait of one protocol period. The wait begins when the node
+	 * starts, begins to participate, or resumes from a pause. The wait begins again for
+	 * as long as the node is still receiving its initial member list. If no seed
+	 * responds, the node waits 10 seconds longer.
+	 * <p>
+	 * If this node participates, its {@linkplain #addListener listeners} are notified
+	 * when it has settled.
 	 * @return {@code true} if this node has settled, even if the quorum is not met.
 	 * Always {@code false} if this node is stopped or another process uses its URI.
 	 */
@@ -92,10 +94,12 @@ public interface Ownership {
 	Optional<MemberUri> owner(String key);
 
 	/**
-	 * Returns the live participants that rendezvous hashing ranks highest for a key, for
-	 * example to place replicas. If one of them fails, the following participants move
-	 * up. {@link #owner} is empty while the quorum is not met or the key is moving to a
-	 * new owner. This method returns members even then.
+	 * Returns the live participants that rendezvous hashing ranks highest for a key. Use
+	 * this method to place replicas, for example. If one of these participants fails, the
+	 * lower-ranked participants move up.
+	 * <p>
+	 * Unlike {@link #owner}, this method returns members even if the quorum is not met or
+	 * the key is moving to a new owner.
 	 * @param key any string
 	 * @param count the maximum number of members to return, 0 or more
 	 * @return a newly allocated list, with the owner first
@@ -129,23 +133,27 @@ public interface Ownership {
 	void withdraw();
 
 	/**
-	 * Sets the quorum. This node owns keys only while at least this many participants are
-	 * alive, including this node. Suspects do not count.
+	 * Sets the quorum, which is the number of participants that must be alive for this
+	 * node to own keys. This node counts toward the quorum. Suspect members do not.
 	 * <p>
-	 * To prevent a split brain during a network partition, choose more than half of the
-	 * highest number of participants that ever run at once. Include the extra instances
-	 * that run during a rolling deployment.
+	 * To prevent a split brain during a network partition, choose a majority of the most
+	 * participants that ever run at once. Include the extra instances of a rolling
+	 * deployment. For example, if five instances normally run and a deployment adds a
+	 * sixth, choose 4.
 	 * @param minimum the quorum; the default is 1
 	 */
 	void setMinimumMembers(int minimum);
 
 	/**
-	 * Adds a listener that is notified whenever keys may have moved. Examples are that a
-	 * participant joins or fails, a key arrives at its new owner, or this node pauses or
-	 * stops. Use a listener for a job that runs continuously, such as a message consumer,
-	 * and that cannot call {@link #isMine} before each step. The first notification
-	 * arrives shortly after the listener is added or the node starts. Adding the same
-	 * listener again has no effect.
+	 * Adds a listener that is notified whenever keys may have moved. For example, the
+	 * listener is notified when a participant joins or fails, when a key arrives at its
+	 * new owner, and when this node pauses or stops.
+	 * <p>
+	 * Use a listener for a continuously running job that cannot call {@link #isMine}
+	 * before each step. A message consumer is such a job.
+	 * <p>
+	 * The first notification arrives shortly after the listener is added or the node
+	 * starts. Adding the same listener again has no effect.
 	 * @param listener the listener to add
 	 */
 	default void addListener(OwnershipListener listener) {

@@ -5,12 +5,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sender whose packets this node drops because it uses a different encryption key or
- * cluster name.
+ * A sender that uses a different encryption key or cluster name than this node. This node
+ * drops the packets of such a sender.
  *
- * @param uri the URI that the sender claims, or else the source address of its packets
- * @param reason {@link DropReason#OTHER_CLUSTER} for a different cluster name; any other
- * value means that the packets could not be decrypted or decoded
+ * @param uri the URI that the sender gives in its packets, or the source address if the
+ * packets are unreadable
+ * @param reason why the packets were dropped. {@link DropReason#OTHER_CLUSTER} means a
+ * different cluster name. Any other value means that the packets could not be decrypted
+ * or decoded.
  * @param mesh the sender's cluster name if it differs and is known; otherwise {@code
  * null}
  * @param datagrams the number of dropped packets

@@ -28,19 +28,17 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Resolves member URIs to socket addresses and caches the results. DNS lookups block, so
- * they run on separate threads. Everything else runs on the node's protocol thread. If a
- * lookup fails, the cached address stays in use. A URI with an IPv4 literal needs no
- * cache entry.
+ * Resolves member URIs to socket addresses and caches the results. If a lookup fails, the
+ * cached address stays in use. A URI with an IPv4 literal needs no cache entry.
+ * <p>
+ * DNS lookups block, so they run on separate threads. Everything else runs on the node's
+ * protocol thread. Tarantool, in contrast, resolves names in its receive loop, where a
+ * slow DNS server delays the packets of all members.
  * <p>
  * A cached address is called <em>uncertain</em> if the member has stopped responding or
- * has appeared at another address. The member may have moved, and DNS sends no
- * notification of that. Each message to such a member therefore triggers a new lookup,
- * and goes to both the cached address and the possible new addresses (see
- * {@link PeerAddresses}).
- * <p>
- * Tarantool instead resolves names in its receive loop, where a slow DNS server delays
- * the packets of all members.
+ * has appeared at another address. The member may have moved, and DNS does not announce a
+ * move. Each message to such a member therefore triggers a new lookup. The message goes
+ * to both the cached address and the possible new addresses (see {@link PeerAddresses}).
  */
 public final class AddressBook implements AutoCloseable {
 
@@ -129,14 +127,16 @@ public final class AddressBook implements AutoCloseable {
 
 	/**
 	 * Finds the recipient's addresses for one outgoing message, and passes each address
-	 * to {@code route}. Cached addresses are passed immediately. If the cached address is
-	 * missing or uncertain, this method also starts a DNS lookup, and passes any new
-	 * addresses later.
+	 * to {@code route}. Cached addresses are passed immediately.
+	 * <p>
+	 * If the cached address is missing or uncertain, this method also starts a DNS
+	 * lookup. Any new addresses are passed when the lookup ends. A message without a
+	 * cached address is dropped if the lookup fails, or if too many messages are already
+	 * waiting for lookups.
 	 * @param uri the recipient's URI
 	 * @param uncertain whether to {@linkplain #markUncertain mark the cached address as
 	 * uncertain} first
-	 * @param route sends the message to each address. If no address is cached, the
-	 * message is dropped when the lookup fails or too many messages are already waiting.
+	 * @param route sends the message to each address
 	 */
 	public void find(MemberUri uri, boolean uncertain, Route route) {
 		InetSocketAddress ipv4 = ipv4(uri);
@@ -186,9 +186,9 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Records the source address of a packet whose sender field names a member. The
-	 * sender field may be forged, so the source address does not replace the cached
-	 * address. Instead, messages to the member go to both addresses.
+	 * Records the address from which a member's packet arrived. The packet may be forged,
+	 * so its source address does not replace the member's cached address. If the two
+	 * addresses differ, messages to the member go to both.
 	 * @param uri the URI in the packet's sender field
 	 * @param from the source address
 	 */

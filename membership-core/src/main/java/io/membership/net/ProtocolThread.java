@@ -68,8 +68,11 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 	}
 
 	/**
-	 * Runs a task after a delay. A task that runs out of memory or stack is retried after
-	 * at least the same delay, unless it was canceled. Must be called on this thread.
+	 * Runs a task after a delay. Must be called on this thread.
+	 * <p>
+	 * If the task throws a {@link VirtualMachineError}, such as an
+	 * {@code OutOfMemoryError}, it is run again after at least the same delay. A canceled
+	 * task is not run again.
 	 * @param delay the delay
 	 * @param task the task
 	 * @return a handle that cancels the task

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves host names with the JVM's resolver, and SRV names with JNDI. Thread-safe.
  * <p>
- * The JVM caches a failed lookup for ten seconds, which would delay contact with a member
- * whose DNS record has just been created. A library must not change that JVM-wide
- * setting. However, the JVM's cache is case-sensitive, and DNS is not (RFC 4343). This
- * class therefore bypasses the cache by retrying a failed name with a different
- * capitalization, which changes twice a second.
+ * The JVM caches a failed lookup for ten seconds. That would delay contact with a member
+ * whose DNS record has just been created. The cache time is a JVM-wide setting, which a
+ * library must not change.
+ * <p>
+ * This class bypasses the cache instead. The JVM's cache is case-sensitive, but DNS is
+ * not (RFC 4343). If the lookup of {@code app} fails, this class retries with another
+ * capitalization, such as {@code aPp}. The capitalization changes twice a second.
  */
 final class SystemNameResolver implements AddressBook.Lookup {
 

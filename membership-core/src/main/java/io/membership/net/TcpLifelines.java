@@ -47,16 +47,16 @@ final class TcpLifelines implements LifelinePort {
 
 	/**
 	 * How long the client's connection is idle before the kernel sends a TCP keepalive
-	 * probe. The probes stop firewalls from dropping the connection, which Azure does
-	 * after four idle minutes. The value leaves a margin, because kernel timers may fire
-	 * up to 12.5% late.
+	 * probe. The probes stop firewalls from dropping an idle connection. Azure, for
+	 * example, drops a connection after four idle minutes. The value is well below four
+	 * minutes, because kernel timers may fire up to 12.5% late.
 	 */
 	private static final Duration CLIENT_KEEPALIVE_IDLE = Duration.ofSeconds(210);
 
 	/**
 	 * How long the server's connection is idle before the kernel sends a TCP keepalive
-	 * probe. This can be long, because the client detects a lost connection first and
-	 * then sends the server a message.
+	 * probe. This time can be long, because the server does not depend on its own probes.
+	 * The client probes more often, and notifies the server when the connection is lost.
 	 */
 	private static final Duration SERVER_KEEPALIVE_IDLE = Duration.ofHours(2);
 

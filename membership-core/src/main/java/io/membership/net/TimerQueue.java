@@ -8,9 +8,11 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled tasks of an event loop, ordered by due time. A task stays in the queue
- * while it runs, so that a retry after an {@link OutOfMemoryError} needs no allocation.
- * Not thread-safe.
+ * The scheduled tasks of an event loop, ordered by due time. Not thread-safe.
+ * <p>
+ * A task that throws an {@link OutOfMemoryError} is retried, and scheduling the retry
+ * must not allocate memory. A task therefore stays in the queue while it runs, which
+ * reserves its place.
  */
 final class TimerQueue {
 

@@ -11,8 +11,9 @@ import io.membership.node.state.ErrorReporter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards each call to all observers. An exception from one observer is reported, and
- * neither skips the other observers nor aborts the protocol's current step.
+ * Forwards each call to all observers. If an observer throws an exception, this class
+ * reports the exception and calls the remaining observers. The exception does not reach
+ * the protocol code that made the call.
  */
 final class CompositeObserver implements MembershipObserver {
 

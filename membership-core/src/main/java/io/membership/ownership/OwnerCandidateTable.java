@@ -15,9 +15,10 @@ import io.membership.Ownership;
 import io.membership.ownership.OwnerCandidate.Liveness;
 
 /**
- * Tracks the candidates for key ownership: the members that participate in at least one
- * job (a named set of keys that members divide among themselves). The protocol thread
- * updates the table, and any thread may read it.
+ * Tracks the candidates for key ownership. A candidate is a member that participates in
+ * at least one job. A job is a named set of keys that members divide among themselves.
+ * <p>
+ * The protocol thread updates the table, and any thread may read it.
  */
 final class OwnerCandidateTable {
 
@@ -53,8 +54,11 @@ final class OwnerCandidateTable {
 
 	/**
 	 * Applies a membership event. A member that left or stopped participating is removed
-	 * immediately. A dead member may in fact still be running, so it is kept for {@code
-	 * handoverNanos} before other members take over its keys.
+	 * immediately.
+	 * <p>
+	 * A member that was declared dead stays a candidate for {@code handoverNanos},
+	 * because it may in fact still be running. Other members take over its keys only
+	 * after that time.
 	 */
 	void apply(MembershipEvent event, long nowNanos, long handoverNanos) {
 		Member member = event.member();

@@ -119,8 +119,8 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 
 	/**
 	 * Returns the broadcaster that is attached to a protocol instance. The protocol must
-	 * have been created with an {@code EventBroadcaster} as its overlay (the layer on top
-	 * of SWIM).
+	 * have been created with an {@code EventBroadcaster} as its overlay. An overlay is a
+	 * protocol layer that runs on top of SWIM.
 	 */
 	public static EventBroadcaster of(SwimProtocol protocol) {
 		return (EventBroadcaster) protocol.overlay();
@@ -223,9 +223,10 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * Sends this node's last events to many members before this node leaves. The last
 	 * events are the unsent events and the events that this node published a moment ago.
 	 * <p>
-	 * The recent events are repeated because a recipient may not have accepted them yet.
-	 * To rule out a replay, the recipient pings this node and then requests the event
-	 * again. That request would fail after this node has left.
+	 * The recently published events are repeated because a recipient may not have
+	 * accepted them yet. A recipient that cannot rule out a replay attack discards the
+	 * event, pings this node, and then requests the event again. This node cannot answer
+	 * that request after it has left.
 	 */
 	@Override
 	public void leave() {
@@ -238,9 +239,10 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Sends one packet of events to random members. An event is discarded if it has
-	 * expired or is too large for a packet. The metrics count a discarded event as
-	 * refused if it is a local event that was never sent.
+	 * Sends one packet of events to random members.
+	 * <p>
+	 * An event is discarded if it has expired or is too large for a packet. If a local
+	 * event is discarded before it was ever sent, the metrics count it as refused.
 	 * @param ids the ids of the events to send. This method removes the id of each event
 	 * that it sends or discards.
 	 * @param isLast whether this node is leaving. A leaving node cannot resend a lost
@@ -342,11 +344,15 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	/**
 	 * Returns whether an event is new and should be delivered.
 	 * <p>
-	 * Sometimes this node cannot decide yet: the packet may be a replay, or the event may
-	 * have been published before this node started. The method then returns {@code false}
-	 * and schedules a request for the event. A possible replay is requested from the
-	 * sender, and an event of uncertain age is requested from the origin. This node
-	 * decides when the event arrives again.
+	 * In two cases, this node cannot decide yet:
+	 * <ul>
+	 * <li>The packet may be a replay of an old packet. This node requests the event again
+	 * from the sender.</li>
+	 * <li>The event may have been published before this node started. This node requests
+	 * the event from the member that published it.</li>
+	 * </ul>
+	 * The method returns {@code false} in both cases. This node decides when the event
+	 * arrives again.
 	 */
 	private boolean isNew(Publication publication, long age, MemberUri sender) {
 		long id = publication.id();
@@ -374,22 +380,25 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Returns whether an event was certainly published after this node started. There are
-	 * three cases:
+	 * Returns whether an event was certainly published after this node started.
+	 * <p>
+	 * The origin is the member that published the event. An event is young enough if its
+	 * age does not exceed this node's uptime. A reported age does not include the time in
+	 * the network, so this method first adds an estimate of that time.
+	 * <p>
+	 * The result depends on how the event arrived:
 	 * <ul>
-	 * <li>The origin (the publisher) sent the event without being asked. The result is
-	 * {@code true}. The origin sends new events only to members that it knows, so this
-	 * node was already running.</li>
-	 * <li>The origin responded to a request. The result is {@code true} if the event's
-	 * age is within this node's uptime. Otherwise the event is marked as seen, so that it
-	 * is never delivered.</li>
+	 * <li>The origin sent the event without being asked. The result is {@code true}. The
+	 * origin sends new events only to members that it knows, so this node was already
+	 * running.</li>
+	 * <li>The origin responded to a request. The result is {@code true} if the event is
+	 * young enough. Otherwise the event is marked as seen, so that it is never
+	 * delivered.</li>
 	 * <li>Another member forwarded the event, so the reported age may be too low. The
-	 * result is {@code true} if the {@link EventDeduplicator} also confirms that the
-	 * event is young enough. Otherwise this node requests the event from the origin,
-	 * which knows the exact age.</li>
+	 * result is {@code true} only if the event is young enough and the
+	 * {@link EventDeduplicator} confirms that. Otherwise this node requests the event
+	 * from the origin, which knows the exact age.</li>
 	 * </ul>
-	 * A reported age does not include the time in the network, so this method adds an
-	 * estimate of that time.
 	 * @param isOriginResponse whether the origin sent the event in response to a request
 	 */
 	private boolean isPublishedAfterStartup(Publication publication, long age, MemberUri sender,
@@ -410,13 +419,13 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Handles an offer (a list of recent event ids and ages), and requests the events
-	 * that this node is missing.
+	 * Handles an offer, and requests the events that this node is missing. An offer lists
+	 * the ids and ages of recent events.
 	 * <p>
 	 * If the sender is not in the member list, this node requests nothing but still
-	 * records the ages. An age can reveal that an event was published before this node
-	 * started. A node needs that information just after startup, when most senders are
-	 * not in its member list yet.
+	 * records the ages. The ages show which events were published before this node
+	 * started and must not be delivered. This node needs those ages mainly just after
+	 * startup, when most senders are not in its member list yet.
 	 */
 	private void receiveOffer(MemberUri sender, List<Long> idsAndAges) {
 		for (int i = 0; i + 1 < idsAndAges.size(); i += 2) {
@@ -431,9 +440,11 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
-	 * Retransmits the requested events. An attacker could forge the sender's URI to
-	 * direct retransmissions at another member. However, a request has no effect without
-	 * a valid event id, and an attacker can learn an id only by receiving the event or an
+	 * Retransmits the requested events.
+	 * <p>
+	 * The sender's URI may be forged, so an attacker could try to flood another member
+	 * with retransmissions. The event ids limit that risk. A request has no effect
+	 * without a valid id. An attacker can learn an id only by receiving the event or an
 	 * offer that lists it.
 	 */
 	private void receiveRequest(MemberUri sender, List<Long> missed) {

@@ -31,9 +31,10 @@ final class EventRetransmissionBuffer {
 	static final int MAX_EVENTS = 1024;
 
 	/**
-	 * The size limit of the buffer in bytes. If {@code maxPacketSize} is very high, the
-	 * buffer uses a larger limit, so that it can hold twice
-	 * {@link EventRateLimiter#MAX_BURST} events of the maximum size.
+	 * The normal size limit of the buffer in bytes. The buffer must always have room for
+	 * 2 × {@link EventRateLimiter#MAX_BURST} events of the maximum size. If {@code
+	 * maxPacketSize} is so high that those events would not fit, the buffer raises its
+	 * limit.
 	 */
 	private static final long MAX_BYTES = 1536 * 1024;
 

@@ -54,9 +54,11 @@ final class ProbeDataReader {
 	}
 
 	/**
-	 * Reads the value of an entry. Arrays and maps stay encoded, because this node only
-	 * echoes them. The exceptions are the two entries in which the probing and the probed
-	 * node announce their capabilities.
+	 * Reads the value of an entry. An array or a map normally stays encoded, because this
+	 * node only echoes it.
+	 * <p>
+	 * Two entries are decoded if they are small enough. One announces the capabilities of
+	 * the probe's sender, and the other announces those of the probe's target.
 	 */
 	private @Nullable Object value(@Nullable Object key) {
 		if (!isCollection()) {

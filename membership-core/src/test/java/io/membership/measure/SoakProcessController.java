@@ -45,10 +45,10 @@ final class SoakProcessController implements AutoCloseable {
 	private int port = ANY_PORT;
 
 	/**
-	 * Creates a controller without starting the process.
+	 * Creates a controller without starting the process. The process runs one node into
+	 * which the test injects faults. It may also run stable nodes, which keep running.
 	 * @param host the host to run on
-	 * @param stableCount the number of nodes that keep running, in addition to the one
-	 * node into which faults are injected
+	 * @param stableCount the number of stable nodes
 	 * @param snapshots the path prefix of the member list snapshot files
 	 * @param seeds the seed nodes of all nodes
 	 */

@@ -44,7 +44,8 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 	}
 
 	/**
-	 * Prepends a wrapper command, which must {@code exec} the JVM in its own process.
+	 * Prepends a wrapper command. The wrapper must start the JVM with {@code exec}, so
+	 * that the JVM keeps the wrapper's process ID.
 	 */
 	public JavaCommand withPrefix(List<String> outer) {
 		return new JavaCommand(joined(outer, this.prefix), this.environment, this.options, this.mainClass,

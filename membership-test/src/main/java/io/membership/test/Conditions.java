@@ -128,8 +128,8 @@ public final class Conditions {
 
 	/**
 	 * Returns a condition that holds when the predicate is true for every running member.
-	 * Each evaluation begins with the member for which the predicate was last false,
-	 * because it is probably still false there.
+	 * To save time, each evaluation begins with the member that failed the previous
+	 * evaluation. That member will probably fail again.
 	 */
 	private static Condition everyone(String name, BiPredicate<SimulatedMesh, Integer> predicate) {
 		int[] lastFailing = { 1 };

@@ -11,10 +11,12 @@ package io.membership.test;
 public enum Invariant {
 
 	/**
-	 * No healthy member declares another healthy member dead. A member is healthy if it
-	 * is running and no injected fault affects it. Faults are pauses, slowness, clock
-	 * drift, a network partition, and a cut or a {@link Link} that was set for this
-	 * member. After a fault ends, the member counts as healthy again once the
+	 * No healthy member declares another healthy member dead.
+	 * <p>
+	 * A member is healthy if it is running and no injected fault affects it. Pauses,
+	 * slowness, clock drift and network partitions count as faults. A cut or a
+	 * {@link Link} also counts if it was set for this particular member. After a fault
+	 * ends, the member counts as healthy again once the
 	 * {@linkplain SimulatedMeshBuilder#grace grace period} has passed.
 	 */
 	NO_FALSE_DEATHS,

@@ -60,9 +60,10 @@ record OutageInjector(FaultScenarioCluster cluster) {
 	 * Drops UDP between two groups of nodes, usually in both directions, and runs the
 	 * cluster for a random time.
 	 * <p>
-	 * If all members use all protocol extensions and the standard settings, half of the
-	 * calls also test the fallback to TCP. Such a call lets the cluster converge before
-	 * it blocks UDP. It fails the scenario if any member is then suspected.
+	 * With a probability of 50%, this method also tests the fallback to TCP. That test
+	 * requires all members to use all protocol extensions and the standard settings. The
+	 * test first lets the cluster converge and then blocks UDP. The scenario fails if any
+	 * member is suspected while UDP is blocked.
 	 */
 	void blockUdp(List<FaultScenarioNode> targets, List<FaultScenarioNode> others, SplittableRandom random) {
 		boolean expectsNoSuspicion = random.nextBoolean() && this.cluster.isStandardSetup();

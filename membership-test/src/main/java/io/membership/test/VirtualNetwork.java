@@ -83,9 +83,11 @@ public final class VirtualNetwork {
 
 	/**
 	 * The token buckets of the ICMP rate limit, one for each pair of sending host and
-	 * peer. Each bucket is stored as a timestamp, and holds one token for each second
-	 * between that timestamp and now. Sending an ICMP message takes a token by adding one
-	 * second to the timestamp.
+	 * peer. Each ICMP message costs one token, and a bucket gains one token per second.
+	 * <p>
+	 * A bucket is stored as the time at which it would have been empty. For example, a
+	 * time three seconds ago means that the bucket holds three tokens. Taking a token
+	 * moves that time one second forward.
 	 */
 	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
@@ -101,8 +103,8 @@ public final class VirtualNetwork {
 	private final Set<VirtualTcpPort> dialers = new LinkedHashSet<>();
 
 	/**
-	 * For each pair of hosts, the time in nanoseconds at which a TCP connection from the
-	 * first to the second last lost a packet.
+	 * The time in nanoseconds at which a TCP connection last lost a packet. The key is a
+	 * list of two host numbers: the sender and the recipient.
 	 */
 	private final Map<List<Integer>, Long> stalledAt = new HashMap<>();
 
@@ -509,9 +511,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Returns whether the host is far from its ICMP rate limit toward every peer. The
-	 * limit allows a burst of six "port unreachable" messages per peer. This method
-	 * returns {@code true} if at least five remain for each peer.
+	 * Returns whether the host can still send at least five "port unreachable" messages
+	 * to each peer. The ICMP rate limit allows a burst of six, so such a host is far from
+	 * the limit.
 	 */
 	boolean hasRefusalsLeft(InetAddress host) {
 		long fullBucketTime = nanos() - (REFUSAL_BURST - 1) * NANOS_PER_REFUSAL;
@@ -521,9 +523,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Returns whether the rate limit allows the host to send ICMP port unreachable to the
-	 * peer. If so, this method also takes one token from the rate limit. Every packet to
-	 * a closed port uses a token, even if its sender ignores ICMP messages.
+	 * Returns whether the ICMP rate limit allows the host to send "port unreachable" to
+	 * the peer. If so, this method also counts the message against the limit. The message
+	 * counts even if the peer ignores ICMP messages.
 	 */
 	private boolean mayRefuse(InetAddress host, InetAddress peer) {
 		if (!this.limitsRefusals || host.equals(peer)) {

@@ -17,8 +17,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests complete nodes whose member lists are or were full. The cluster must converge as
- * soon as the lists can hold all running members.
+ * Tests that a cluster of complete {@code Membership} nodes recovers after its member
+ * lists have reached their size limit. The cluster must converge as soon as the lists can
+ * hold all running members.
  */
 @Tag("slow")
 class FullMemberListRecoveryTests {
@@ -81,8 +82,8 @@ class FullMemberListRecoveryTests {
 	}
 
 	/**
-	 * The payload changes while other members still reject the member because their lists
-	 * are full.
+	 * A member changes its payload while it is missing from some full member lists. Once
+	 * those lists have room, they must contain the member with its new payload.
 	 */
 	@ParameterizedTest
 	@EnumSource(Extensions.class)

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests clusters that have more members than some member lists may hold.
+ * Tests clusters in which some members limit their member list to fewer entries than the
+ * cluster has members.
  */
 class FullMemberListTests {
 
@@ -78,8 +79,8 @@ class FullMemberListTests {
 	}
 
 	/**
-	 * A seed node may be evicted from a full list like any other member, because a node
-	 * contacts its seed nodes even if they are not listed.
+	 * A full member list may evict a seed node like any other member. This is safe,
+	 * because a node contacts its seed nodes even if they are not in its member list.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "ALL, 18", "ALL, 8", "ALTERNATELY, 18", "ALTERNATELY, 8" })

@@ -159,9 +159,10 @@ public final class SnapshotFile {
 
 	/** Follows symbolic links to the target path, which need not exist yet. */
 	private Path target() throws IOException {
-		// These checks make the operating system follow the link, which the loop below
-		// does not. The operating system refuses to follow a link that another user
-		// planted in a shared directory such as /tmp, and the write then fails.
+		// Let the operating system follow the link first, by calling notExists and
+		// isRegularFile. It refuses to follow a link that another user planted in a
+		// shared directory such as /tmp, and this method then throws. The loop below
+		// reads the links itself, so the loop alone would bypass that protection.
 		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
 			throw new IOException("the snapshot path is a symbolic link that does not point to a regular file");
 		}

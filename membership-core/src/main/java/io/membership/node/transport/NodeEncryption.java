@@ -136,8 +136,9 @@ public final class NodeEncryption {
 	}
 
 	/**
-	 * Tries to find the cluster name that has the given hash, for log messages and
-	 * diagnostics. Returns {@code null} if no guessed name matches.
+	 * Returns the cluster name that has the given hash, or {@code null} if the name
+	 * cannot be guessed. A hash cannot be reversed, so this method tries likely names.
+	 * The result is used for log messages and diagnostics.
 	 */
 	public @Nullable String guessClusterName(long tag) {
 		return this.context.guessClusterName(tag);

@@ -78,10 +78,12 @@ public final class RejectedSenderTracker {
 	}
 
 	/**
-	 * Removes a sender from the list if it matches the condition. Also removes the other
-	 * senders on the same host that sent only one unreadable packet. Those entries
-	 * usually belong to the same member: a member that gets no ACK repeats its PING from
-	 * a new port each time, and each port gets its own entry.
+	 * Removes a sender from the list if the sender matches the condition.
+	 * <p>
+	 * In that case, this method also removes each entry for the same host that counts
+	 * only one unreadable packet. Such entries usually come from the same member. A
+	 * member that gets no ACK repeats its PING from a new port each time, and the list
+	 * has one entry for each port.
 	 */
 	private void forget(MemberUri uri, Predicate<Stranger> condition) {
 		Stranger existing = this.senders.get(uri);

@@ -22,8 +22,8 @@ public final class TcpDemandTracker {
 
 	/**
 	 * How long a peer is remembered after its last UDP timeout or the last TCP packet to
-	 * it. The node contacts seeds and dead members at shorter intervals than this, so the
-	 * port stays bound between two attempts.
+	 * it. This time is longer than the interval at which the node tries to contact seeds
+	 * and dead members. The TCP port therefore stays bound from one attempt to the next.
 	 */
 	static final Duration RETENTION = Duration.ofMinutes(2);
 
@@ -87,14 +87,16 @@ public final class TcpDemandTracker {
 	}
 
 	/**
-	 * Returns whether the TCP port is certainly or probably needed.
-	 * <p>
-	 * The port is probably needed if a live member does not answer by UDP, because that
-	 * member may be trying to connect by TCP. One of the two nodes must bind its port
-	 * without being certain, or the other could never connect.
-	 * <p>
-	 * A seed or dead member that does not answer is usually just down. Its silence makes
-	 * the port probably needed only if this node knows no other live member.
+	 * Returns whether the TCP port is certainly or probably needed. The port is probably
+	 * needed in two cases:
+	 * <ul>
+	 * <li>A live member does not answer by UDP. That member may be trying to connect by
+	 * TCP. If both nodes waited until they were certain, neither would bind its port, and
+	 * neither could connect.</li>
+	 * <li>A seed or a dead member does not answer by UDP, and this node knows no other
+	 * live member. If this node does know a live member, the silent peer is assumed to be
+	 * down.</li>
+	 * </ul>
 	 */
 	boolean isLikely() {
 		return isCertain() || this.timedOut.keySet().stream().anyMatch(this::hasLiveMember)

@@ -73,9 +73,9 @@ public final class DeathBroadcast {
 	private final Map<MemberUri, Long> unverified = new HashMap<>(0);
 
 	/**
-	 * For each recipient, the number of entries of {@link #deaths} that were already sent
-	 * to it. If a recipient dies, this node chooses a new recipient. The new recipient's
-	 * count starts at zero, so it gets all deaths.
+	 * Maps each recipient to the number of entries of {@link #deaths} that it has already
+	 * been sent. If a recipient dies, this node chooses a replacement. The replacement
+	 * starts with a count of zero, so it is sent all deaths.
 	 */
 	private final Map<MemberUri, Integer> recipients = new LinkedHashMap<>(0);
 
@@ -113,10 +113,12 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Broadcasts a reported death while this node is still checking that the member is
-	 * really unreachable. If the check confirms the death, the death is not broadcast a
-	 * second time. If the death is still unconfirmed when the broadcast ends, it is not
-	 * passed on to normal gossip.
+	 * Broadcasts a reported death that this node has not verified yet. To verify a death,
+	 * this node checks that the member is really unreachable.
+	 * <p>
+	 * A death that is verified during the broadcast is not broadcast a second time. A
+	 * death that is still unverified at the end of the broadcast is not passed on to
+	 * normal gossip.
 	 */
 	void offerUnverified(Rumor rumor) {
 		if (!Objects.equals(this.unverified.get(rumor.uri()), rumor.incarnation()) && add(rumor)) {
@@ -194,10 +196,12 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Ends the broadcast and passes the deaths on to normal gossip. If all recipients
-	 * have {@link Capability#LIFELINES}, they have forwarded the broadcast, so gossiping
-	 * a random sample of the deaths is enough. Otherwise the broadcast may have missed
-	 * some members, so all deaths are gossiped.
+	 * Ends the broadcast and passes the deaths on to normal gossip.
+	 * <p>
+	 * Only members with {@link Capability#LIFELINES} are known to forward a broadcast. If
+	 * all recipients have that capability, gossiping a random sample of the deaths is
+	 * enough. Otherwise the broadcast may have missed some members, so all deaths are
+	 * gossiped.
 	 */
 	private void finish() {
 		this.unverified.clear();
@@ -213,9 +217,14 @@ public final class DeathBroadcast {
 	}
 
 	/**
-	 * Returns whether a death should still be sent. The result is false if the member has
-	 * refuted the death or was removed without a tombstone. It is also false if the
-	 * member's state is unconfirmed after a long pause of this node.
+	 * Returns whether a death should still be sent. The result is {@code false} in these
+	 * cases:
+	 * <ul>
+	 * <li>The member has refuted the death.</li>
+	 * <li>This node has removed the member and kept no record (tombstone) of it.</li>
+	 * <li>This node was paused for a long time, and has not confirmed the member's state
+	 * since.</li>
+	 * </ul>
 	 */
 	private boolean isCurrent(Rumor death) {
 		Rumor known = this.table.stateToReportTo(death.uri());

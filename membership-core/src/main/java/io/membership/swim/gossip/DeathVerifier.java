@@ -20,30 +20,36 @@ import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that this node declares a member dead only after it has failed to reach the
- * member itself. A rumor (gossiped member state) is not enough, because several members
- * can be wrong at once. For example, a node that returns from a partition reports every
- * member dead, and members behind one firewall all receive the same ICMP port unreachable
+ * Ensures that this node declares a member dead only after this node has itself failed to
+ * reach the member.
+ * <p>
+ * A rumor (gossiped member state) is not enough, because several members can be wrong at
+ * once. For example, a node that returns from a partition reports every member dead.
+ * Likewise, members behind one firewall all receive the same ICMP port unreachable
  * errors.
  * <p>
- * The check is either one direct ping (the <em>final ping</em>) or a full probe,
- * depending on the evidence:
+ * A <em>final ping</em> is a single direct ping. A <em>crash report</em> is a rumor that
+ * names the members that found the dead member's port closed. The evidence determines how
+ * this node checks a reported death:
  * <ul>
- * <li>If members on independent hosts found the member's port closed (a <em>crash
- * report</em>), this node sends a final ping with a short timeout. If this node's own
- * network may be faulty, the ping gets the full ack timeout. This node forwards the
- * report during the check, so that all members verify it at the same time.</li>
- * <li>If the member is suspect and has had time to refute, this node sends a final ping
- * with the full ack timeout.</li>
- * <li>In every other case the member gets a full probe, with indirect probers. If that
+ * <li>Members on independent hosts have confirmed a crash report. This node sends a final
+ * ping with a short timeout. If this node's own network may be faulty, the ping gets the
+ * full ack timeout instead. This node forwards the report during the check, so that all
+ * members verify it at the same time.</li>
+ * <li>The member is suspect and has had time to refute. This node sends a final ping with
+ * the full ack timeout.</li>
+ * <li>In every other case, the member gets a full probe, with indirect probers. If that
  * probe fails, a member that was already suspect is declared dead. A member that was
  * alive becomes suspect.</li>
  * </ul>
  * <p>
- * A crash report does not shorten the check if this node has reason to doubt the report.
- * The reasons are that the member has answered since the report, that its lifeline (idle
- * TCP connection for crash detection) is still open, or that this node reaches the member
- * only indirectly.
+ * This node doubts a crash report, and does not shorten the check, in these cases:
+ * <ul>
+ * <li>The member has answered since the report.</li>
+ * <li>This node's lifeline to the member is still open. A lifeline is an idle TCP
+ * connection for crash detection.</li>
+ * <li>This node reaches the member only indirectly.</li>
+ * </ul>
  * <p>
  * Each ping carries the rumor, so that a running member can refute it. In Tarantool mode
  * (all protocol extensions off), nothing is verified.
@@ -82,10 +88,12 @@ public final class DeathVerifier {
 	private final Set<MemberUri> repeated = new HashSet<>(0);
 
 	/**
-	 * The members that answered a ping after they were reported dead, each with the
-	 * incarnation in the disproved report. This node does not broadcast a disproved
-	 * report again. A member may be unable to refute the report, and repeated broadcasts
-	 * would then keep the report circulating indefinitely.
+	 * The members that disproved a report of their death by answering a ping. Each value
+	 * is the incarnation in that report.
+	 * <p>
+	 * This node does not broadcast a disproved report again. Normally the member ends
+	 * such a report by refuting it. If the member cannot do so, repeated broadcasts would
+	 * keep the report circulating forever.
 	 */
 	private final Map<MemberUri, Long> disproved = new BoundedMap<>(MAX_DISPROVED);
 
@@ -148,9 +156,12 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Returns whether a crash report about the same member is already waiting for the
-	 * final ping, and is at least as new as this rumor. In that case the caller keeps the
-	 * waiting report, because that report may be based on this node's own observation.
+	 * Returns whether a crash report that makes this rumor redundant is already waiting
+	 * for its final ping. The report must be about the same member and at least as new as
+	 * the rumor.
+	 * <p>
+	 * The caller then keeps the waiting report instead of replacing it with the rumor.
+	 * The waiting report may be based on this node's own observation.
 	 */
 	private boolean isPending(Rumor rumor) {
 		Report pending = this.awaitingPing.get(rumor.uri());
@@ -171,9 +182,10 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Reevaluates a pending death report after this node's lifeline to the member broke.
-	 * While the lifeline was open, it contradicted the report, so the report needed a
-	 * full probe. Now that the lifeline is broken, the faster final ping may be enough.
+	 * Reconsiders a pending death report after this node's lifeline to the member broke.
+	 * An open lifeline suggests that the member is running, so the report had to be
+	 * verified with a full probe. Now that the lifeline is broken, the faster final ping
+	 * may be enough.
 	 */
 	public void onLifelineBroken(MemberUri member) {
 		Report report = this.awaitingProbe.getOrDefault(member, this.queuedForProbe.get(member));

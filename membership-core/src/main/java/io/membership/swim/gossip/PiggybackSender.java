@@ -143,11 +143,12 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Adds the state of the recipient. This method prefers a queued rumor about the
-	 * recipient. If there is no such rumor, or the rumor is outdated, the state comes
-	 * from the member table.
-	 * @param always whether to add the table's state even if that state is ALIVE, which
-	 * needs no refutation
+	 * Adds the state of the recipient to a packet. The state comes from the queued rumor
+	 * about the recipient. If no such rumor is queued, or the rumor is outdated, the
+	 * state comes from the member table.
+	 * @param always whether to add the state from the member table in every case. If
+	 * {@code false}, an ALIVE state from the table is left out, because the recipient has
+	 * nothing to refute.
 	 */
 	private void addRecipientState(OutgoingPacket packet, boolean always) {
 		Rumor known = this.table.stateToReportTo(packet.to());
@@ -162,9 +163,11 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Adds a queued rumor about the recipient. The recipient already knows its own
-	 * payload, so the payload is omitted. It is included only in Tarantool mode (all
-	 * protocol extensions off), to match Tarantool.
+	 * Adds a queued rumor about the recipient. The rumor's payload is normally omitted,
+	 * because the recipient already knows its own payload.
+	 * <p>
+	 * Tarantool mode means that all protocol extensions are off. In that mode, the
+	 * payload is included if it fits, as Tarantool does.
 	 */
 	private boolean addRecipientState(OutgoingPacket packet, QueuedRumor pending) {
 		boolean withPayload = this.table.isTarantoolMode()

@@ -121,10 +121,15 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	}
 
 	/**
-	 * Returns whether this node has a refusal for the member's current incarnation that
-	 * counts as evidence and arrived within the last ack timeout. Callers use that
-	 * refusal instead of checking the port again, because the host's ICMP rate limit may
-	 * suppress a second refusal.
+	 * Returns whether this node has a recent refusal for the member. The refusal must
+	 * meet three conditions:
+	 * <ul>
+	 * <li>It arrived less than one ack timeout ago.</li>
+	 * <li>The member's incarnation has not changed since.</li>
+	 * <li>None of the cases in which this class ignores a refusal applies.</li>
+	 * </ul>
+	 * Callers use a recent refusal instead of checking the port again. A second check
+	 * might get no answer, because the member's host limits the rate of ICMP errors.
 	 */
 	boolean isRecent(MemberUri member) {
 		Refusal refusal = this.refusals.get(member);
@@ -135,19 +140,21 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	}
 
 	/**
-	 * Returns whether refusals may shorten a member's suspicion timeout on this node.
-	 * This includes refusals that other members report. The result is {@code false} in
+	 * Returns whether refusals may shorten a member's suspicion timeout on this node. The
+	 * result also applies to refusals that other members report. It is {@code false} in
 	 * three cases:
 	 * <ul>
 	 * <li>This node's own network may be faulty.</li>
 	 * <li>This node reaches the member only by TCP. UDP was therefore already failing
 	 * while the member was running.</li>
-	 * <li>The member uses lifelines and they work in this network, but this node has not
-	 * seen a lifeline to the member break. Without a broken lifeline, the refusal may
-	 * come from a firewall. A real crash is still detected quickly: it breaks the
-	 * lifelines of some other members, which use the short timeout and gossip the
-	 * death.</li>
+	 * <li>A crash of the member would break a lifeline, but this node has seen none
+	 * break. The refusal may then come from a firewall.</li>
 	 * </ul>
+	 * <p>
+	 * The third case applies only if the member supports lifelines and this node has at
+	 * least one intact lifeline, which shows that lifelines work in this network. A real
+	 * crash is still detected quickly in that case. The crash breaks the lifelines of
+	 * some other members. Those members use the short timeout and gossip the death.
 	 */
 	public boolean mayShortenSuspicion(MemberUri member) {
 		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact()

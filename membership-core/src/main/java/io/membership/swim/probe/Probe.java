@@ -272,9 +272,12 @@ public final class Probe {
 	}
 
 	/**
-	 * Handles a direct ACK that is overdue. The target's host name is resolved again,
-	 * because its address may have changed. Indirect probes would still succeed after
-	 * such a change, so this node would otherwise never notice it.
+	 * Handles a direct ACK that is overdue.
+	 * <p>
+	 * The target's address may have changed, so this method resolves the target's host
+	 * name again. Waiting for the probe to fail would not work. Other members may already
+	 * use the new address, so indirect probes would keep succeeding, and this node would
+	 * never notice the change.
 	 */
 	private void onAckLate(Duration timeout, Duration remaining) {
 		this.resolver.recheckAddress(this.target);
@@ -296,9 +299,10 @@ public final class Probe {
 	 * still be open at the first check.
 	 * <p>
 	 * Indirect probing starts together with the second check, because this node may get
-	 * no ICMP error at all. The target's host rate-limits these errors for each remote
-	 * host separately. Indirect probers on other hosts can therefore get an error even if
-	 * this node's limit is used up.
+	 * no ICMP error at all. The target's host limits the rate of ICMP errors, and may
+	 * already have reached the limit for this node's host. The limit applies to each
+	 * remote host separately, so an indirect prober on another host can still get an
+	 * error.
 	 */
 	private void probeRefusalTwice() {
 		if (!probeRefusal(Duration.ZERO)) {
@@ -332,12 +336,15 @@ public final class Probe {
 	}
 
 	/**
-	 * Starts indirect probing. This method also sends the target a full PING, unless the
-	 * target has already been sent one or its port was found closed.
+	 * Starts indirect probing.
 	 * <p>
-	 * The full PING is needed because the target may have been replaced by a Tarantool
-	 * node, which ignores short PINGs. The refusal probe is also a full PING, but it is
-	 * not sufficient: it uses another source port, which a firewall may block.
+	 * This method also sends the target a full PING. The reason is that a Tarantool node
+	 * may now run at the target's address, and Tarantool ignores short PINGs. The full
+	 * PING is skipped if this probe has already sent one, or if the target's port was
+	 * found closed.
+	 * <p>
+	 * The refusal probe does not count as that full PING. The refusal probe comes from
+	 * another source port, which a firewall may block.
 	 */
 	private void startIndirectProbe() {
 		if (isCompleted() || !isDirect()) {
@@ -373,9 +380,10 @@ public final class Probe {
 	}
 
 	/**
-	 * Handles a NACK from an indirect prober. The NACK is always recorded. It normally
-	 * lets the listener suspect the target before the probe times out, with two
-	 * exceptions:
+	 * Handles a NACK from an indirect prober. This method records the NACK and notifies
+	 * the listener. The listener can then suspect the target before the probe times out.
+	 * <p>
+	 * The listener is not notified in two cases:
 	 * <ul>
 	 * <li>The prober was asked more than a protocol period ago. This process was then
 	 * probably paused, and the target's ACK may be waiting in the receive buffer.</li>
@@ -404,8 +412,9 @@ public final class Probe {
 	// Completion
 
 	/**
-	 * Ends a periodic probe because its protocol period is over. If the PING needed new
-	 * TCP connections, the probe ends later by the time allowed for opening them.
+	 * Ends a periodic probe because its protocol period is over. If the PING had to wait
+	 * for new TCP connections, the probe does not end yet. The target then gets
+	 * {@link #connectionDelay} as extra time to answer.
 	 */
 	void onPeriodEnd() {
 		if (this.connectionDelay.isZero()) {
@@ -511,8 +520,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Returns whether exactly one PING was sent, so that the ACK is a valid round-trip
-	 * sample (Karn's algorithm, RFC 6298 §3).
+	 * Returns whether exactly one PING was sent. Only then is it clear which PING an ACK
+	 * answers, so only then can the ACK measure the round-trip time (Karn's algorithm,
+	 * RFC 6298 §3).
 	 */
 	boolean isSinglePing() {
 		return isKnownOnlyToTarget() && !this.retried;
@@ -564,7 +574,7 @@ public final class Probe {
 		LIFELINE_BROKEN(true),
 
 		/**
-		 * This node checks whether the target's port is closed, because the target shares
+		 * This node checks whether the target's port is closed. The target either shares
 		 * a host with a failed member or is already suspect. See
 		 * {@link HostFailureDetector}.
 		 */

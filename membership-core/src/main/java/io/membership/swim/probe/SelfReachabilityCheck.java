@@ -38,7 +38,10 @@ public final class SelfReachabilityCheck {
 		this.table = table;
 	}
 
-	/** Returns whether a failed probe of the target must not start a suspicion. */
+	/**
+	 * Returns whether the target stays unsuspected even if a probe of it fails. This is
+	 * true only if the target is this node and at least one protocol extension is on.
+	 */
 	boolean exempts(MemberUri target) {
 		return this.table.isSelf(target) && !this.table.isTarantoolMode();
 	}

@@ -17,15 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the protocol's timers, and compensates for pauses of this process. During a
- * pause (garbage collection, CPU starvation, a suspended machine), all other members
- * appear to be silent. Every timer, packet and application call therefore updates this
- * clock first, so that the pause is detected before the protocol acts.
+ * Provides the protocol's timers, and compensates for pauses of this process.
  * <p>
- * On many systems the monotonic clock stops while the machine is suspended, so a forward
- * jump of the wall clock also counts as a pause. If the wall clock was merely set ahead,
- * treating the jump as a pause is harmless. In particular, the jump does not cause any
- * member to be reaped.
+ * A pause can be caused by garbage collection, CPU starvation or a suspended machine.
+ * Afterwards, it looks as if all other members had been silent. The protocol must detect
+ * the pause before it acts on that silence. Every timer, packet and application call
+ * therefore updates this clock first.
+ * <p>
+ * On many systems, the monotonic clock stops while the machine is suspended. A forward
+ * jump of the wall clock therefore also counts as a pause. This is harmless if someone
+ * merely set the wall clock ahead. In particular, the jump does not cause any member to
+ * be reaped.
  */
 public final class PauseAwareClock {
 
@@ -40,8 +42,8 @@ public final class PauseAwareClock {
 	private static final long MIN_LOGGED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	/**
-	 * The rate limit for pause warnings. Within this interval after a warning, a new
-	 * pause is logged only if it is longer than the pause in that warning.
+	 * The minimum interval between two warnings about pauses. The limit does not apply to
+	 * a pause that is longer than the last logged pause.
 	 */
 	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -55,9 +57,9 @@ public final class PauseAwareClock {
 	private static final long CLOCK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	/**
-	 * The maximum time that one suspension of the machine adds to {@link #nanoTime}. A
-	 * longer suspension needs no larger value, because all state that depends on this
-	 * clock expires within this time.
+	 * The maximum time that one suspension of the machine adds to {@link #nanoTime}. All
+	 * state that depends on this clock expires within this time, so adding more would
+	 * make no difference.
 	 */
 	private static final long MAX_SUSPENSION_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -262,9 +264,11 @@ public final class PauseAwareClock {
 	}
 
 	/**
-	 * A reusable timer that holds at most one scheduled task. If the task throws before
-	 * it has rescheduled or canceled the timer, the task is retried. An error therefore
-	 * never ends a periodic activity.
+	 * A reusable timer that holds at most one scheduled task.
+	 * <p>
+	 * A task that throws an exception is retried, so that an error never ends a periodic
+	 * activity. The task is not retried if it had already rescheduled or canceled the
+	 * timer.
 	 */
 	public final class Timer implements Cancellable {
 
@@ -325,8 +329,10 @@ public final class PauseAwareClock {
 
 		/**
 		 * Stores the handle of the next scheduled task, and cancels the previous task.
-		 * The caller has already scheduled the next task. With this order, the previous
-		 * task stays scheduled if scheduling fails with an {@code OutOfMemoryError}.
+		 * <p>
+		 * The caller must schedule the next task before it calls this method. Scheduling
+		 * can fail with an {@code OutOfMemoryError}. The previous task has then not been
+		 * canceled yet, so the timer still fires.
 		 */
 		private void replace(@Nullable Cancellable next) {
 			Cancellable last = this.scheduled;

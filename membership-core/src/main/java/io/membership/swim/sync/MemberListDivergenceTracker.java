@@ -26,18 +26,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which members have the same member list as this node. Members send a digest
- * (hash) of their list with their PINGs and ACKs, and this class records each mismatch
- * with this node's digest.
+ * (hash) of their list with their PINGs and ACKs. This class records each mismatch with
+ * this node's digest.
  * <p>
  * While gossip is spreading an update, the lists differ for a short time. This class
  * therefore ignores a mismatch that occurs shortly before or after a change of this
  * node's list. That time span is called the grace period.
  * <p>
- * An operator can also request a <em>comparison</em>, which lists the exact differences
- * between this node's list and one member's list. This node applies the member states in
- * the response, so a comparison also repairs most of the differences that it reports. A
- * missing response does not show that the lists are equal, because packets can be lost.
- * The lists count as equal only if the member sends a matching digest.
+ * An operator can also request a <em>comparison</em>. In a comparison, this node asks one
+ * member for the parts of its list that differ, and reports the exact differences. This
+ * node also applies the member states that it receives, which repairs most of those
+ * differences.
+ * <p>
+ * A member with an equal list sends no response. However, a response may also be missing
+ * because it was lost. The lists therefore count as equal only if the member sends a
+ * matching digest.
  */
 public final class MemberListDivergenceTracker {
 
@@ -93,9 +96,9 @@ public final class MemberListDivergenceTracker {
 		if (this.table.digest() != this.lastDigest) {
 			this.lastDigest = this.table.digest();
 			// This node's list has changed. The same update probably caused the
-			// mismatches seen just before the change, so clear them. If the list also
-			// changed within the last grace period, there is nothing to clear, because no
-			// mismatch is recorded during a grace period.
+			// mismatches of the last grace period, so clear them. Skip this step if the
+			// previous change was less than a grace period ago. That change has already
+			// cleared the recent mismatches, and none has been recorded since.
 			if (now - this.lastListChangeNanos >= gracePeriodNanos()) {
 				this.table.membersWithFlags((flags) -> flags.divergedSinceNanos() != null && agrees(flags, now))
 					.forEach(this::clearMismatch);
@@ -229,9 +232,11 @@ public final class MemberListDivergenceTracker {
 		}
 
 		/**
-		 * Sends the comparison request once, as soon as the member is known to support
-		 * digests. If that is not known at the first call, the method does nothing. The
-		 * ACK of the probe then provides the information, and the method is called again.
+		 * Sends the comparison request, unless it was already sent.
+		 * <p>
+		 * This method does nothing while it is unknown whether the member supports
+		 * digests. The member's ACK to the accompanying probe supplies that information.
+		 * {@link #onProbeCompleted} then calls this method again.
 		 */
 		void send() {
 			if (!this.isSent && supportsDigests(this.peer)) {

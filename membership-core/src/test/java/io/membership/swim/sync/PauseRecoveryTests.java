@@ -22,8 +22,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests how a node treats its member list after a very long pause, during which other
- * nodes have already reaped dead and left members.
+ * Tests how a node treats its member list after a very long pause. During such a pause,
+ * other nodes may have reaped members that died or left. The tests call a member
+ * <em>stale</em> if the node has had no news of that member since the pause.
  */
 class PauseRecoveryTests {
 

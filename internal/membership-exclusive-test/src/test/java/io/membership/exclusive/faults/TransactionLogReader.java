@@ -45,9 +45,10 @@ final class TransactionLogReader {
 					+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
 						Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
 						if (found.find()) {
-							// The epoch counts the acquisitions of a lock. MariaDB logs
-							// the UPDATE statement, whose WHERE clause has the value
-							// before the increment.
+							// The epoch counts the acquisitions of a lock. PostgreSQL
+							// logs the new epoch. MariaDB logs the UPDATE statement,
+							// whose WHERE clause contains the old epoch, so add 1 for
+							// MariaDB.
 							long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
 							epochs.merge(found.group(1), epoch, Math::max);
 						}

@@ -20,9 +20,9 @@ enum WorkerJobType {
 	LOOP(4, WorkerJobType.LOOP_SECONDS * 1000),
 
 	/**
-	 * A resumable job that never checks its lease. Its fixed delay is longer than a
-	 * takeover, so the test can detect a process that starts the job too early after
-	 * taking over.
+	 * A resumable job that never checks its lease. Its fixed delay is longer than the
+	 * time that another process needs to take over the lock. The test can therefore
+	 * detect a new lock holder that starts the job without waiting for the delay.
 	 */
 	RESUMABLE(3, WorkerJobType.RESUMABLE_DELAY);
 

@@ -48,9 +48,9 @@ import org.springframework.context.ApplicationEventPublisher;
 public @interface ClusterEvent {
 
 	/**
-	 * Returns the name that identifies this event type on all instances, independently of
-	 * its class name. The name must not contain a slash or start with {@code
-	 * membership.}.
+	 * Returns the name that identifies this event type on all instances. The name is
+	 * independent of the class name. It must not start with the prefix "{@code
+	 * membership.}", and it must not contain a slash.
 	 * @return the event name, which may contain property placeholders
 	 */
 	String value();

@@ -13,17 +13,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Lets a test make the application ineligible to own any job, and eligible again. A
- * member is eligible for the jobs that it lists in one entry of its payload. This class
- * removes and restores that entry. Each listed job has a weight, which determines the
- * member's share of that job's work.
+ * Lets a test switch off, and on again, the application's eligibility to own jobs.
  * <p>
- * This class also decides which jobs stay listed after a test method. A job that the test
- * method itself registered is removed. A job that a lazy bean registered during the
- * method stays, because the bean is reused by later methods and will not register the job
- * again. This class is a bean post-processor so that it can detect those jobs.
+ * A member lists the jobs that it may own in one entry of its payload. Each listed job
+ * has a weight, which determines the member's share of that job's work. This class
+ * removes and restores that payload entry.
  * <p>
- * This class is thread-safe, because any thread may create a bean.
+ * This class also decides which jobs stay listed after a test method:
+ * <ul>
+ * <li>A job that the test method itself registered is removed.</li>
+ * <li>A job that a lazy bean registered during the test method stays. Later test methods
+ * reuse the bean, and the bean will not register the job again.</li>
+ * </ul>
+ * <p>
+ * This class is a bean post-processor so that it can detect the jobs of lazy beans. It is
+ * thread-safe, because any thread may create a bean.
  */
 final class JobOwnershipTestSwitch implements BeanPostProcessor {
 

@@ -31,8 +31,10 @@ final class TestPropertiesContextCustomizerFactory implements ContextCustomizerF
 	private static final Map<String, Object> SOCKET_OVERRIDES = Map.of("membership.port", "0", "membership.seeds", "");
 
 	/**
-	 * The overrides for tests in an in-memory cluster. The port is 3301 instead of 0 (any
-	 * free port). A seed address that has no port inherits the value of {@code
+	 * The overrides for tests in an in-memory cluster.
+	 * <p>
+	 * These tests use port 3301, because port 0 (any free port) would break seed
+	 * addresses. A seed address without a port inherits the value of {@code
 	 * membership.port}, and 0 is not a valid port for a seed.
 	 */
 	private static final Map<String, Object> IN_MEMORY_OVERRIDES = Map.of("membership.port", "3301",

@@ -46,8 +46,8 @@ final class PayloadSanitizer {
 	}
 
 	/**
-	 * Returns whether a sanitizing function hides a map or list as a whole, regardless of
-	 * its content.
+	 * Returns whether a sanitizing function hides an entire map or list, instead of
+	 * single values in it.
 	 */
 	private boolean isHidden(String path, Object container) {
 		return !Objects.equals(container, this.sanitizer.sanitize(new SanitizableData(null, path, container), true));

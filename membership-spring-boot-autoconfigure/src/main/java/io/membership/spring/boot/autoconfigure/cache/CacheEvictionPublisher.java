@@ -153,8 +153,9 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	private void publishKeys(Map<String, List<Object>> keys, List<CapturedTraceContext> causes) {
 		Membership node = this.membership.getObject();
 		try {
-			// Check the size before tracing starts. A batch that is too large is handled
-			// below, so it should not appear as a failed span.
+			// Check the size before tracing starts. Otherwise, a batch that is too large
+			// would appear as a failed span, although the catch block below handles that
+			// case.
 			node.checkPublishable(EVENT, keys);
 			this.tracing.publish(node, EVENT, keys, causes);
 		}

@@ -40,9 +40,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private final Set<String> names = new CopyOnWriteArraySet<>();
 
 	/**
-	 * The cache managers that still await a check. They are used by cache annotations,
-	 * but may not be beans. The check warns about a manager that is not a bean, because
-	 * evictions from other instances are applied only to {@code CacheManager} beans.
+	 * The cache managers that cache annotations use and that have not been checked yet.
+	 * The check logs a warning if a manager is not a bean. Evictions from other instances
+	 * reach only managers that are beans.
 	 */
 	private final Queue<CacheManager> uncheckedManagers = new ConcurrentLinkedQueue<>();
 
@@ -142,8 +142,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 			.sorted()
 			.toList();
 		// Most managers create caches on demand, so a missing name is not always an
-		// error. Warn only if every manager already has some caches, and no manager
-		// creates this cache when asked for it.
+		// error. A manager without any caches may not have been used yet, so do not warn
+		// if there is such a manager. Otherwise ask each manager for the cache, and warn
+		// if none provides it.
 		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
 				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
 			logger.warn("The cache '{}' is listed in 'membership.cache.evict', but no CacheManager bean provides "

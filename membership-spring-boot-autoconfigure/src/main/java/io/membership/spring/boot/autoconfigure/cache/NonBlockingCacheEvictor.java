@@ -104,9 +104,10 @@ final class NonBlockingCacheEvictor {
 			isNew = !this.running.containsKey(affected);
 			eviction = this.running.computeIfAbsent(affected, Eviction::new);
 			eviction.pendingRemoval = removal;
-			// Readers that bypass the cache share their loader calls. A call that is
-			// already running may return a stale value, so later readers must not share
-			// it.
+			// While the eviction is overdue, concurrent readers of a key share one call
+			// of the cache loader. A loader call that began before this eviction may
+			// return a stale value. Forget those calls, so that the next reader starts a
+			// new one.
 			eviction.loads.clear();
 			if (this.overdue.containsKey(affected)) {
 				return;

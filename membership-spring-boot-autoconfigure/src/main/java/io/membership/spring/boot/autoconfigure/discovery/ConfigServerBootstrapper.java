@@ -15,9 +15,9 @@ import org.springframework.util.ClassUtils;
  * <p>
  * If the application also uses another service registry, such as Eureka, that registry
  * should keep locating the server. This class therefore registers its Config Server
- * lookup only if no other registry has registered one. Other registries do so in
- * bootstrap initializers. To run after all those initializers, this class waits for
- * {@link ApplicationStartingEvent}.
+ * lookup only if no other lookup is registered. Other registries register their lookups
+ * in bootstrap initializers. This class listens for {@link ApplicationStartingEvent},
+ * because Spring Boot publishes that event after all those initializers have run.
  */
 final class ConfigServerBootstrapper implements ApplicationListener<ApplicationStartingEvent> {
 

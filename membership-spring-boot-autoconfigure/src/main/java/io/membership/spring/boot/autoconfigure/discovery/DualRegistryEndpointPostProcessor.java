@@ -6,8 +6,9 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 
 /**
- * Wraps Spring Cloud's {@code serviceregistry} endpoint in a {@link DualRegistryEndpoint}
- * if the endpoint serves another registry, so that status changes also reach the cluster.
+ * Makes status changes through Spring Cloud's {@code serviceregistry} endpoint also reach
+ * the cluster. If that endpoint serves another registry, such as Eureka, this class wraps
+ * the endpoint in a {@link DualRegistryEndpoint}.
  */
 final class DualRegistryEndpointPostProcessor implements BeanPostProcessor {
 

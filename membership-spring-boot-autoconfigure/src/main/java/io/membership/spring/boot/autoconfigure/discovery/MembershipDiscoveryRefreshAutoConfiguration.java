@@ -22,9 +22,11 @@ public final class MembershipDiscoveryRefreshAutoConfiguration {
 
 	/**
 	 * Republishes the service description on a refresh. This step runs after the node's
-	 * own properties have been refreshed. The order matters if one refresh both lengthens
-	 * the description and raises the maximum packet size: the longer description may not
-	 * fit in the old size.
+	 * own properties have been refreshed.
+	 * <p>
+	 * The order matters because one refresh may both lengthen the description and raise
+	 * the maximum packet size. The longer description may fit only after the new packet
+	 * size has been applied.
 	 */
 	@Bean("membership.discoveryRefresher")
 	PropertyRefreshListener.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {

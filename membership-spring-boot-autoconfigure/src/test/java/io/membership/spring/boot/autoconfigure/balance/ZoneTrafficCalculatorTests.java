@@ -13,9 +13,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 /**
- * Tests that calls stay in their zone as far as an even load allows. Each letter in the
- * test data is an instance or a caller in the zone with that name. Comments cite the bug
- * reports about other products that the tests reproduce.
+ * Tests that calls stay in the caller's zone, unless that would load the instances
+ * unevenly.
+ * <p>
+ * In the test data, each letter stands for one instance or caller and names its zone. For
+ * example, {@code "aab"} means two in zone a and one in zone b. Some tests reproduce bugs
+ * of other products, and their comments cite the bug reports.
  */
 class ZoneTrafficCalculatorTests {
 

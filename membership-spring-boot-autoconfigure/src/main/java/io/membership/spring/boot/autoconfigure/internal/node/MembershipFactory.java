@@ -126,10 +126,11 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Returns the configured transport, unless that transport would cause a port
-	 * conflict. With the transport {@code auto}, the node binds the same port number for
-	 * UDP and TCP. If a server of the application is configured for that TCP port, this
-	 * method returns the UDP-only transport.
+	 * Returns the transport to use, which is normally the configured one.
+	 * <p>
+	 * The transport {@code auto} binds the same port number for UDP and TCP. One of the
+	 * application's servers may be configured for that TCP port too. In that case, this
+	 * method returns the UDP-only transport to avoid a port conflict.
 	 */
 	private MembershipTransport transport() {
 		Environment environment = this.beans.getBeanProvider(Environment.class).getIfUnique();

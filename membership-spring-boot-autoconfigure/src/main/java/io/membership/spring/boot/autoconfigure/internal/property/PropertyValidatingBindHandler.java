@@ -64,9 +64,10 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 			ROOT.append("jdbc.data-source"));
 
 	/**
-	 * The name of the property that lists the accepted cluster names. Its elements keep
-	 * their quotes and whitespace. A running cluster may have such characters in its name
-	 * by mistake, and an element must be able to match that name exactly.
+	 * The name of the property that lists the accepted cluster names. Quotes and
+	 * whitespace are not stripped from its elements. The name of a running cluster may
+	 * contain such characters by mistake, and the list must still be able to accept that
+	 * exact name.
 	 */
 	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
 
@@ -162,8 +163,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 
 	/**
 	 * Normalizes a list of names, such as cache names, and checks it for syntax mistakes.
-	 * A mistake would go unnoticed later, because the code that uses the list accepts any
-	 * string as a name.
+	 * No later check would find such a mistake, because the code that uses the list
+	 * accepts any string as a name.
 	 */
 	private List<String> normalizeNames(ConfigurationPropertyName list, List<?> elements, BindContext context) {
 		boolean isCommaSeparated = sourceIndex(list, context) <= sourceIndex(list.append("[0]"), context);

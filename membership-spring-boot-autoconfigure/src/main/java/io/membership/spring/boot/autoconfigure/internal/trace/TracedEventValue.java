@@ -31,8 +31,8 @@ record TracedEventValue(@Nullable Object value, List<Map<String, String>> traces
 
 	/**
 	 * The name of the JSON property that carries the traces in a Spring Cloud Bus event.
-	 * The name was chosen because Spring Cloud Bus ignores this property, even if its
-	 * JSON mapper rejects unknown properties.
+	 * Spring Cloud Bus always ignores a property with this name. Any other name could
+	 * fail on a receiver whose JSON mapper rejects unknown properties.
 	 */
 	private static final String SOURCE = "\"source\"";
 

@@ -20,13 +20,15 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Looks up service instances for the discovery clients. A lookup first reads the
- * {@link ServiceIndex}. That index is incomplete during startup, so an empty result may
- * be wrong.
+ * Looks up service instances for the discovery clients. Thread-safe.
  * <p>
- * If the result is empty and the node has not started yet, this class queries the seed
- * nodes directly. If the result is empty and the node has just started, this class waits
- * briefly for the index to fill. Thread-safe.
+ * A lookup first reads the {@link ServiceIndex}. The index is incomplete during startup,
+ * so an empty result may be wrong. After an empty result, the next step depends on the
+ * state of the node:
+ * <ul>
+ * <li>If the node has not started yet, this class queries the seed nodes directly.</li>
+ * <li>If the node has just started, this class waits briefly for the index to fill.</li>
+ * </ul>
  */
 public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {

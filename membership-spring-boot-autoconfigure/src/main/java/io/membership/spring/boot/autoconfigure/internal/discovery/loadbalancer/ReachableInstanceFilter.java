@@ -11,9 +11,13 @@ import io.membership.Membership;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Filters out the service instances that this application probably cannot reach, in two
- * steps. The first step removes instances that were ejected after a connection failure.
- * The second step removes instances whose members respond only to indirect probes.
+ * Filters out the service instances that this application probably cannot reach. The
+ * filter has two steps:
+ * <ol>
+ * <li>It removes ejected instances. An instance is ejected, or temporarily excluded,
+ * after a connection to it has failed.</li>
+ * <li>It removes instances whose members respond only to indirect probes.</li>
+ * </ol>
  * <p>
  * A step is skipped if it would remove every instance. Instances from other registries
  * are always kept.

@@ -132,10 +132,14 @@ public final class LocalActuatorMetadata {
 	 * Returns the address to publish for the separate management server, or {@code null}
 	 * if callers should use the application's host.
 	 * <p>
-	 * The result is the management server's bind address, if that address is specific and
-	 * differs from the web server's address. Two more rules apply. A loopback address is
-	 * returned only if the application's host is a loopback address too. Any other
-	 * address is returned only if the application's host is not explicitly configured.
+	 * The result is the management server's bind address, except in these cases:
+	 * <ul>
+	 * <li>The bind address is unset, is a wildcard address, or equals the web server's
+	 * address.</li>
+	 * <li>The bind address is a loopback address, but the application's host is not.</li>
+	 * <li>The bind address is not a loopback address, and the application's host is
+	 * explicitly configured.</li>
+	 * </ul>
 	 */
 	private @Nullable InetAddress address() {
 		InetAddress address = address("management.server.address");

@@ -218,8 +218,9 @@ public final class LeaseCoordinator {
 
 	private boolean isOffered(LocalLockState lock) {
 		if (!acceptsRuns() || lock.hasRunWithoutLease()) {
-			// A run that continues after losing the lock may be hanging. It would block
-			// every further run on this instance, so leave the lock to other instances.
+			// Do not compete for the lock if this instance accepts no runs. Also do not
+			// compete while a run continues here after losing the lock. That run may be
+			// hanging, and would then block every further run on this instance.
 			return false;
 		}
 		return !lock.isBackingOff() || this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
@@ -264,12 +265,13 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Asks another instance to hand over a lock under which no job is running, and waits
-	 * a few seconds for the handover.
+	 * Asks the instance that holds an idle lock to hand it over, and waits a few seconds
+	 * for the handover. A lock is idle if no job is running under it.
 	 * <p>
-	 * This is needed when exclusive job A calls exclusive job B, and B has a different
-	 * lock. Only this instance runs A, so only this instance makes that call of B. If
-	 * another instance kept B's lock, the call would be skipped and B would run nowhere.
+	 * For example, exclusive job A calls exclusive job B, and the jobs have different
+	 * locks. A runs only on this instance, so no other instance makes that call. If
+	 * another instance kept B's lock, this instance would skip the call, and B would not
+	 * run at all.
 	 */
 	void claim(LocalLockState lock) {
 		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
@@ -285,10 +287,12 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Tries to make a lock available for a call of a job. If the cluster prefers this
-	 * instance as the holder, this method asks the current holder to hand over the lock.
-	 * It also waits for the next heartbeat if the job might be able to run after that
-	 * heartbeat.
+	 * Tries to make a lock available for a call of a job.
+	 * <p>
+	 * If this instance is the preferred holder of the lock, this method asks the current
+	 * holder to hand the lock over. Only a heartbeat acquires locks and reads the state
+	 * of jobs. This method therefore waits for the next heartbeat if that heartbeat might
+	 * allow the job to run.
 	 */
 	void requestLock(LocalLockState lock, @Nullable ExclusiveJob job) {
 		if (!acceptsRuns() || this.session.problem() != null || (lock.isHeld() && isPrepared(lock, job))) {

@@ -75,9 +75,10 @@ public final class ExclusiveJob {
 	private final Set<Long> skippedEarlier = new HashSet<>();
 
 	/**
-	 * The time at which this instance's scheduler started, by the schedule's clock. It is
-	 * used to find a trigger time that was missed before the start. The value 0 disables
-	 * that search.
+	 * The time at which this instance's scheduler started, as measured by
+	 * {@link JobSchedule#now()}. This class uses the value to look for a trigger time
+	 * that was missed before the scheduler started. If the value is 0, this class does
+	 * not look.
 	 */
 	private long schedulerStart;
 
@@ -86,9 +87,9 @@ public final class ExclusiveJob {
 	private boolean hasCalled;
 
 	/**
-	 * Whether this instance's scheduler started the latest run with a regular call. If
-	 * so, the scheduler measures its interval from that run, so its next call will be on
-	 * time.
+	 * Whether this instance's scheduler is in step with the latest run. This is true if a
+	 * regular call by that scheduler, not a catch-up, started the run. The scheduler then
+	 * measures its interval from that run, so its next call will be on time.
 	 */
 	private boolean isInPhase;
 
@@ -117,9 +118,12 @@ public final class ExclusiveJob {
 
 	/**
 	 * Returns the schedule that is coordinated across all instances, or {@code null} if
-	 * the job is treated as unscheduled. Coordination needs a record of past runs.
-	 * Without the run history tables, such a record exists only for an exclusive method
-	 * that has its own cron expression.
+	 * the job is treated as unscheduled.
+	 * <p>
+	 * Coordination needs a record of past runs. The run history tables provide that
+	 * record for every job. Without those tables, past runs are recorded only for an
+	 * exclusive method that has its own cron expression. All other jobs are then treated
+	 * as unscheduled.
 	 */
 	public synchronized @Nullable JobSchedule schedule() {
 		return (this.isRecorded || this.definition.hasCronRow()) ? this.definition.schedule() : null;
@@ -138,9 +142,14 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Applies the job's state as read from the database. If this instance holds the lock,
-	 * it keeps its in-memory record of the latest run, which may be newer than the stored
-	 * record.
+	 * Applies the job's state as read from the database.
+	 * <p>
+	 * The in-memory record of the latest run is kept in two cases:
+	 * <ul>
+	 * <li>This instance started that run under the lease that it still holds. The
+	 * in-memory record may then be newer than the stored record.</li>
+	 * <li>The database has no run history tables.</li>
+	 * </ul>
 	 * @param held the lease, if this instance holds the lock
 	 * @param recorded whether the database has the run history tables
 	 */
@@ -196,9 +205,10 @@ public final class ExclusiveJob {
 		}
 		RunRecord last = this.history.last();
 		boolean committed = earlier != null && (earlier.committed() || RunOutcome.COMPLETED.equals(earlier.end()));
-		// An operator's request counts as served once a run has a start time at or after
-		// the request time. If the database's clock was set back, use the request time as
-		// the start time. Otherwise the request would stay open.
+		// An operator's request for a run stays open until a run starts at or after the
+		// time of the request. If the database's clock was set back, the current time may
+		// be before the request time. Use the request time as the start time then, so
+		// that this run closes the request.
 		long now = this.clock.millis();
 		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
 		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
@@ -221,10 +231,14 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Handles a scheduled caller that calls the job several times in one invocation, when
-	 * the earlier calls were skipped. Returns the trigger for the current call, or {@code
-	 * null} to skip this call too. If this call runs and no other instance has run the
-	 * job for the same trigger time, the skipped calls count as one missed trigger time.
+	 * Decides whether a call runs after the earlier calls of the same invocation were
+	 * skipped.
+	 * <p>
+	 * For example, one invocation of a scheduled caller calls the job three times. The
+	 * first two calls are skipped because this instance does not hold the lock yet. If
+	 * the third call runs, the two skipped calls together count as one missed trigger
+	 * time. They do not count if another instance has run the job for that trigger time.
+	 * @return the trigger for the current call, or {@code null} to skip this call too
 	 */
 	private @Nullable RunTrigger selectAfterSkippedCalls(JobCall call) {
 		if (!(schedule() instanceof CronSchedule cron)) {
@@ -246,8 +260,9 @@ public final class ExclusiveJob {
 		if (interrupted != null) {
 			return interrupted.retry();
 		}
-		// A scheduled caller may already have done other work in this invocation. Its
-		// call is therefore not skipped, even if the interval has not passed yet.
+		// Do not skip the call of a scheduled caller just because the job's interval has
+		// not passed yet. The scheduled caller may already have done other work in this
+		// invocation.
 		boolean inPhase = this.isInPhase || this.definition.caller() != null;
 		// Skip a call that arrives before its trigger time. A catch-up will call the job
 		// again at the trigger time.
@@ -272,9 +287,10 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Counts the missed trigger times of a job that a scheduled caller calls. Only
-	 * skipped calls count, because the scheduled method may choose not to call the job
-	 * each time it runs.
+	 * Counts the missed trigger times of a job that has a scheduled caller. A trigger
+	 * time counts only if the scheduled caller called the job and that call was skipped.
+	 * A trigger time without a call does not count, because the scheduled caller may have
+	 * chosen not to call the job.
 	 */
 	private int skippedBefore(JobSchedule schedule, long triggerTime) {
 		return !(schedule instanceof CronSchedule) ? 0
@@ -325,9 +341,11 @@ public final class ExclusiveJob {
 
 	/**
 	 * Records that a call was skipped.
-	 * @return the run that the caller must now mark as interrupted, or {@code null}. Such
-	 * a run exists if a scheduled caller called the job earlier in the same invocation,
-	 * and that call ran to its end.
+	 * <p>
+	 * A scheduled caller may call the job several times in one invocation. If an earlier
+	 * call ran to its end and this call is skipped, only part of the invocation's work
+	 * was done. The run of the earlier call must then be marked as interrupted.
+	 * @return the run to mark as interrupted, or {@code null} if there is none
 	 */
 	public synchronized @Nullable RunRecord skipped(JobCall call) {
 		if (!isLaterCall(call)) {
@@ -380,12 +398,13 @@ public final class ExclusiveJob {
 	}
 
 	/**
-	 * Returns whether a run is due that this instance would start if it held the lock. A
-	 * waiting job eventually makes this instance ask the holder for the lock.
+	 * Returns whether the job is waiting for the lock. A job is waiting if a run is due,
+	 * and this instance would start that run if it held the lock. If the job keeps
+	 * waiting, this instance asks the holder for the lock.
 	 * <p>
-	 * The trigger time must have passed by both the local clock and the database's clock.
-	 * Otherwise, an instance whose clock is ahead would take the lock from a holder that
-	 * runs on time.
+	 * A run counts as due only if its trigger time has passed on both the local clock and
+	 * the database's clock. Otherwise, an instance whose clock is ahead would take the
+	 * lock from a holder that runs on time.
 	 */
 	public synchronized boolean isWaiting() {
 		JobSchedule schedule = schedule();
