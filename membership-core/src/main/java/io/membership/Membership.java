@@ -251,8 +251,10 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 
 	/**
 	 * Sets the members that this node keeps in its member list even when they are not
-	 * alive. Members that are not in {@code uris} are removed now. A removed member can
-	 * rejoin, but is removed again as soon as it is no longer alive.
+	 * alive.
+	 * <p>
+	 * This call immediately removes all members that are not in {@code uris}. A removed
+	 * member can rejoin. It then stays in the member list only while it is alive.
 	 * @param uris the members to keep, or an empty collection to keep all members
 	 */
 	void setAllowedMembers(Collection<MemberUri> uris);
@@ -309,10 +311,11 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	Map<MemberUri, List<String>> keyFingerprints();
 
 	/**
-	 * Returns the cipher that each live member uses for outgoing packets. If this node
-	 * accepts several ciphers, it learns a member's cipher only when a packet from that
-	 * member arrives. The map can then be incomplete at first: in a cluster of N members,
-	 * it fills within about N protocol periods.
+	 * Returns the cipher that each live member uses for outgoing packets.
+	 * <p>
+	 * The map can be incomplete at first if this node accepts several ciphers. This node
+	 * then learns a member's cipher only when a packet from that member arrives. In a
+	 * cluster of N members, the map is complete after about N protocol periods.
 	 * @return an immutable map from member to cipher, without members whose cipher is
 	 * unknown
 	 */

@@ -25,11 +25,14 @@ public interface MembershipListener {
 	void onEvent(MembershipEvent event);
 
 	/**
-	 * Returns whether this listener is <em>prompt</em>: it only updates its own state,
-	 * never blocks and never calls application code. Prompt listeners run first and on a
-	 * separate thread. Their state is therefore up to date when ordinary listeners run,
-	 * and stays up to date while an ordinary listener is slow. This method is called
-	 * once, when the listener is subscribed.
+	 * Returns whether this listener is <em>prompt</em>. A prompt listener only updates
+	 * its own state. It never blocks and never calls application code.
+	 * <p>
+	 * Prompt listeners run before ordinary listeners, on a separate thread. An ordinary
+	 * listener therefore finds the state of prompt listeners up to date. A slow ordinary
+	 * listener does not delay prompt listeners.
+	 * <p>
+	 * This method is called once, when the listener is subscribed.
 	 * @return {@code true} for a prompt listener; the default is {@code false}
 	 */
 	default boolean isPrompt() {

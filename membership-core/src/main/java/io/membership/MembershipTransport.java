@@ -7,9 +7,9 @@ package io.membership;
 public enum MembershipTransport {
 
 	/**
-	 * UDP, with a fallback to TCP for each member that does not respond over UDP. The
-	 * node returns to UDP when it works again. The fallback requires at least one
-	 * {@linkplain MembershipExtension extension}.
+	 * UDP, with a fallback to TCP for each member that does not respond over UDP. This
+	 * node switches back to UDP as soon as UDP reaches that member again. The fallback
+	 * works only if at least one {@linkplain MembershipExtension extension} is enabled.
 	 */
 	AUTO,
 

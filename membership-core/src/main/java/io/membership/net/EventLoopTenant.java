@@ -256,8 +256,9 @@ final class EventLoopTenant implements ProtocolThread {
 	}
 
 	/**
-	 * Marks this tenant as having run a task in the current iteration. The loop keeps
-	 * such tenants in a linked list, in which {@code next} follows this tenant.
+	 * Marks this tenant as active, which means that it has run a task in the current
+	 * iteration. The loop keeps its active tenants in a linked list.
+	 * @param next the tenant that follows this tenant in the list, or {@code null}
 	 */
 	void markActive(@Nullable EventLoopTenant next) {
 		this.nextActive = next;

@@ -124,9 +124,9 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 				executor.execute(task);
 			}
 			catch (OutOfMemoryError ex) {
-				// The JVM could not start the background thread. Rethrowing would abort
-				// the probe that the caller is sending, so skip this refresh. A later
-				// call tries again
+				// Skip this refresh, because the JVM could not start the background
+				// thread. A later call tries again. The error is not rethrown, because
+				// the caller is sending a probe, and the error would abort that probe
 				this.isRunning = false;
 			}
 		}

@@ -48,9 +48,10 @@ public final class LocalNetworkInterfaces {
 	}
 
 	/**
-	 * Returns the broadcast destinations.
-	 * @return the broadcast address of each IPv4 address on an interface that is up, or
-	 * the address itself if its network has no broadcast address
+	 * Returns the addresses to which broadcasts are sent. Each IPv4 address of an
+	 * interface that is up contributes the broadcast address of its network. If the
+	 * network has no broadcast address, the IPv4 address itself is used.
+	 * @return the destination addresses
 	 */
 	public static List<InetAddress> broadcastAddresses() {
 		List<InetAddress> addresses = new ArrayList<>();
@@ -145,8 +146,9 @@ public final class LocalNetworkInterfaces {
 	}
 
 	/**
-	 * Removes the IPv6 scope from an address. Java adds the interface to every local IPv6
-	 * address, but the interface name is meaningless on other hosts.
+	 * Removes the IPv6 scope from an address. The scope names a network interface, such
+	 * as {@code %eth0}. Java adds a scope to every local IPv6 address, but the interface
+	 * name is meaningless on other hosts.
 	 */
 	static InetAddress withoutScope(InetAddress address) {
 		try {

@@ -31,9 +31,11 @@ final class PortOwnerProcessFinder {
 	}
 
 	/**
-	 * Adds the processes that use a UDP port to the message of a bind exception, and
-	 * returns the new exception. Returns the original exception if no process is found.
-	 * It also does so if a JVM uses the port, which is an ordinary port conflict.
+	 * Returns a bind exception whose message names the processes that use a UDP port.
+	 * <p>
+	 * The original exception is returned unchanged in two cases. In the first case, no
+	 * such process is found. In the second case, a JVM uses the port, which is an
+	 * ordinary port conflict.
 	 */
 	static BindException describeHolders(BindException failure, int port) {
 		try {
@@ -57,9 +59,11 @@ final class PortOwnerProcessFinder {
 	}
 
 	/**
-	 * Returns whether a process inherited the file descriptors of a JVM. The process
-	 * itself must not be a JVM. Every JVM keeps the file {@code lib/modules} open, so a
-	 * process that inherited a JVM's sockets has that file open too.
+	 * Returns whether a process inherited the file descriptors of a JVM. The test is
+	 * whether the process has the file {@code lib/modules} open. Every JVM keeps that
+	 * file open, so a child process inherits the file together with the sockets.
+	 * <p>
+	 * Call this method only for a process that is not a JVM itself.
 	 */
 	private static boolean hasJvmDescriptors(Path process) {
 		return numericEntries(process.resolve("fd")).stream()

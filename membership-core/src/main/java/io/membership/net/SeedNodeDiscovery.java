@@ -28,14 +28,17 @@ import org.slf4j.LoggerFactory;
  * It queries two kinds of source: DNS names and {@link SeedProvider} instances.
  * <p>
  * Each source is queried on its own thread, so a hanging source does not delay the
- * others. Everything else runs on the node's protocol thread. If a query fails, the
- * source's previous result stays in use. That result is needed after a network partition,
- * which often makes DNS unreachable too.
+ * others. Everything else runs on the node's protocol thread.
  * <p>
- * The sources are polled even after this node has joined. Otherwise, if two groups of
- * nodes formed separate clusters at startup, they would never find each other. Polling
- * assumes that sources cannot push changes, and that all addresses of a name fit in one
- * DNS response.
+ * If a query fails, the source's previous result stays in use. A network partition often
+ * makes DNS unreachable too, and the node needs the previous result to reconnect.
+ * <p>
+ * The sources are polled even after this node has joined. Two groups of nodes may have
+ * formed separate clusters at startup. Without polling, these clusters would never find
+ * each other.
+ * <p>
+ * This design makes two assumptions. Sources cannot push changes, and all addresses of a
+ * name fit in one DNS response.
  */
 public final class SeedNodeDiscovery implements AutoCloseable {
 
@@ -212,9 +215,10 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 
 	/**
 	 * Returns whether some seed nodes may be missing because a source is slow or broken.
-	 * A source counts if it has no seed nodes so far and its query is still running or
-	 * has failed. Must be called on the protocol thread.
-	 * @return {@code true} if there is such a source
+	 * This method considers only the sources that have no seed nodes so far. Such a
+	 * source is slow if its query is still running, and broken if its last query failed.
+	 * Must be called on the protocol thread.
+	 * @return {@code true} if a source is slow or broken
 	 */
 	public boolean isFailing() {
 		return Stream.concat(this.providers.stream(), this.dnsSources.values().stream())

@@ -96,8 +96,9 @@ final class Sockets {
 		SocketChannel channel = SocketChannel.open();
 		try {
 			channel.configureBlocking(false);
-			// The kernel picks a random local port for this connection, and a server may
-			// need that port later. SO_REUSEADDR lets the server bind it anyway
+			// Set SO_REUSEADDR, so that this connection does not block a server's port.
+			// The kernel picks a random local port for the connection. A server that
+			// starts later may need that same port
 			channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
 			bindToNodeAddress(channel, from);
 			loop.register(channel, channel.connect(to) ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT,

@@ -107,9 +107,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 	 */
 	public SeedMemberListClient(SeedClientSettings settings, AddressBook.Lookup names) {
 		this.settings = settings;
-		// The cipher requires a URI for this client, but any URI works. A seed includes
-		// the recipient's URI in the encryption only if the recipient is a member, and
-		// this client is not a member.
+		// The cipher requires a URI for this client, but any URI works. A seed uses the
+		// recipient's URI to encrypt a packet only if the recipient is a member. This
+		// client is not a member, so the seed ignores the URI.
 		MemberUri self = Objects.requireNonNullElse(settings.advertised(), MemberUri.of("localhost", 0));
 		this.encryptionContext = new PacketCipherContext(settings.clusterName(), settings.acceptedNames(), () -> self,
 				new SecureRandom(), new SenderReplayCache(), Platform.REAL::wallMicros, System::nanoTime);
@@ -259,9 +259,12 @@ public final class SeedMemberListClient implements AutoCloseable {
 	}
 
 	/**
-	 * Answers a PING from a seed. Before a seed sends its member list, it pings the
-	 * client to check that the client's address is real. If the PING came by TCP through
-	 * NAT, the client cannot tell which seed sent it, so it sends the ACK to all seeds.
+	 * Answers a PING from a seed. Before a seed sends its member list, the seed pings
+	 * this client to check that the client's address is real.
+	 * <p>
+	 * The ACK normally goes to the source address of the PING. A PING that came by TCP
+	 * through NAT may have a source address that matches no seed. The ACK then goes to
+	 * all seeds.
 	 */
 	private void acknowledge(ProbeData ping, SeedClientSocket endpoint, InetSocketAddress from, boolean byTcp) {
 		MemberUri target = ping.target();
@@ -288,9 +291,10 @@ public final class SeedMemberListClient implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a PING comes from this cluster. In an unencrypted cluster, a PING
-	 * carries a hash of the sender's cluster name. A PING without the field for that hash
-	 * is accepted.
+	 * Returns whether a PING comes from this cluster. In an unencrypted cluster, the
+	 * announcement field of a PING carries a hash of the sender's cluster name. This
+	 * method compares that hash with the hashes of the accepted names. A PING that has no
+	 * announcement field is always accepted.
 	 */
 	private boolean isOfThisCluster(ProbeData data) {
 		Object announcement = data.extra().get(ProbeData.SOURCE_ANNOUNCEMENT);

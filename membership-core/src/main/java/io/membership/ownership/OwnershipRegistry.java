@@ -54,9 +54,9 @@ public final class OwnershipRegistry implements MembershipObserver {
 	private final Map<Integer, Integer> weights = new HashMap<>();
 
 	/**
-	 * The time at which this node's member list became up to date, which starts the
-	 * handover delay. It is reset when the node starts, joins a cluster or resumes from a
-	 * pause.
+	 * The time at which this node's member list became up to date. The handover delay is
+	 * measured from this time. The time is reset when this node starts, joins a cluster
+	 * or resumes from a pause.
 	 */
 	private volatile long currentSinceNanos;
 
@@ -158,10 +158,13 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether the event adds a member that was learned through push-pull. Such an
-	 * event shows that this node is still receiving the member list, and an incomplete
-	 * list would yield wrong owners. A large list can take longer to arrive than the
-	 * handover delay. The caller therefore restarts the delay on each such event.
+	 * Returns whether the event shows that this node is still receiving the member list.
+	 * That is the case if the event adds a member that was learned through a push-pull
+	 * exchange.
+	 * <p>
+	 * The caller restarts the handover delay on each such event. A large member list can
+	 * take longer than the delay to arrive, and an incomplete list would yield wrong
+	 * owners.
 	 */
 	private static boolean isCatchingUp(MembershipEvent event) {
 		return event instanceof MemberStatusChangedEvent change && change.previous() == null
@@ -169,10 +172,12 @@ public final class OwnershipRegistry implements MembershipObserver {
 	}
 
 	/**
-	 * Handles the first contact with another member. If this node is the newcomer, it
-	 * restarts its handover delay. It is the newcomer if it was searching for members, or
-	 * if its first handover delay is still running. Otherwise the other member is the
-	 * newcomer, and this node keeps its keys.
+	 * Handles the first contact with another member. One of the two members is the
+	 * newcomer, and must wait for the handover delay before it uses keys.
+	 * <p>
+	 * This node is the newcomer if it was searching for members, or if its first handover
+	 * delay is still running. This node then restarts its handover delay. Otherwise the
+	 * other member is the newcomer, and this node keeps its keys.
 	 */
 	private void onFirstContact(long now) {
 		if (this.searching || now - this.currentSinceNanos < handoverNanos()) {

@@ -40,11 +40,12 @@ final class EventSequenceGenerator {
 	}
 
 	/**
-	 * Creates the next event. If this process is restored from a virtual machine
-	 * snapshot, its counter goes back and would repeat sequence numbers. This method
-	 * therefore starts a new series if it sees either sign of a restore since the
-	 * previous event: the wall clock has jumped, or this node has refuted a rumor about
-	 * itself.
+	 * Creates the next event.
+	 * <p>
+	 * If this process is restored from a virtual machine snapshot, the event counter goes
+	 * back and would repeat sequence numbers. This method therefore starts a new series
+	 * if it sees a sign of a restore since the previous event. One sign is a jump of the
+	 * wall clock. The other sign is that this node has refuted a rumor about itself.
 	 */
 	Publication next(Rumor self, Payload content) {
 		long offset = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.environment.nanoTime());

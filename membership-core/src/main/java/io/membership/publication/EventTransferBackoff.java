@@ -38,8 +38,10 @@ final class EventTransferBackoff {
 	}
 
 	/**
-	 * Returns whether the event may be requested again. Before the backoff begins, the
-	 * result is always {@code true}, and only the caller's retry timer limits the rate.
+	 * Returns whether the event may be requested again. The result is always {@code true}
+	 * for the first {@link #QUICK_ATTEMPTS} attempts. Only the caller's retry timer
+	 * limits the rate of those attempts. Each later attempt must wait for the backoff
+	 * delay.
 	 */
 	boolean isRequestDue(long nowNanos) {
 		return !isBackingOff() || nowNanos - this.lastNanos >= this.delayNanos;

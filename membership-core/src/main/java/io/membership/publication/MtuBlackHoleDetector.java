@@ -23,9 +23,9 @@ import io.membership.swim.state.ProtocolEnvironment;
 final class MtuBlackHoleDetector {
 
 	/**
-	 * The number of consecutive attempts in which the event must be lost although the
-	 * small PING is answered. With random packet loss, a single attempt has that outcome
-	 * with a probability of 1/4 or less.
+	 * The number of consecutive suspicious attempts that confirm a black hole. An attempt
+	 * is suspicious if the event is lost although the small PING is answered. With random
+	 * packet loss, the probability that one attempt is suspicious is 1/4 or less.
 	 */
 	private static final int FAILURE_THRESHOLD = 6;
 
@@ -58,11 +58,12 @@ final class MtuBlackHoleDetector {
 	}
 
 	/**
-	 * Handles a member's announcement that it still has an event that this node is
-	 * missing. Reports a black hole if enough requests for the event have failed.
+	 * Handles a member's announcement of an event that this node is missing. Reports a
+	 * black hole if enough requests for the event have failed.
 	 * <p>
-	 * Failed requests alone are not proof, because the member may have restarted or
-	 * discarded the event. The announcement rules out both causes.
+	 * Failed requests alone do not prove a black hole. The member may have restarted, or
+	 * may have discarded the event. The announcement shows that the member still has the
+	 * event.
 	 */
 	void onOffered(MemberUri member, EventTransferBackoff attempts) {
 		Watch watch = this.watches.get(member);
@@ -101,10 +102,11 @@ final class MtuBlackHoleDetector {
 	}
 
 	/**
-	 * Stops watching transfers that are no longer retried, and returns whether there is
-	 * room to watch another member. An active transfer is never evicted to make room.
-	 * Otherwise, in a large cluster, new transfers would evict the watched ones before
-	 * any check could finish.
+	 * Returns whether there is room to watch another member. This method first stops
+	 * watching the transfers that are no longer retried.
+	 * <p>
+	 * An active transfer is never evicted to make room. In a large cluster, new transfers
+	 * would otherwise evict each watched transfer before its check could finish.
 	 */
 	private boolean hasRoom() {
 		long now = this.cluster.environment().nanoTime();
@@ -113,10 +115,15 @@ final class MtuBlackHoleDetector {
 	}
 
 	/**
-	 * Returns whether to watch a new transfer instead of the current one. A transfer in
-	 * which this node is the sender is preferred. A sender can report a black hole at
-	 * once, whereas a requester must wait until the member lists the event as available
-	 * again.
+	 * Returns whether to watch a new transfer instead of the currently watched transfer.
+	 * <p>
+	 * An abandoned transfer is always replaced. Otherwise, a transfer that this node
+	 * sends is preferred to a transfer that this node requests. The reason is that a
+	 * sender can report a black hole at once. A requester must wait until the other
+	 * member announces the event again.
+	 * <p>
+	 * If both transfers have the same direction, the new transfer must have at least two
+	 * more attempts.
 	 */
 	private boolean replaces(Watch watch, EventTransferBackoff attempts, boolean isSender) {
 		return watch.attempts.isAbandoned(this.cluster.environment().nanoTime())

@@ -36,9 +36,15 @@ public record RateLimit(long intervalNanos, long burstNanos) {
 	}
 
 	/**
-	 * Consumes several permits and returns the new state. If too few permits are
-	 * available, the bucket goes into debt and takes longer to fill up. {@code
-	 * maxDebtNanos} limits the time until the bucket is full again.
+	 * Consumes several permits and returns the new state. The call succeeds even if too
+	 * few permits are available. The bucket then takes longer to fill up, because it must
+	 * first regain the missing permits.
+	 * @param fullAtNanos the current state of the bucket
+	 * @param nowNanos the current time
+	 * @param count the number of permits to consume
+	 * @param maxDebtNanos the upper limit for the time from now until the bucket is full
+	 * again
+	 * @return the time at which the bucket will be full again
 	 */
 	public long consume(long fullAtNanos, long nowNanos, int count, long maxDebtNanos) {
 		return nowNanos + Math.min(Math.max(fullAtNanos - nowNanos, 0) + count * this.intervalNanos, maxDebtNanos);

@@ -187,7 +187,8 @@ public final class EventProtocolBridge {
 		/**
 		 * Asks a member for the published events that this node has missed. Called when
 		 * the member has answered a {@linkplain EventReplayProtection#challenge
-		 * challenge}, which proves that its packets are not replays.
+		 * challenge}. A challenge is a PING whose answer proves that the member's packets
+		 * are not replays.
 		 */
 		void requestMissed(MemberUri member);
 

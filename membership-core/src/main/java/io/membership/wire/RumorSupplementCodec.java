@@ -128,10 +128,12 @@ final class RumorSupplementCodec {
 	}
 
 	/**
-	 * Reads an array and returns up to {@link #MAX_LIST_SIZE} of its valid elements. The
-	 * elements are collected in an array of the required size. An {@code ArrayList} would
-	 * allocate much more memory for a short list, which an attacker could exploit by
-	 * sending many short lists.
+	 * Reads a MessagePack array and returns up to {@link #MAX_LIST_SIZE} of its valid
+	 * elements.
+	 * <p>
+	 * The elements are collected in a Java array that is no larger than needed. An {@code
+	 * ArrayList} would allocate much more memory for a short list. An attacker could
+	 * exploit that overhead by sending many short lists.
 	 */
 	private static <T> List<T> list(MessagePackInput in, IntFunction<T[]> arrays,
 			Function<MessagePackInput, @Nullable T> reader) {

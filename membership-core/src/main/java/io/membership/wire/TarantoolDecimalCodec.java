@@ -30,8 +30,9 @@ final class TarantoolDecimalCodec {
 	static final int MAX_SCALE = 38;
 
 	/**
-	 * The maximum bit length of {@link #MAX_DIGITS} digits, which is cheaper to check
-	 * than the precision.
+	 * The number of bits that the largest number with {@link #MAX_DIGITS} digits needs.
+	 * The bit length of a value is checked first, because counting its decimal digits is
+	 * more expensive.
 	 */
 	private static final int MAX_BITS = 127;
 

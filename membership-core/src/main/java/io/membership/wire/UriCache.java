@@ -7,14 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches recently parsed member URIs. A packet contains dozens of URIs, and nearly all
- * have been seen before. A cache hit is cheaper than parsing, and sharing one instance
- * speeds up map lookups. The table has a fixed size, so forged URIs can only cause cache
- * misses.
+ * have been seen before. A cache hit is cheaper than parsing. Sharing one instance of a
+ * URI also speeds up map lookups.
  * <p>
- * All nodes in a process share one static table. With one table per node, a process with
- * many nodes would spend most of its decoding time on CPU cache misses. The table needs
- * no lock, because URIs are immutable and each entry is compared with the input before it
- * is used.
+ * The cache is a table of fixed size. An attacker who sends forged URIs can therefore
+ * cause misses, but cannot make the table grow.
+ * <p>
+ * All nodes in a process share one static table. If each node had its own table, the
+ * tables of many nodes would not fit in the CPU cache. Decoding would then spend most of
+ * its time waiting for memory.
+ * <p>
+ * The table needs no lock. URIs are immutable, and each entry is compared with the input
+ * before the entry is used.
  */
 final class UriCache {
 

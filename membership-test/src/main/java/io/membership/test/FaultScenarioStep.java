@@ -29,9 +29,11 @@ record FaultScenarioStep(long atMillis, Kind kind, int member, int amount) {
 	}
 
 	/**
-	 * Applies this step. An impossible step, such as crashing a member that has already
-	 * stopped, does nothing. This lets the fuzzer remove any steps from a failing
-	 * scenario when it searches for a shorter one.
+	 * Applies this step. An impossible step does nothing. An example is crashing a member
+	 * that has already stopped.
+	 * <p>
+	 * The fuzzer relies on this rule when it shortens a failing scenario. The fuzzer can
+	 * remove any steps, even if later steps become impossible as a result.
 	 */
 	void applyTo(SimulatedMesh cluster) {
 		boolean running = cluster.isRunning(this.member);

@@ -58,8 +58,9 @@ interface GuaranteeChecker {
 	}
 
 	/**
-	 * Checks the guarantees that hold in a recovered cluster. The cluster must be
-	 * converged again when this method returns.
+	 * Checks the guarantees that hold after the cluster has recovered from its faults. An
+	 * implementation may disturb the cluster. It must then wait for the cluster to
+	 * converge again before it returns.
 	 */
 	default void checkAfterRecovery(SplittableRandom random) {
 	}

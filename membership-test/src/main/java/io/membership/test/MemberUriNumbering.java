@@ -10,11 +10,11 @@ import io.membership.message.Rumor;
 
 /**
  * Assigns a small number to each member URI in a simulation. A corrupted packet can
- * contain a URI that belongs to no member; such URIs get numbers above those of the real
+ * contain a URI that belongs to no member. Such a URI gets a higher number than all real
  * members.
  * <p>
- * This class also interns gossiped member states ({@link Rumor}), so that all simulated
- * members share one instance of each.
+ * This class also interns {@link Rumor} objects, which are the gossiped member states.
+ * All simulated members then share one object for equal states.
  */
 final class MemberUriNumbering {
 

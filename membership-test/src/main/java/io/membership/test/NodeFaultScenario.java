@@ -110,8 +110,10 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 	}
 
 	/**
-	 * Adds at most one of the given alternative settings. Each alternative is chosen with
-	 * a probability of 1 in {@code outOf}.
+	 * Adds one of the given settings, or none of them. Each element of {@code
+	 * alternatives} is chosen with a probability of 1 in {@code outOf}. For example, if
+	 * there are two alternatives and {@code outOf} is 6, no setting is added in 4 of 6
+	 * cases.
 	 */
 	private static void addRandomSetting(SplittableRandom random, Set<FaultScenarioSetting> settings, int outOf,
 			FaultScenarioSetting... alternatives) {

@@ -98,7 +98,8 @@ final class VirtualLifelines {
 	}
 
 	/**
-	 * Returns the peers to which a node has a lifeline that is open at both endpoints.
+	 * Returns the peers to which a node has a working lifeline. A lifeline counts only if
+	 * both of its endpoints are open.
 	 */
 	List<InetSocketAddress> partners(InetSocketAddress node) {
 		return endpointsOf(node).stream().<InetSocketAddress>mapMulti((endpoint, partners) -> {
@@ -178,8 +179,9 @@ final class VirtualLifelines {
 		private final InetSocketAddress address;
 
 		/**
-		 * The UDP port of the node that owns this endpoint. The port object serves as the
-		 * node's identity. The address cannot, because another node may reuse it later.
+		 * The UDP port of the node that owns this endpoint. The port object identifies
+		 * the node. An address would not identify the node, because another node may
+		 * reuse the address later.
 		 */
 		private final @Nullable VirtualUdpPort port;
 

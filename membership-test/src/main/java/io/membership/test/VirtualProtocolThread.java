@@ -89,10 +89,14 @@ final class VirtualProtocolThread implements ProtocolThread {
 	}
 
 	/**
-	 * Runs a timer whose due time has come on the network's clock. If the host is frozen,
-	 * the timer waits until the host resumes. If the host was suspended earlier, its own
-	 * clock stood still and has not reached the due time. The timer is then rescheduled
-	 * for the remaining time.
+	 * Runs a timer whose due time has come on the network's clock.
+	 * <p>
+	 * If the host is frozen, the timer waits until the host resumes.
+	 * <p>
+	 * The host's own clock may not have reached the due time yet, because that clock
+	 * stands still while the host is suspended. The timer is then rescheduled for the
+	 * remaining time. For example, a suspension of 3 seconds delays the timer by 3
+	 * seconds.
 	 */
 	private void expire(Timer timer, long due) {
 		long left = due - this.host.nanoTime();

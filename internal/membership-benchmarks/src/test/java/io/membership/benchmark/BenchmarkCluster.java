@@ -30,8 +30,9 @@ final class BenchmarkCluster implements AutoCloseable {
 	private static final int FIRST_PORT = 20_000;
 
 	/**
-	 * The upper bound of the offset that each benchmark process adds to its ports, so
-	 * that concurrent benchmarks use different ports.
+	 * The number of possible port offsets. Each benchmark process derives an offset from
+	 * its process ID, and adds the offset to all of its ports. Concurrent benchmarks
+	 * therefore use different ports.
 	 */
 	private static final int OFFSETS = 2_000;
 
@@ -155,7 +156,11 @@ final class BenchmarkCluster implements AutoCloseable {
 		awaitResponses("the new node starts", 1);
 	}
 
-	/** Starts new nodes in place of those that were killed together, if any. */
+	/**
+	 * Replaces the nodes that {@link #killTenth()} killed. Does nothing if no nodes are
+	 * missing.
+	 * @param nodes the full size of the cluster
+	 */
 	void replaceTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int missing = nodes - ports().size();
 		if (missing > 0) {

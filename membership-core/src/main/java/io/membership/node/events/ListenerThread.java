@@ -118,9 +118,11 @@ public final class ListenerThread {
 	 * Runs an action that adds to the backlog, and wakes the thread. Does nothing if the
 	 * thread is stopped. May be called by any thread.
 	 * <p>
-	 * This method releases this object's lock before it calls the executor. The executor
-	 * of the test simulator calls this class while it holds its own lock. Taking the two
-	 * locks in the opposite order here could cause a deadlock.
+	 * This method releases this object's lock before it calls the executor, to avoid a
+	 * deadlock. The executor of the test simulator takes its own lock first, and this
+	 * object's lock second. Calling that executor while holding this object's lock would
+	 * take the two locks in the opposite order.
+	 * @param addition the action that adds to the backlog
 	 * @return whether the action was run
 	 */
 	boolean addIfStarted(Runnable addition) {
@@ -250,9 +252,11 @@ public final class ListenerThread {
 	}
 
 	/**
-	 * Returns the next delivery, or {@code null} if there is none. If a restart has
-	 * replaced the given executor, this method moves the delivery loop to the new
-	 * executor and returns {@code null}.
+	 * Returns the next delivery, or {@code null} if there is none.
+	 * <p>
+	 * {@code owner} is the executor that runs the calling delivery loop. A restart may
+	 * have replaced that executor. This method then starts a delivery loop on the new
+	 * executor, and returns {@code null} to end the old loop.
 	 */
 	private synchronized @Nullable Delivery<?> next(ExecutorService owner) {
 		if (this.executor != null && this.executor != owner) {
@@ -376,7 +380,11 @@ public final class ListenerThread {
 		 */
 		String subject();
 
-		/** Waits until the listeners with higher priority have received the event. */
+		/**
+		 * Waits until the prompt listeners have received the event. Prompt listeners
+		 * never block. They run on a separate thread, and must receive an event before
+		 * the ordinary listeners do.
+		 */
 		default void awaitPredecessor() {
 		}
 

@@ -22,8 +22,9 @@ final class NatSenderAddressRewriter {
 	 * empty {@code SYNC_REQUEST} from a non-member. Any other message is returned
 	 * unchanged.
 	 * <p>
-	 * A forged source address does not enable an amplification attack. This node first
-	 * pings the address, and sends the large response only after an ACK.
+	 * An attacker could forge the source address, so that the large response goes to a
+	 * victim. This amplification attack fails, because this node first pings the source
+	 * address. This node sends the response only after it receives an ACK.
 	 */
 	static Message withObservedSender(Message message, InetSocketAddress source, Predicate<MemberUri> isMember) {
 		if (!(message instanceof Message.SyncRequest request) || !request.entries().isEmpty()

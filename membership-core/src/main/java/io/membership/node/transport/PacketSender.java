@@ -88,10 +88,14 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Returns the largest packet that reaches a recipient without fragmentation. For IPv6
-	 * this is 20 bytes less, because the header is longer. Tarantool ignores that
-	 * difference, so this node also ignores it in Tarantool mode (all extensions off).
-	 * @param ipv4Size the largest packet over IPv4
+	 * Returns the size of the largest packet that reaches a recipient without
+	 * fragmentation. The size is 20 bytes less for IPv6 than for IPv4, because the IPv6
+	 * header is longer.
+	 * <p>
+	 * Tarantool uses the IPv4 size for both. This node does the same in Tarantool mode,
+	 * in which all extensions are off.
+	 * @param to the recipient
+	 * @param ipv4Size the size of the largest packet over IPv4
 	 */
 	public int maxUnfragmentedSize(MemberUri to, int ipv4Size) {
 		return (this.addresses.isIpv6(to) && !this.isTarantoolMode.getAsBoolean()) ? ipv4Size - IPV6_HEADER_EXCESS
@@ -115,10 +119,12 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Sends a message again, this time from a socket that can detect an ICMP "port
-	 * unreachable" from the recipient's host. Does nothing if the recipient's address is
-	 * unknown. No new DNS lookup is needed in that case, because the first send has
-	 * already started one.
+	 * Sends a message again, to find out whether the recipient's port is closed. This
+	 * send uses a socket that can detect an ICMP "port unreachable" from the recipient's
+	 * host.
+	 * <p>
+	 * Does nothing if the recipient's address is unknown. This method starts no DNS
+	 * lookup, because the first send of the message has already started a lookup.
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		byte[] packet = this.encode.apply(to, message);
@@ -128,9 +134,11 @@ public final class PacketSender {
 	}
 
 	/**
-	 * Returns a TCP retry for a direct PING, or {@code null} for any other message. A
-	 * PING that this node forwards as an indirect prober gets no retry, because the
-	 * requesting member has already tried TCP.
+	 * Returns a way to resend a direct PING by TCP, or {@code null} for any other
+	 * message. A direct PING belongs to one of this node's own probes.
+	 * <p>
+	 * A PING that this node forwards as an indirect prober is not resent by TCP. The
+	 * member that requested the indirect probe has already tried TCP.
 	 */
 	private TcpFallback.@Nullable RetryablePing retryablePing(MemberUri to, Message message, byte[] packet) {
 		boolean isDirectPing = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
@@ -272,9 +280,10 @@ public final class PacketSender {
 		private final Runnable onRefused;
 
 		/**
-		 * The number of addresses that have not answered with "port unreachable" yet,
-		 * plus 1 while name resolution is in progress. The extra 1 keeps the count above
-		 * 0 until all addresses are known.
+		 * Counts down to the moment at which every address has refused the message. Each
+		 * address adds 1 until the address answers with "port unreachable". Name
+		 * resolution adds 1 until it has finished. The count therefore cannot reach 0
+		 * before all addresses are known.
 		 */
 		private int remaining = 1;
 

@@ -159,8 +159,9 @@ public final class TcpConnectionPool {
 	}
 
 	/**
-	 * Aborts a connection that is full, broken or stalled. The operating system does not
-	 * report how many packets were still unsent, so one loss is counted.
+	 * Aborts a connection that is full, broken or stalled. The abort is reported as one
+	 * lost packet. The real number is unknown, because the operating system does not
+	 * report how many packets were still unsent.
 	 */
 	void abort(InetSocketAddress to) {
 		PooledConnection connection = this.connections.get(to);
@@ -233,10 +234,12 @@ public final class TcpConnectionPool {
 	private record Attempts(long count, long firstNanos, long lastNanos) {
 
 		/**
-		 * Returns the time to wait before the next attempt. It grows with the duration of
-		 * the outage, not with the number of attempts. A proxy that is down for a moment
-		 * refuses many attempts quickly. A backoff based on their number could last so
-		 * long that a healthy member is declared dead.
+		 * Returns the time to wait before the next attempt. The wait grows with the
+		 * duration of the outage, not with the number of attempts.
+		 * <p>
+		 * For example, a proxy that is down for a moment refuses many attempts in quick
+		 * succession. A wait that grew with each attempt would then be much longer than
+		 * the outage. A healthy member could be declared dead during that wait.
 		 */
 		long backoffNanos() {
 			return Math.max(MIN_BACKOFF.toNanos(),

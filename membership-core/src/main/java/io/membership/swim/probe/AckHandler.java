@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class AckHandler {
 
 	/**
-	 * The maximum difference between the timestamp in a short (compact) ACK and the
-	 * expected time on the sender's clock. A short ACK is matched to its probe by a small
-	 * sequence number, so a replayed ACK could match a new probe. This node therefore
-	 * treats a short ACK as proof of recent contact only if the timestamp is within this
-	 * limit.
+	 * The maximum error of the timestamp in a short ACK. A short ACK is an ACK in the
+	 * compact format. The error is the difference between the timestamp and the time that
+	 * this node expects on the sender's clock.
+	 * <p>
+	 * The limit protects against replays. A short ACK is matched to its probe by a small
+	 * sequence number, so a replayed ACK could match a new probe. A short ACK therefore
+	 * proves recent contact only if its timestamp is within the limit.
 	 */
 	private static final long MAX_TIMESTAMP_ERROR_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -84,10 +86,11 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Handles an ACK in the full format. An ACK normally ends its probe. The exception is
-	 * a probe that the application requested: it stays open until the target has also
-	 * sent its own member state. The target is then already in the member list when the
-	 * application gets the result.
+	 * Handles an ACK in the full format. An ACK normally ends its probe.
+	 * <p>
+	 * A probe that the application requested stays open until the target has also sent
+	 * its own member state. This ensures that the target is in the member list when the
+	 * application gets the result of the probe.
 	 */
 	public void receive(Message.Ack ack) {
 		Probe probe = this.probes.findByData(ack.data());
@@ -105,9 +108,9 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Returns whether the ACK lacks the member state of its sender. To prevent
-	 * amplification attacks, a member keeps its ACKs small until this node has answered a
-	 * ping from that member (see {@link AmplificationLimiter}).
+	 * Returns whether the ACK lacks the member state of its sender. The sender keeps its
+	 * ACKs small until this node has answered a PING from the sender. This prevents
+	 * amplification attacks (see {@link AmplificationLimiter}).
 	 */
 	private static boolean omitsSenderState(Message.Ack ack) {
 		return ack.data().extra().containsKey(ProbeData.TARGET_ANNOUNCEMENT)
@@ -168,11 +171,13 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Records a successful probe: updates the target's round-trip time and clock offset,
-	 * improves Lifeguard's local health score, and compares member list digests.
+	 * Records a successful probe. This method updates the target's round-trip time and
+	 * clock offset, and improves Lifeguard's local health score. It also compares the
+	 * member list digests of the target and this node.
 	 * <p>
-	 * The target's status does not change here. If the target is suspect, its suspicion
-	 * timeout restarts, but it becomes alive only by refuting the suspicion.
+	 * The target's status does not change here. A suspect target stays suspect, and only
+	 * its suspicion timeout restarts. To become alive again, the target must refute the
+	 * suspicion.
 	 */
 	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest) {
 		MemberUri target = probe.target();
@@ -195,9 +200,11 @@ public final class AckHandler {
 	}
 
 	/**
-	 * Tells the replay protection that the ACK's sender has just answered a probe. The
-	 * ACK is therefore not a replay, and neither is any packet that the sender sends
-	 * after it. For a direct ACK, this method also records the round-trip time.
+	 * Tells the replay protection that the ACK's sender has just answered a probe. An
+	 * answer to a current probe cannot be a replay. Packets that the sender created after
+	 * this ACK cannot be replays of older packets either.
+	 * <p>
+	 * For a direct ACK, this method also records the round-trip time.
 	 */
 	private void markSenderFresh(Probe probe) {
 		if (probe.isDirect()) {

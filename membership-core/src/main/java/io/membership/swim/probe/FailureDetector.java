@@ -66,15 +66,15 @@ public final class FailureDetector implements Probe.Listener {
 	private @Nullable Probe periodicProbe;
 
 	/**
-	 * Whether this node has had no ACK from another member since the last direct probe
-	 * that failed.
+	 * Whether a direct probe has failed, and no other member has sent an ACK since then.
 	 */
 	private boolean lastProbeUnanswered;
 
 	/**
-	 * The time until which this node starts no {@linkplain #expediteProbe extra probes}
-	 * of alive members. The time is extended whenever an ACK arrives after indirect
-	 * probing has begun. Such a late ACK suggests that members are slow rather than down.
+	 * The time until which this node assumes that members are slow rather than down.
+	 * Until this time, this node starts no {@linkplain #expediteProbe extra probes} of
+	 * alive members. Each late ACK extends the time. An ACK is late if it arrives after
+	 * indirect probing has begun.
 	 */
 	private long slowUntilNanos;
 
@@ -106,9 +106,11 @@ public final class FailureDetector implements Probe.Listener {
 	// Starting probes
 
 	/**
-	 * Starts the first protocol period immediately. This method is called again when this
-	 * node changes its URI. The ACKs for the probes in flight would then go to the old
-	 * URI, so these probes are canceled without suspecting their targets.
+	 * Starts the first protocol period immediately.
+	 * <p>
+	 * This method is called again when this node changes its URI. It then cancels the
+	 * probes in flight, because their ACKs would go to the old URI. The targets of the
+	 * canceled probes are not suspected.
 	 */
 	public void start() {
 		this.probes.cancelAll();
@@ -170,9 +172,10 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Handles a broken lifeline (idle TCP connection for crash detection) to a member
-	 * that is alive or suspect.
-	 * @param otherWatcher another member that had a lifeline to that member, or
+	 * Handles a broken lifeline to a member. A lifeline is an idle TCP connection that is
+	 * kept open to detect a crash. Does nothing unless the member is alive or suspect.
+	 * @param member the member whose lifeline broke
+	 * @param otherWatcher a third member that also had a lifeline to {@code member}, or
 	 * {@code null}
 	 */
 	public void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
@@ -225,9 +228,12 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Starts an extra probe after two consecutive probes went unanswered, because many
-	 * members may have failed. No extra probe starts while ACKs are arriving late, or
-	 * while Lifeguard's local health score shows that this node is slow itself.
+	 * Starts an extra probe after two consecutive probes went unanswered. Two failures in
+	 * a row suggest that many members have failed.
+	 * <p>
+	 * No extra probe starts if slowness could explain the failures. That is the case
+	 * while ACKs are arriving late, and while Lifeguard's local health score shows that
+	 * this node is slow.
 	 */
 	@Override
 	public void onDirectProbeFailed(Probe probe) {
@@ -239,11 +245,16 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Handles a NACK or a refusal (ICMP port unreachable from the target's host). This
-	 * node reports the failure before the probe times out if every indirect prober has
-	 * sent a NACK, or if enough members have received a refusal. An early suspicion also
-	 * lets a running target refute sooner. If the target is already suspect, a new
-	 * refusal is added to the evidence for the suspicion.
+	 * Handles a NACK or a refusal. A refusal is an ICMP port unreachable error from the
+	 * target's host.
+	 * <p>
+	 * This node may report the failure without waiting for the probe to time out. It does
+	 * so if every indirect prober has sent a NACK, or if enough members have received a
+	 * refusal. If the target is still running, the early suspicion lets the target refute
+	 * sooner.
+	 * <p>
+	 * If the target is already suspect, a new refusal is added to the evidence for the
+	 * suspicion.
 	 */
 	@Override
 	public void onFailureConfirmed(Probe probe) {
@@ -285,8 +296,9 @@ public final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Starts a new round of probe targets, as Tarantool does when the allowed members
-	 * change. This applies only in Tarantool mode (all protocol extensions off).
+	 * Starts a new round of probe targets after the allowed members have changed, as a
+	 * Tarantool node does. Does nothing unless this node is in Tarantool mode. In that
+	 * mode, all protocol extensions are off.
 	 */
 	public void allowedMembersChanged() {
 		if (this.table.isTarantoolMode()) {

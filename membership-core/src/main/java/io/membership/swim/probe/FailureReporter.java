@@ -60,8 +60,9 @@ public final class FailureReporter {
 	private final SelfReachabilityCheck selfCheck;
 
 	/**
-	 * For each member that failed a probe, the amount to add to this node's local health
-	 * score if the member turns out to be alive.
+	 * The penalties that may still be added to this node's local health score. The key is
+	 * a member that failed a probe. The penalty is added if that member turns out to be
+	 * alive.
 	 */
 	private final Map<MemberUri, Integer> pendingPenalties = new HashMap<>();
 
@@ -112,8 +113,8 @@ public final class FailureReporter {
 	}
 
 	/**
-	 * Applies the penalty if the member has refuted, and returns whether its suspicion
-	 * has ended.
+	 * Applies the penalty if the member has refuted the suspicion. Returns {@code true}
+	 * if the member is no longer suspected, so that the caller can discard the penalty.
 	 */
 	private boolean applyHealthPenalties(MemberUri member, int penalty) {
 		if (this.table.hasStatus(member, MemberStatus.ALIVE)) {
@@ -160,9 +161,12 @@ public final class FailureReporter {
 
 	/**
 	 * Returns the members that witnessed the target's crash, or {@code null} if no crash
-	 * is proven. A crash is proven if this node's lifeline (idle TCP connection) to the
-	 * target broke and the target's UDP port is closed. A proven crash is reported as a
-	 * death, without a suspicion first.
+	 * is proven.
+	 * <p>
+	 * The proof has two parts. First, this node's lifeline to the target broke. A
+	 * lifeline is an idle TCP connection that is kept open to detect a crash. Second, the
+	 * target's UDP port was found closed. With this proof, the target is reported as dead
+	 * without being suspected first.
 	 */
 	private @Nullable RumorSupplement proofOfCrash(Probe probe) {
 		return (probe.reason() == Probe.Reason.LIFELINE_BROKEN && this.refusals.mayShortenSuspicion(probe.target()))

@@ -104,13 +104,16 @@ final class IndirectProbe {
 	}
 
 	/**
-	 * Returns two witnesses of the target's crash, to be named in the gossip about its
-	 * death. Returns {@code null} if the crash is not proven.
+	 * Returns two witnesses of the target's crash, or {@code null} if the crash is not
+	 * proven. The gossip about the target's death names these witnesses.
 	 * <p>
-	 * Call this method only after the prober's lifeline (idle TCP connection) to the
-	 * target has broken. That makes the prober a witness, even if the prober received no
-	 * refusal.
+	 * Call this method only after the lifeline between {@code prober} and the target has
+	 * broken. A lifeline is an idle TCP connection that is kept open to detect a crash.
+	 * The broken lifeline makes {@code prober} a witness, even if {@code prober} received
+	 * no refusal.
 	 * @param prober the member that started the probe
+	 * @param target the probed member
+	 * @param witnesses decides whether the witnesses are sufficient
 	 */
 	@Nullable RumorSupplement proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
 		if (areRefusalsConclusive(target, witnesses)) {
@@ -135,9 +138,10 @@ final class IndirectProbe {
 
 	/**
 	 * Returns whether the suspicion may be gossiped. The result is {@code true} after a
-	 * NACK or a refusal. It is also {@code true} if indirect probers were asked and none
-	 * of them supports NACKs, because this node would otherwise wait for a NACK that
-	 * cannot arrive.
+	 * NACK or a refusal.
+	 * <p>
+	 * Some members do not support NACKs. If all indirect probers are such members, no
+	 * NACK can arrive. The result is then {@code true} without a NACK.
 	 * <p>
 	 * If no member was available as an indirect prober, the result stays {@code false}
 	 * until a refusal arrives. That does no harm, because there is then no member to
@@ -152,9 +156,11 @@ final class IndirectProbe {
 	 * Returns how much to add to this node's local health score (Lifeguard) for a failed
 	 * probe. The penalty is normally the number of NACKs that did not arrive.
 	 * <p>
-	 * If no indirect prober supports NACKs, or the NACKs are not overdue yet, it is
-	 * unclear whether this node or the target is at fault. The penalty is then 1, or 0 if
-	 * the target's port was found closed.
+	 * Missing NACKs mean nothing in two cases: no indirect prober supports NACKs, or the
+	 * NACKs are not overdue yet. Either this node or the target could then be at fault,
+	 * and the penalty is 1. If the target's port was found closed, the target is at
+	 * fault, and the penalty in these two cases is 0.
+	 * @param nowNanos the current time
 	 * @param nackTimeout the time after which a NACK counts as missed
 	 */
 	int healthPenalty(long nowNanos, Duration nackTimeout) {

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * them detects a healed network partition.
  * <p>
  * If all nodes choose randomly, some members get several probes in a period and others
- * get none. To avoid this, a node with any protocol extension enabled replaces each live
- * member of the round with a target from the {@code MemberRing}. The ring uses the wall
- * clock to assign each live member exactly one prober per period. This works only if the
- * members' clocks differ by less than a period. With larger differences, the targets are
- * effectively random again.
+ * get none. A node with any protocol extension enabled avoids this by using the {@code
+ * MemberRing}. The ring uses the wall clock to assign each live member exactly one prober
+ * per period. When the round selects a live member, the node ignores that selection and
+ * probes the target that the ring assigns. The ring works only if the members' clocks
+ * differ by less than a period. With larger differences, the targets are effectively
+ * random again.
  * <p>
  * If the reaping of dead members is enabled, no more than one probe in five goes to a
  * dead member. Failure detection therefore stays fast even if many members are dead.
@@ -41,9 +42,9 @@ public final class ProbeSchedule {
 	private static final int PROBES_PER_DEAD = 5;
 
 	/**
-	 * The limit of the backoff for dead members, in protocol periods. Some dead members
-	 * are probed less often the longer they have been dead (see {@link #shouldSkip}).
-	 * Once a member has been dead for this long, its probe rate stays constant.
+	 * The number of protocol periods after which the probe rate of a dead member stops
+	 * falling. Until then, some dead members are probed less often the longer they have
+	 * been dead (see {@link #shouldSkip}).
 	 */
 	private static final int MAX_BACKOFF_PERIODS = 120;
 
@@ -196,10 +197,15 @@ public final class ProbeSchedule {
 	}
 
 	/**
-	 * Returns whether probing a dead member would waste ICMP errors. That is the case if
-	 * the member's port was found closed, and its host is a remote host that still runs
-	 * other members. Hosts rate-limit ICMP port unreachable errors. Each error spent on
-	 * the dead member could therefore delay the detection of the next crash on that host.
+	 * Returns whether probing a dead member would waste the ICMP errors of its host.
+	 * <p>
+	 * A host answers a probe of a closed port with an ICMP port unreachable error, but
+	 * rate-limits these errors. Suppose that members A and B share a host, and A has
+	 * crashed. Probes of A use up the host's limit. If B crashes too, the error for B may
+	 * not be sent, and B's crash is detected later.
+	 * <p>
+	 * The result is therefore {@code true} if the dead member's port was found closed,
+	 * and its host is a remote host that still runs other members.
 	 */
 	private boolean wastesRefusals(MemberUri dead) {
 		Evidence evidence = this.table.flags(dead).evidence();

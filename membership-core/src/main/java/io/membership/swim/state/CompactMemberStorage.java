@@ -122,9 +122,9 @@ public final class CompactMemberStorage {
 	}
 
 	/**
-	 * Returns the credit of the member in a slot. The credit is the number of bytes that
-	 * this node may still send to the member while the member has not yet answered a
-	 * ping. See {@code AmplificationLimiter}.
+	 * Returns the credit of the member in a slot. Until a member has answered a ping,
+	 * this node may send only a limited number of bytes to the member. The credit is the
+	 * number of bytes that remain. See {@code AmplificationLimiter}.
 	 */
 	public short credit(int slot) {
 		return this.credits[slot];

@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the rarely set fields of one member. The {@link MemberTable} stores an instance
- * only while at least one field is set, which saves memory in a large cluster. The
- * instance is removed together with its member, so other classes need no cleanup. Modify
- * an instance only through {@link MemberTable#updateFlags}.
+ * only while at least one field is set, which saves memory in a large cluster. Modify an
+ * instance only through {@link MemberTable#updateFlags}.
+ * <p>
+ * When the table removes a member, it also removes the member's flags. A class that sets
+ * a flag therefore does not have to clear the flag for a removed member.
  */
 public final class MemberFlags {
 
@@ -24,8 +26,9 @@ public final class MemberFlags {
 	private boolean payloadOutdated;
 
 	/**
-	 * Whether the member's boot id (the random id of its process) was received with an
-	 * earlier incarnation, and may no longer be correct.
+	 * Whether the member's boot id may be outdated. A boot id is a random number that
+	 * identifies the member's process. The id may be outdated if it was received with an
+	 * earlier incarnation of the member.
 	 */
 	private boolean bootIdOutdated;
 
@@ -42,8 +45,8 @@ public final class MemberFlags {
 	private boolean foreign;
 
 	/**
-	 * Whether the member's lifeline (idle TCP connection for crash detection) broke, and
-	 * the member has not responded since.
+	 * Whether the lifeline to the member broke, and the member has not responded since. A
+	 * lifeline is an idle TCP connection that is kept open to detect a crash.
 	 */
 	private boolean lifelineBroken;
 

@@ -89,8 +89,9 @@ public final class AntiEntropyScheduler {
 	private @Nullable Long lastStartNanos;
 
 	/**
-	 * Whether the last range exchange changed this node's or the peer's member list. If
-	 * so, the lists of other peers probably differ too.
+	 * Whether the last range exchange changed the member list of this node or of the
+	 * peer. Such a change suggests that this node's list also differs from the lists of
+	 * other peers.
 	 */
 	private boolean lastExchangeUseful;
 
@@ -98,8 +99,8 @@ public final class AntiEntropyScheduler {
 	private boolean neverCompared = true;
 
 	/**
-	 * The last digest that this node received from a peer, or {@code null} if that digest
-	 * differed from this node's own digest.
+	 * The last digest that this node received from a peer. It is kept only if it matched
+	 * this node's own digest on arrival. Otherwise this field is {@code null}.
 	 */
 	private @Nullable Long agreedDigest;
 
@@ -203,8 +204,9 @@ public final class AntiEntropyScheduler {
 	}
 
 	/**
-	 * Returns a random alive member without digest support, or {@code null}. In Tarantool
-	 * mode (all protocol extensions off), this node may select itself, as Tarantool does.
+	 * Returns a random alive member without digest support, or {@code null} if none is
+	 * found. Tarantool mode means that all protocol extensions are off. In that mode,
+	 * this node may select itself, as a Tarantool node does.
 	 */
 	private @Nullable MemberUri selectPeerWithoutDigests() {
 		RandomOrderIterator<Rumor> members = this.table.sample();
@@ -349,10 +351,11 @@ public final class AntiEntropyScheduler {
 		long before = this.table.digest();
 		this.divergence.receive(range);
 		for (Rumor entry : range.entries()) {
-			// If the entry about this node has no payload, the peer may not know the
-			// payload. Treat the entry as if its payload were empty. If the real payload
-			// is not empty, this node then refutes the entry, and the refutation carries
-			// the real payload to the peer.
+			// Make sure that the peer learns this node's payload. The peer's entry about
+			// this node may have no payload, because the peer does not know it. Treat a
+			// missing payload as an empty payload. If this node's real payload is not
+			// empty, this node then refutes the entry. The refutation carries the real
+			// payload to the peer.
 			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
 			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}

@@ -22,8 +22,9 @@ interface SimulationExperiment {
 	void write(ExperimentResults results, ExperimentScale scale, MarkdownPageBuilder section);
 
 	/**
-	 * Returns the results of one configuration by column heading, for the table that
-	 * compares all extensions.
+	 * Returns this experiment's cells in the table that compares all extensions. The
+	 * cells hold the results for one configuration. The map's keys are the column
+	 * headings.
 	 */
 	default Map<String, String> effects(EngineConfiguration setting, ExperimentResults results, ExperimentScale scale) {
 		return Map.of();

@@ -48,8 +48,9 @@ final class JGroupsDriver implements BenchmarkNodeLauncher {
 			.<TCPPING>findProtocol(TCPPING.class)
 			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(SEED_HOST, seed)).toList());
 		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(DETECTOR_PORT_OFFSET);
-		// Encode the port in the JGroups address, so that a member can be identified at
-		// once. Its logical name arrives later than its address.
+		// Encode the port in the JGroups address, so that the benchmark can identify a
+		// member at once. The member's logical name also holds the port, but other nodes
+		// learn the name later than the address.
 		channel.addAddressGenerator(() -> new UUID(ThreadLocalRandom.current().nextLong(), port));
 		channel.setReceiver(new ViewListener(eventWriter));
 		channel.connect("benchmark");

@@ -160,11 +160,12 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Stops the node synchronously, on the thread that closes the context. Stopping waits
-	 * for running membership listeners, and one of those listeners may be the code that
-	 * closes the context. The node skips the wait if it is stopped on that listener's
-	 * thread. If this method used another thread, the node and the listener would wait
-	 * for each other.
+	 * Stops the node synchronously, on the thread that closes the context.
+	 * <p>
+	 * Stopping on another thread could deadlock. Suppose that a membership listener
+	 * closes the context. The listener then waits for the node to stop, while the
+	 * stopping node waits for its running listeners. The node skips its wait only if it
+	 * is stopped on the listener's own thread.
 	 */
 	@Override
 	public void stop(Runnable callback) {

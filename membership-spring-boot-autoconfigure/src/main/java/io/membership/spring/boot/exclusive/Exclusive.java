@@ -44,8 +44,10 @@ public @interface Exclusive {
 	String value();
 
 	/**
-	 * Whether the job may run late. If so, a missed cron time is made up for (only the
-	 * latest, if there are several), and an interrupted run may be repeated.
+	 * Whether the job may run later than its scheduled time. If this attribute is {@code
+	 * true}, a cron job that missed its scheduled time runs late. If the job missed
+	 * several times, it runs only once, for the latest time. An interrupted run may also
+	 * be repeated.
 	 * @return {@code false} for a job that must not run late
 	 */
 	boolean catchUp() default true;
@@ -59,9 +61,11 @@ public @interface Exclusive {
 	boolean resumable() default false;
 
 	/**
-	 * The maximum number of times that an interrupted run is repeated for one scheduled
-	 * time, counted across all instances. A run does not use up a retry if it stops
-	 * during a shutdown because {@link Lease#isValid()} returned {@code false}.
+	 * The maximum number of times that an interrupted run is repeated. The limit applies
+	 * to each scheduled time, and counts the repetitions on all instances together.
+	 * <p>
+	 * A run may stop during a shutdown because {@link Lease#isValid()} returned {@code
+	 * false}. Repeating such a run does not count toward the limit.
 	 * @return the number of retries, zero or more
 	 */
 	int retries() default 1;

@@ -212,9 +212,11 @@ public final class TestMesh {
 	// Ownership
 
 	/**
-	 * Undoes {@link #ownNothing()}: the application can own all of its jobs and locks
-	 * again, as at the start of each test method. If peers are also eligible for a job,
-	 * the job's keys are still divided between the application and those peers.
+	 * Lets the application own all of its jobs and locks again, after
+	 * {@link #ownNothing()}. Each test method starts in this state.
+	 * <p>
+	 * The application does not necessarily get every key. If peers are also eligible for
+	 * a job, the job's keys are divided between the application and those peers.
 	 * @see Ownership
 	 */
 	public void ownAll() {
@@ -239,8 +241,9 @@ public final class TestMesh {
 	}
 
 	/**
-	 * Advances virtual time until job ownership has settled: each job has moved to its
-	 * new owner, and the application no longer waits for seed nodes to respond.
+	 * Advances virtual time until job ownership has settled. A node takes no jobs while
+	 * it waits for its seed nodes to respond. A job also needs some time to move to a new
+	 * owner. This method lets both delays pass.
 	 */
 	private void awaitHandOver() {
 		if (this.application.myself().payload().containsKey(Ownership.PAYLOAD_KEY)) {

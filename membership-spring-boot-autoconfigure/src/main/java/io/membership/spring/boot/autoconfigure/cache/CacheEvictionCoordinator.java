@@ -37,9 +37,10 @@ final class CacheEvictionCoordinator
 
 	/**
 	 * Records that startup is complete when the application starts to accept traffic.
-	 * Before that, application runners and {@code ApplicationReadyEvent} listeners may
-	 * preload caches. Preloading must not be mistaken for a data change, so
-	 * {@link #isCallerWriting} returns {@code false} during startup.
+	 * <p>
+	 * During startup, application runners and {@code ApplicationReadyEvent} listeners may
+	 * preload caches. Preloading must not be mistaken for a data change.
+	 * {@link #isCallerWriting} therefore returns {@code false} until startup is complete.
 	 */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
@@ -57,9 +58,11 @@ final class CacheEvictionCoordinator
 	}
 
 	/**
-	 * Tells the other instances to evict a key whose value this instance has replaced. If
-	 * it is unknown whether the transaction committed, the new value is evicted locally
-	 * too.
+	 * Tells the other instances to evict a key whose value this instance has replaced.
+	 * Inside a transaction, the message waits for the commit.
+	 * <p>
+	 * The outcome of the transaction may be unknown, for example if the commit throws.
+	 * The new value may then be wrong, so this instance evicts the key too.
 	 */
 	void onReplaced(Cache cache, EvictionTarget entry) {
 		CurrentTransaction.afterCommit(this, () -> broadcast(entry));

@@ -93,9 +93,9 @@ final class CacheEvictionReceiver extends PublishedEventReceiver {
 	}
 
 	/**
-	 * Decodes the keys. Returns an empty list, which means "clear the whole cache", if
-	 * any key cannot be decoded. For example, a newer release of this library may send a
-	 * key type that this release does not know.
+	 * Decodes the keys to evict. An empty result means that the whole cache must be
+	 * cleared. The result is empty if any key cannot be decoded. For example, a newer
+	 * release of this library may send a key type that this release does not know.
 	 */
 	private static List<Object> decodeKeys(@Nullable Object keys) {
 		try {

@@ -40,9 +40,11 @@ final class DashboardQueryHandler {
 	}
 
 	/**
-	 * Describes each cluster-wide lock and the jobs that it protects, without a database
-	 * query. The dashboard page polls for this data. The data is not pushed, because an
-	 * event for each run of a frequent job would cause too much traffic.
+	 * Describes each cluster-wide lock and the jobs that the lock protects. This method
+	 * does not query the database.
+	 * <p>
+	 * The dashboard page polls for this data. Pushing the data would take one event for
+	 * each run of a job, which is too much traffic for a frequent job.
 	 */
 	String exclusive() {
 		JsonWriter json = new JsonWriter();

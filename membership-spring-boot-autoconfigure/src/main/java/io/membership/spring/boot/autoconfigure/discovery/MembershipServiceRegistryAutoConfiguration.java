@@ -74,8 +74,9 @@ public final class MembershipServiceRegistryAutoConfiguration {
 	}
 
 	/**
-	 * Returns whether a callback accepts a {@link MembershipRegistration}. A callback
-	 * that is declared for another registry's registration type does not.
+	 * Returns whether a callback accepts a {@link MembershipRegistration}. The result is
+	 * {@code false} if the callback is declared for the registration type of another
+	 * registry, such as Eureka.
 	 */
 	private static boolean supportsMembershipRegistration(RegistrationLifecycle<?> lifecycle) {
 		Class<?> type = ResolvableType.forClass(RegistrationLifecycle.class, AopUtils.getTargetClass(lifecycle))

@@ -81,9 +81,9 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	/**
-	 * Accepts {@code @ClusterEvent} types. Also accepts an event whose generic payload
-	 * type cannot be resolved; the payload's actual class is then checked when the event
-	 * is delivered.
+	 * Accepts {@code @ClusterEvent} types. This method also accepts an event whose
+	 * generic payload type cannot be resolved. For such an event,
+	 * {@link #onApplicationEvent} checks the actual class of the payload.
 	 */
 	@Override
 	public boolean supportsEventType(ResolvableType eventType) {

@@ -21,10 +21,11 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that sends {@link ClusterEvent}
- * objects to other instances and receives theirs. It is skipped in a child application
- * context if the parent context already has it. The parent's beans then handle the
- * child's events too.
+ * {@link EnableAutoConfiguration Auto-configuration} that exchanges {@link ClusterEvent}
+ * objects with other instances.
+ * <p>
+ * A child application context skips this configuration if the parent context has already
+ * applied it. The parent's beans then handle the child's events too.
  */
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)

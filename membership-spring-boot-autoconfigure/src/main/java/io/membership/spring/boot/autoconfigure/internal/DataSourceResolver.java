@@ -22,8 +22,13 @@ public final class DataSourceResolver {
 	}
 
 	/**
-	 * Returns the bean that the property names or, if the property is not set, the bean
-	 * that Spring would inject.
+	 * Returns the data source to use. If the configuration property names a bean, the
+	 * result is that bean. If the property is not set, the result is the bean that Spring
+	 * would inject.
+	 * @param beans the bean factory to search
+	 * @param property the name of the configuration property, for error messages
+	 * @param name the value of the property, which is a bean name, or {@code null} if the
+	 * property is not set
 	 * @return the data source, or an empty optional if the application has none
 	 */
 	public static Optional<DataSource> resolve(ListableBeanFactory beans, String property, @Nullable String name) {

@@ -28,13 +28,15 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs an {@code @OwnerOnly} method only on the owner, which is the instance that the
- * cluster has chosen to run that method. Other instances skip the call.
+ * Runs an {@code @OwnerOnly} method only on the owner. The owner is the instance that the
+ * cluster has chosen to run the method. Other instances skip the call.
  * <p>
  * Just after startup, the owner may not be known yet. A call then waits until the owner
  * is known or the startup timeout expires. Reactive subscriptions and event listeners
- * wait on a background thread. Other calls block the calling thread. If that thread must
- * not block (an event loop, for example), the call is skipped instead.
+ * wait on a background thread. Other calls block the calling thread.
+ * <p>
+ * Some threads, such as event loops, must not block. A call on such a thread does not
+ * wait, and is skipped while the owner is unknown.
  */
 final class OwnerOnlyInterceptor implements MethodInterceptor {
 

@@ -12,7 +12,9 @@ import org.springframework.integration.endpoint.AbstractEndpoint;
 
 /**
  * Disables auto-startup for Spring Integration endpoints whose role is listed in {@code
- * membership.ownership.roles}. Such endpoints start only when the role is granted.
+ * membership.ownership.roles}. The cluster chooses one instance as the owner of each
+ * listed role. An endpoint starts only when this instance becomes the owner of the
+ * endpoint's role.
  */
 final class RoleEndpointAutoStartupDisabler implements BeanPostProcessor {
 

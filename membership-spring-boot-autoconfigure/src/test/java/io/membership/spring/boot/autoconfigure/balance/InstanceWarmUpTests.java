@@ -76,7 +76,10 @@ class InstanceWarmUpTests {
 		assertThat(Arrays.stream(this.fleet.loads(caller))).allMatch((load) -> load > 0.045);
 	}
 
-	/** istio/api#2153: a pod that was briefly not ready warms up again. */
+	/**
+	 * Guards against the bug istio/api#2153. In that bug, a pod repeats its warm-up after
+	 * it was briefly not ready.
+	 */
 	@Test
 	void oldInstanceDoesNotWarmUpWhenACallerFirstSeesIt() {
 		this.fleet.addInZones("aa");
@@ -100,8 +103,9 @@ class InstanceWarmUpTests {
 	}
 
 	/**
-	 * Also covers instances on older releases of this library, which publish either no
-	 * time at all or only the process start time.
+	 * The ready time is the time at which the application finished starting. Older
+	 * releases of this library do not publish the ready time. They publish only the
+	 * process start time, or no time at all. This test covers such instances too.
 	 */
 	@Test
 	void ageCountsFromTheReadyTimeOrElseFromTheProcessStart() {

@@ -13,8 +13,11 @@ import org.springframework.core.env.Environment;
  * <p>
  * Each refresh reads all properties again, because Spring Cloud's list of changed keys is
  * incomplete. For example, if {@code a=${b}} and {@code b} changes, the list omits {@code
- * a}. The refresh then applies only the values that differ from the previous read. This
- * preserves changes that application code or operators made at runtime.
+ * a}.
+ * <p>
+ * A refresh applies only the values that differ from the previous read. Suppose that
+ * application code or an operator has changed an option at runtime. That change survives
+ * a refresh as long as the option's property is unchanged.
  * <p>
  * Seed addresses are not refreshed, because a node that has joined learns about members
  * through gossip. Settings that all members would have to change simultaneously are not

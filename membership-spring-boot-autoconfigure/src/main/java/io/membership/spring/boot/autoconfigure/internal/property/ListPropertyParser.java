@@ -34,8 +34,8 @@ public final class ListPropertyParser {
 	}
 
 	/**
-	 * Parses the seeds. The supplier of this node's port is called only if a seed has no
-	 * port.
+	 * Parses the seeds. A seed that is written without a port gets this node's port.
+	 * {@code ownPort} supplies that port, and is called only for such seeds.
 	 */
 	public static List<Seed> seeds(MembershipProperties properties, IntSupplier ownPort) {
 		return parse("membership.seeds", properties.getSeeds(), (text) -> Seed.parse(withDefaultPort(text, ownPort)),

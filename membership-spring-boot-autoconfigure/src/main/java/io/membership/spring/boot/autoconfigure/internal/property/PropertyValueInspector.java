@@ -108,11 +108,14 @@ public final class PropertyValueInspector {
 
 	/**
 	 * Checks an encryption key for a probable mistake. Returns a description of the
-	 * mistake, or {@code null} if the key looks correct. Surrounding quotes and
-	 * whitespace count as a mistake, because they become part of the passphrase. Every
-	 * key that does not start with {@value EncryptionKey#BASE64} is a passphrase. Blank
-	 * keys and unresolved placeholders return {@code null}, because another check makes
-	 * startup fail for them.
+	 * mistake, or {@code null} if the key looks correct.
+	 * <p>
+	 * A key that does not start with {@value EncryptionKey#BASE64} is a passphrase.
+	 * Quotes or whitespace around a passphrase count as a mistake, because they become
+	 * part of the passphrase.
+	 * <p>
+	 * The result is {@code null} for a blank key and for a key with an unresolved
+	 * placeholder. Another check makes startup fail for such keys.
 	 */
 	static @Nullable String findKeyProblem(String key, MembershipCipher cipher) {
 		if (key.isBlank() || UnresolvedPlaceholderDetector.containsPlaceholder(key)) {

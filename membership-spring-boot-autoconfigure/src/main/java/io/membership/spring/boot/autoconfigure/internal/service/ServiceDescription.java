@@ -132,8 +132,10 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 
 	/**
 	 * Encodes this description as the value of the payload entry. Fields without a value
-	 * are omitted. All {@link ServiceState} values have the same encoded size, so a state
-	 * change never makes the payload too large.
+	 * are omitted.
+	 * <p>
+	 * A change of the {@link ServiceState} can never push the payload over its size
+	 * limit, because all states have the same encoded size.
 	 */
 	public Map<String, Object> toPayload() {
 		Map<String, Object> payload = new LinkedHashMap<>();

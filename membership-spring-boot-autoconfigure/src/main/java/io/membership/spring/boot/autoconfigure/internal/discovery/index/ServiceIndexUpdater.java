@@ -94,8 +94,9 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	@Override
 	public void onEvent(MembershipEvent event) {
 		MemberUri uri = event.member().uri();
-		// When this node leaves or rejoins, the whole member list changes, but the only
-		// event is about this node. Such an event therefore rebuilds the whole index.
+		// Rebuild the whole index if the event is about this node. When this node leaves
+		// or rejoins, the whole member list changes, but no events are sent for the other
+		// members.
 		boolean isLocalMember = uri.equals(this.membership.myself().uri());
 		Change change;
 		synchronized (this) {

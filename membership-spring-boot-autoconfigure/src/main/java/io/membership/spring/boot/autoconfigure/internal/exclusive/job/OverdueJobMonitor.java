@@ -84,9 +84,13 @@ public final class OverdueJobMonitor {
 
 	/**
 	 * Returns whether this instance could start a job if it took the lock from the
-	 * holder. The result is {@code false} if this instance has already queued an extra
-	 * run of the job. While the holder is busy with a run, the result is also {@code
-	 * false} for the job that is running, and for jobs without a schedule.
+	 * current lock holder.
+	 * <p>
+	 * The result is {@code false} if this instance has already queued a catch-up run of
+	 * the job. A catch-up run is an extra run outside the schedule, such as a retry.
+	 * <p>
+	 * While the lock holder is busy with a run, two more kinds of job cannot start: the
+	 * job that is running, and any job without a schedule.
 	 */
 	private boolean couldStart(ExclusiveJob job, boolean isBusy) {
 		RunRecord last = job.history().last();

@@ -33,10 +33,11 @@ import org.springframework.util.Assert;
  * Restarts the Spring Batch executions that a dead process left unfinished. An execution
  * that was launched by an exclusive job is restarted under that job's lock.
  * <p>
- * A process that was presumed dead may only have been paused. If it resumes, this class
- * rejects its updates of the job repository. Spring Batch's optimistic locking is not
- * enough for that: the process could begin its next step and write the status {@code
- * UNKNOWN}, which prevents any restart.
+ * A process that was presumed dead may only have been paused. If that process resumes,
+ * this class prevents it from updating the job repository. Spring Batch's optimistic
+ * locking alone would not stop every update. The resumed process could still begin its
+ * next step and write the status {@code UNKNOWN}. An execution with that status cannot be
+ * restarted.
  */
 public final class BatchJobRecovery extends AbstractTaskRecovery {
 
@@ -72,10 +73,10 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		}
 		long id = execution.getId();
 		if (!row.table().lock(id, row.session())) {
-			// Another instance has taken over the execution. Any exclusive job on this
-			// thread has therefore lost its lock too, but may not have noticed yet. Mark
-			// those jobs as interrupted now, because Spring Batch may swallow the
-			// exception below.
+			// Mark the exclusive jobs on this thread as interrupted. Another instance has
+			// taken over the execution, so these jobs have lost their locks too. The
+			// exception below may never reach the jobs, because Spring Batch may swallow
+			// it.
 			ExclusiveRun.allOnThisThread()
 				.stream()
 				.filter((run) -> run.heldLease().row().session() == row.session())
@@ -97,18 +98,18 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			throws Throwable {
 		if (restart != null) {
 			CURRENT_RESTART.remove();
-			// Delete the row that records the old execution's owner, in the transaction
-			// that creates the new execution. If two instances compete, only one can
-			// delete the row, so only one restarts the job.
+			// Delete the row that records the old execution's owner. The deletion is part
+			// of the transaction that creates the new execution. If two instances
+			// compete, only one can delete the row, so only one restarts the job.
 			Assert.state(restart.table().end(restart.id()),
 					"Another instance has already restarted the interrupted Spring Batch job. This instance "
 							+ "does not restart it again.");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
-		// Find the lock of the exclusive job that launches this execution. The recovery
-		// code also runs under a lock, but that lock must not count. Its runs are
-		// recognized by having no start record.
+		// Find the lock of the exclusive job that launches this execution. Skip runs that
+		// have no start record. Such a run belongs to the recovery code, which also holds
+		// a lock but is not an exclusive job.
 		TaskOwnershipTable owningTable = ExclusiveRun.allOnThisThread()
 			.stream()
 			.filter((run) -> run.start() != null)
@@ -227,9 +228,10 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 	}
 
 	private static void markFailed(JobExecution orphan, JobOperator operator, Restart restart) {
-		// Remove Spring Batch's "recovered" flag, which a restarted execution inherits
-		// from its predecessor. Spring Batch does not recover an execution that has this
-		// flag, so the job could not be recovered after a second crash.
+		// Remove Spring Batch's "recovered" flag, because Spring Batch does not recover
+		// an execution that has the flag. For example, execution 1 crashes and gets the
+		// flag when it is recovered. Execution 2 restarts the job and inherits the flag.
+		// If execution 2 crashes too, the flag would prevent its recovery.
 		orphan.getExecutionContext().remove("batch.recovered");
 		CURRENT_RESTART.set(restart);
 		try {

@@ -119,8 +119,9 @@ public final class DedicatedConnection {
 			throws SQLException {
 		try (PreparedStatement statement = open.prepareStatement(
 				this.overridesIsolation ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + sql + "; COMMIT" : sql)) {
-			// Set no query timeout on H2. H2 would keep it after the connection returns
-			// to the pool, and already has a lock timeout of its own.
+			// Set no query timeout on H2. H2 would keep the query timeout after the
+			// connection returns to the pool. H2 also has its own lock timeout, which
+			// already limits the wait.
 			if (this.dialect != SqlDialect.H2) {
 				statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
 			}

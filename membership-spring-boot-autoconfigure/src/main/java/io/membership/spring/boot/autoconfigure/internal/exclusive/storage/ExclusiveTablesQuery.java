@@ -19,13 +19,14 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.Exclus
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all tables of the exclusive jobs into a {@link ExclusiveTablesSnapshot}. It uses
- * one statement, so that it sees all tables at the same moment and needs one round trip
- * for any number of locks.
+ * Reads all tables of the exclusive jobs into an {@link ExclusiveTablesSnapshot}. A
+ * single statement reads all tables, so the snapshot shows them at the same moment. The
+ * statement needs one round trip for any number of locks.
  * <p>
- * The statement is a union with one branch for each table. Each result row has a number
- * that identifies its table, a fixed number of numeric columns and a fixed number of text
- * columns.
+ * The statement is a union with one {@code SELECT} for each table. All result rows
+ * therefore have the same layout. The first column is a number that identifies the table.
+ * The numeric columns follow, and then the text columns. A table with fewer columns fills
+ * the rest with 0 or {@code NULL}.
  */
 final class ExclusiveTablesQuery {
 
