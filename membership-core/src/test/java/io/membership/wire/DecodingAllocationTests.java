@@ -37,8 +37,8 @@ class DecodingAllocationTests {
 	Stream<DynamicTest> allocationIsProportionalToThePacketSize() {
 		return IntStream.of(1400, 60_000)
 			.boxed()
-			.flatMap((size) -> Stream.of(// Lists of rumors or sync entries. The decoder
-											// reads some of these elements
+			.flatMap((size) -> Stream.of(
+					// Lists of rumors or sync entries. The decoder reads some elements
 					// completely, reads others partly, and skips the rest
 					rumors(size, "95", "0101c000"), rumors(size, "94", "0101c0"), rumors(size, "95", "01018000"),
 					rumors(size, "95", "01019000"), rumors(size, "95", "010181a0a000"),
