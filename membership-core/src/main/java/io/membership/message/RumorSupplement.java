@@ -118,8 +118,8 @@ public final class RumorSupplement {
 
 	/**
 	 * Returns the boot id that is stored in this supplement, or {@link #UNKNOWN}. Prefer
-	 * {@link Rumor#bootId()}, which also works for entries of the member table. Those
-	 * entries store the id in the rumor itself.
+	 * {@link Rumor#bootId()}. A rumor in the member table stores the boot id in a field
+	 * of its own, and not in its supplement. This method cannot see that field.
 	 */
 	long bootId() {
 		return (this.bootId != 0) ? Integer.toUnsignedLong(this.bootId) : UNKNOWN;
@@ -158,10 +158,10 @@ public final class RumorSupplement {
 	}
 
 	/**
-	 * Returns the fields that the member table keeps: the capabilities and the encryption
-	 * key fingerprints. If this instance omits one of them, the value from {@code
-	 * previous} is used. The table entry keeps the boot id in a separate field, see
-	 * {@link Rumor#bootId()}.
+	 * Returns a supplement with the fields that the member table keeps. These fields are
+	 * the capabilities and the encryption key fingerprints. If this supplement omits one
+	 * of these fields, the value comes from {@code previous}. The table entry stores the
+	 * boot id outside its supplement; see {@link Rumor#bootId()}.
 	 * @param previous the supplement of the member's previous table entry
 	 */
 	RumorSupplement retainedFields(RumorSupplement previous) {

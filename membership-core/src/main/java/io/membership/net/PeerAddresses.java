@@ -19,14 +19,19 @@ import org.jspecify.annotations.Nullable;
  * address, the candidate and the latest DNS results, until an ACK arrives.
  * <p>
  * An attacker can forge a packet or rumor to suggest a candidate. A new address therefore
- * replaces the primary address only if an ACK comes from it and DNS confirms it. At
- * worst, the attacker receives copies of the messages until the real member responds.
+ * replaces the primary address only if an ACK comes from the new address and DNS confirms
+ * that address. At worst, the attacker receives copies of the messages until the real
+ * member responds.
  * <p>
  * A member with several working addresses could keep receiving every message twice. Two
- * rules prevent that. First, an ACK from the primary address rules out the candidate,
- * which is then ignored until the member stops responding. Second, an ACK may come from
- * an address that was not tried, and thus not show which address worked. A later probe
- * then goes only to the primary address, to test it.
+ * rules prevent that:
+ * <ul>
+ * <li>If an ACK comes from the primary address, the candidate is ruled out. The candidate
+ * is then ignored until the member stops responding.</li>
+ * <li>If an ACK does not show which address worked, a later probe goes only to the
+ * primary address, to test that address. For example, a message goes to addresses A and
+ * B, and the member answers from address C.</li>
+ * </ul>
  */
 final class PeerAddresses {
 
@@ -173,9 +178,11 @@ final class PeerAddresses {
 	}
 
 	/**
-	 * Records the address that a rumor reports for the member. The rumor may be forged.
-	 * Many rumors repeat the same address, so a repeated address is ignored while the
-	 * member responds. Otherwise the address becomes a candidate.
+	 * Records the address that a rumor reports for the member. The address normally
+	 * becomes a candidate. It is not trusted, because the rumor may be forged.
+	 * <p>
+	 * Many rumors repeat the same address. While the member responds, this method
+	 * therefore ignores an address that the previous rumor already reported.
 	 */
 	void onGossipedAddress(InetSocketAddress address) {
 		if (this.isUnresponsive || !address.equals(this.gossipedAddress)) {
@@ -202,9 +209,10 @@ final class PeerAddresses {
 		}
 		else {
 			// The message went to several addresses, and the ACK does not show which one
-			// worked. To find out, send a later probe only to the primary address. If the
-			// member has moved, that probe is lost. Tests therefore become rarer: they
-			// follow the 1st, 4th, 16th ... ambiguous ACK
+			// worked. To find out, test the primary address: send a later probe only to
+			// that address. Each test loses a probe if the member has moved, so the tests
+			// become rarer. A test follows the 1st, the 4th and the 16th ambiguous ACK,
+			// and so on.
 			this.ambiguousAcks++;
 			this.isPrimaryTestDue |= Integer.bitCount(this.ambiguousAcks) == 1
 					&& Integer.numberOfTrailingZeros(this.ambiguousAcks) % 2 == 0;

@@ -216,10 +216,10 @@ public final class MembershipFacade implements Membership {
 	}
 
 	/**
-	 * Stops the node and its listener threads. This method signals the threads to stop
-	 * while it holds the lock. Without the lock, it could stop the new threads of a
-	 * concurrent {@link #start()}. It releases the lock before it waits for the threads
-	 * to end.
+	 * Stops the node and its listener threads. This method holds the lock while it
+	 * signals the threads to stop. Otherwise, a concurrent {@link #start()} could create
+	 * new threads, and this method would stop those threads by mistake. The lock is
+	 * released before this method waits for the threads to end.
 	 */
 	private void shutdown(Consumer<SwimProtocol> stopAction, boolean graceful) {
 		locked(() -> {

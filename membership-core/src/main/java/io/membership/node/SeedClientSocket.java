@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local port on which a {@link SeedMemberListClient} sends and receives, by UDP and
- * if necessary by TCP. For TCP, this class also listens on the port, because a seed
- * responds over a new connection that the seed opens. Confined to the thread that is
- * passed to the constructor.
+ * The local port on which a {@link SeedMemberListClient} sends and receives packets. The
+ * client uses UDP, and TCP if necessary. A seed does not respond on the TCP connection
+ * that carried the request, but opens a new connection to the client. This class
+ * therefore also listens for TCP connections on the port. Only the thread that is passed
+ * to the constructor may use this class.
  */
 final class SeedClientSocket implements AutoCloseable {
 

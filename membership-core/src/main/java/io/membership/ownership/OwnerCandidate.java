@@ -5,8 +5,8 @@ import java.util.Optional;
 import io.membership.MemberUri;
 
 /**
- * A member that can own keys, because it participates in at least one job (a named set of
- * keys that members divide among themselves).
+ * A member that can own keys, because it participates in at least one job. A job is a
+ * named set of keys that members divide among themselves.
  *
  * @param uri the member's URI
  * @param optionalUri the URI as an {@code Optional}, cached so that owner queries do not
@@ -30,9 +30,10 @@ record OwnerCandidate(MemberUri uri, Optional<MemberUri> optionalUri, long hash,
 
 	/**
 	 * Returns whether the member takes part in the selection of key owners. Alive and
-	 * suspect members always do. A member that was declared dead may still be running and
-	 * using its keys. It therefore takes part for another {@code handoverNanos}, which
-	 * keeps other members from taking over those keys too early.
+	 * suspect members always take part. A dead member still takes part for {@code
+	 * handoverNanos} after it was declared dead, because it may still be running and
+	 * using its keys. The delay keeps other members from taking over those keys too
+	 * early.
 	 */
 	boolean mayOwn(long nowNanos, long handoverNanos) {
 		return this.liveness != Liveness.GONE || nowNanos - this.sinceNanos < handoverNanos;

@@ -18,23 +18,26 @@ import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends extra pings to prevent a key from having two owners. A job is a named set of
- * keys, which the participating members divide among themselves based on their member
- * lists. A new owner waits only one protocol period before it uses a key. A node must
- * therefore notice quickly that its member list is outdated.
+ * Sends extra pings to prevent a key from having two owners.
  * <p>
- * SWIM alone is too slow for that in two cases. A node with poor local health (Lifeguard)
- * delays its suspicions, and retries of an unreachable seed node back off. A
- * participating node therefore sends two kinds of extra pings, in two rounds per protocol
- * period:
+ * A job is a named set of keys. The members that take part in a job are its participants.
+ * Each participant computes from its own member list which keys it owns. A new owner
+ * waits only one protocol period before it uses a key. The previous owner must therefore
+ * notice quickly that its member list is outdated.
+ * <p>
+ * SWIM alone is too slow for that in two cases. First, a node with poor local health
+ * (Lifeguard) delays its suspicions. Second, a node retries an unreachable seed node at
+ * growing intervals. A participant therefore sends two kinds of extra pings, in two
+ * rounds per protocol period:
  * <ul>
- * <li>It pings the other participants, to check that the required minimum number (the
- * quorum) is reachable. A check starts if a probe fails, if local health is poor, or if
- * many members are suspect. A participant counts only if it responds, because only an ack
- * proves that it receives this node's packets.</li>
- * <li>It pings its seed nodes while all of them are down. A restarted seed node knows no
- * members. If no member contacts it soon, it assumes that it is alone and takes all
- * keys.</li>
+ * <li>Pings to the other participants check that the quorum is reachable. The quorum is
+ * the minimum number of participants that a job requires. A check starts if a probe
+ * fails, if local health is poor, or if many members are suspect. A participant counts
+ * only if it responds, because only an ack proves that the participant receives this
+ * node's packets.</li>
+ * <li>Pings to the seed nodes are sent while all seed nodes are down. A restarted seed
+ * node knows no members. Unless a member contacts the seed node soon, the seed node
+ * assumes that it is alone and takes all keys.</li>
  * </ul>
  * An unanswered ping never causes a suspicion, and a healthy cluster sends no extra
  * pings. Only the protocol thread may use this class.
@@ -56,9 +59,10 @@ final class OwnershipQuorumChecker {
 	private static final int MEMBERS_PER_SUSPECT = 16;
 
 	/**
-	 * A quorum check starts if no other member has acknowledged a probe for this many
-	 * protocol periods. Shorter gaps are normal. With protocol extensions disabled, a
-	 * node sometimes probes itself, and it may do so in two consecutive periods.
+	 * The number of protocol periods without an ack from another member after which a
+	 * quorum check starts. A shorter time without an ack is normal. For example, a node
+	 * with protocol extensions disabled sometimes probes itself instead of another
+	 * member. That can happen in two consecutive periods.
 	 */
 	private static final double UNANSWERED_PERIODS = 3.25;
 
@@ -69,9 +73,9 @@ final class OwnershipQuorumChecker {
 	private static final int MAX_PING_TARGETS = 128;
 
 	/**
-	 * The number of pings per round while the quorum is lost and no acks arrive. Each ack
-	 * in one round raises the next round's limit by the same number, similar to TCP slow
-	 * start.
+	 * The number of pings in a round if the quorum is lost and the previous round got no
+	 * ack. Each ack in the previous round allows this many additional pings, similar to
+	 * TCP slow start. For example, two acks allow 4 + 2 * 4 = 12 pings.
 	 */
 	private static final int SLOW_START_PINGS = 4;
 
@@ -82,10 +86,11 @@ final class OwnershipQuorumChecker {
 	private static final int SEED_PINGERS = 3;
 
 	/**
-	 * How long to stop pinging the seed nodes after one has responded. A seed node may
-	 * advertise a URI that differs from its entry in the seed list. That entry then never
-	 * appears in the member list, so the seed node always looks down. Without this delay,
-	 * it would be pinged in every round.
+	 * How long to stop pinging the seed nodes after one has responded. The pause is
+	 * needed because a running seed node can look down permanently. For example, the seed
+	 * list names a seed node by its DNS name, but the seed node advertises its IP
+	 * address. The DNS name then never appears in the member list. Without the pause,
+	 * that seed node would be pinged in every round.
 	 */
 	private static final Duration DELAY_AFTER_SEED_ACK = Duration.ofSeconds(30);
 
@@ -262,10 +267,12 @@ final class OwnershipQuorumChecker {
 	}
 
 	/**
-	 * Pings one unreachable seed node, so that it finds the cluster before it takes any
-	 * keys after a restart. Successive rounds go through the seed nodes in round-robin
-	 * order. With several seed nodes, each is therefore pinged less often. That is safe,
-	 * because a restarted seed node first waits for the other seed nodes.
+	 * Pings one unreachable seed node. If the seed node has just restarted, the ping lets
+	 * it find the cluster before it takes any keys.
+	 * <p>
+	 * Each round pings the next seed node in the list. The more seed nodes there are, the
+	 * longer each one waits for its ping. The longer wait is safe, because a restarted
+	 * seed node waits for the other seed nodes before it takes keys.
 	 */
 	private void pingSeed() {
 		List<MemberUri> seeds = this.protocol.lostSeeds();

@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  * whole, because every member receives every event. Each node therefore counts both the
  * events that it publishes and the events that it receives.
  * <p>
- * A received event is dropped if its publisher exceeds the whole cluster's limit by
- * itself. A local event is rejected if two conditions hold: the cluster exceeds the
- * limit, and this node has used up its own share of the rate.
+ * This node drops a received event only if the event's publisher alone exceeds the limit
+ * for the whole cluster.
+ * <p>
+ * Each member also has a guaranteed share of the rate. This node refuses to publish an
+ * event if the cluster exceeds the limit and this node has used up its share.
  */
 final class EventRateLimiter {
 
@@ -65,11 +67,13 @@ final class EventRateLimiter {
 	/**
 	 * Tries to acquire a permit to publish a local event, and returns whether it
 	 * succeeded. Each member has a guaranteed share: half of the cluster's rate, divided
-	 * by the number of members. A node may publish within its share even if the cluster
+	 * by the number of members. For example, each of 5 members is guaranteed 50 / 2 / 5 =
+	 * 5 events per second. A node may publish within its share even if the cluster
 	 * exceeds the limit.
-	 * @param lowPriority whether the event may be rejected early, because its publisher
-	 * will try again. A low-priority event is rejected as soon as the cluster has used
-	 * half of the burst. The guaranteed share does not apply to it.
+	 * @param lowPriority whether the event has a low priority, because its publisher will
+	 * try again after a rejection. A low-priority event is rejected as soon as the
+	 * cluster has used half of {@link #MAX_BURST}. The guaranteed share does not apply to
+	 * a low-priority event.
 	 */
 	boolean tryAcquireLocal(int members, boolean lowPriority) {
 		long now = this.uptime.getAsLong();
@@ -85,9 +89,10 @@ final class EventRateLimiter {
 	}
 
 	/**
-	 * Acquires a permit for a received event, and returns whether its publisher is within
-	 * the limit. Old events, such as retransmissions, have a separate bucket. They were
-	 * published earlier, so they must not count toward the publisher's current rate.
+	 * Tries to acquire a permit for a received event, and returns whether the event's
+	 * publisher is within the limit. Old events, such as retransmissions, are counted in
+	 * a separate token bucket. They were published earlier, so they must not count toward
+	 * the publisher's current rate.
 	 * @param origin the publishing member, or {@code null} for a non-member. All
 	 * non-members share one limit.
 	 */

@@ -17,16 +17,17 @@ import io.membership.swim.state.PauseAwareClock;
 
 /**
  * Requests the published events that this node missed. Members regularly offer their
- * recent events by sending a list of ids, and this class requests each missing event from
- * a member that offered it.
+ * recent events by sending a list of ids. This class requests each missing event from a
+ * member that offered it.
  * <p>
- * The first request lists many events. A member that runs an older release of this
- * library puts all of these events in one response packet, and the network may drop so
- * large a packet. Each retry therefore lists only one event.
+ * The first request lists many events, but each retry lists only one event. The reason is
+ * that a member with an older release of this library puts all requested events in one
+ * response packet. The network may drop such a large packet.
  * <p>
- * Retries back off for each member and event (see {@link EventTransferBackoff}). All
- * retries also share one rate limit, called the retry budget. A successful retry adds to
- * the budget. The traffic therefore stays low even if many events cannot be delivered.
+ * Two limits keep the traffic low even if many events cannot be delivered. First, retries
+ * back off for each member and event (see {@link EventTransferBackoff}). Second, all
+ * retries share one rate limit, called the retry budget. A successful retry adds to the
+ * budget.
  */
 final class MissedEventRequester {
 
@@ -128,18 +129,20 @@ final class MissedEventRequester {
 	 * Retries the requests that are due, starting with the events that have had the
 	 * fewest attempts.
 	 * <p>
-	 * One event is exempt from the retry budget: the event with the most attempts. The
-	 * {@link MtuBlackHoleDetector} recognizes a network that drops large packets only
-	 * after many failed attempts for the same event, so these attempts must continue.
+	 * The event with the most attempts is retried even if the retry budget is used up.
+	 * The {@link MtuBlackHoleDetector} depends on those retries. It recognizes that the
+	 * network drops large packets only after many attempts for the same event have
+	 * failed.
 	 */
 	private void runRound() {
 		long now = now();
 		List<MissingEvent> pending = pendingEvents(now);
 		MissingEvent mostRetried = pending.stream().max(MissingEvent.BY_ATTEMPTS).orElse(null);
 		if (mostRetried != null) {
-			// The bounded map evicts the entry that was written longest ago. Write this
-			// member's entry again, so that offers from the many other members of a large
-			// cluster do not evict it.
+			// Keep the entry of the member that offered the most retried event. When the
+			// map is full, it evicts the entry that was written longest ago. In a large
+			// cluster, offers from other members would soon evict this entry. Writing the
+			// entry again makes it the newest one.
 			this.missingByMember.put(mostRetried.member,
 					this.missingByMember.getOrDefault(mostRetried.member, new LinkedHashMap<>()));
 		}
@@ -194,13 +197,13 @@ final class MissedEventRequester {
 	}
 
 	/**
-	 * Returns whether a request must wait because the member has not answered a challenge
-	 * yet. In that case, this method also repeats the challenge.
+	 * Returns whether a request must wait until the member answers a challenge. A
+	 * challenge is a PING. Its ACK proves that the member's packets are not replays.
+	 * Without that proof, this node might reject the requested event when the event
+	 * arrives. If the request must wait, this method also repeats the challenge.
 	 * <p>
-	 * A challenge is a PING whose ACK proves that the member's packets are not replays.
-	 * Without that proof, this node might reject the requested event when it arrives.
-	 * {@link MtuBlackHoleDetector} uses challenges for another purpose, to test the
-	 * network path. A request does not wait while such a test is running.
+	 * {@link MtuBlackHoleDetector} also sends challenges, but only to test the network
+	 * path to a member. A request does not wait while such a test is running.
 	 */
 	private boolean awaitsChallenge(MemberUri member) {
 		boolean isAwaited = this.cluster.replayProtection().isChallengePending(member)

@@ -5,9 +5,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Exponential backoff: each delay is twice the previous delay, between a minimum and a
- * maximum. A caller with a timer schedules it with {@link #next()}. A caller that reacts
- * to external events polls {@link #isDue()} instead.
+ * Computes delays for exponential backoff. Each delay is twice the previous delay,
+ * between a minimum and a maximum. A caller that has a timer gets the timer's next delay
+ * from {@link #next()}. A caller that reacts to external events calls {@link #isDue()} on
+ * each event instead.
  */
 public final class Backoff {
 

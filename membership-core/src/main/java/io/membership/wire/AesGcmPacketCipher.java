@@ -279,8 +279,9 @@ final class AesGcmPacketCipher implements PacketCipher {
 
 	/**
 	 * Returns a 16-bit hash of the recipient's URI, based on {@link String#hashCode()}.
-	 * With this hash in the header, a node can recognize most packets that were meant for
-	 * another node without decrypting them.
+	 * The hash goes into the unencrypted header. A node compares it with the hash of its
+	 * own URI before it decrypts the packet. This check rejects most packets that were
+	 * meant for another node.
 	 */
 	private static int recipientTagOf(byte @Nullable [] recipientUri) {
 		if (recipientUri == null) {

@@ -133,9 +133,10 @@ final class MessagePackInput {
 	double integerAsDouble() {
 		boolean unsigned = nextFormat() == MessageFormat.UINT64;
 		long bits = integerBits();
-		// A uint64 above Long.MAX_VALUE appears negative. Halve it, convert it, and
-		// double the result. The bit that the shift drops is ORed back in, so that the
-		// conversion rounds correctly
+		// A uint64 above Long.MAX_VALUE appears negative. Halve the value so that it
+		// becomes positive, convert it to a double, and multiply the result by two.
+		// Halving drops the lowest bit, which can affect rounding. That bit is therefore
+		// ORed into the halved value.
 		return (unsigned && bits < 0) ? ((bits >>> 1) | (bits & 1)) * 2.0 : bits;
 	}
 

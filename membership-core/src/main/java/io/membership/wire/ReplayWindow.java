@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
  * A sliding anti-replay window over the sequence numbers of one sender (RFC 4303 §3.4.3).
  * A bitmap tracks recent numbers, and all older numbers count as received.
  * <p>
- * After this node restarts, its windows are empty, so they would accept packets that an
- * attacker recorded earlier. To detect those, this node sends a challenge (a PING), and
- * the window stores the sequence number of the response. Any packet with a higher number
- * must have been sent after the challenge.
+ * After this node restarts, its windows are empty. An empty window would accept packets
+ * that an attacker recorded earlier. To detect such packets, this node sends a challenge
+ * to the sender. A challenge is a PING. The window stores the sequence number of the
+ * sender's response. Any packet with a higher number must have been sent after the
+ * challenge.
  */
 final class ReplayWindow {
 
@@ -33,9 +34,10 @@ final class ReplayWindow {
 	private @Nullable ChallengeResponse response;
 
 	/**
-	 * The response to the previous challenge. A delayed packet can have a lower sequence
-	 * number than the latest response, which then proves nothing about it. The previous
-	 * response may still prove that the packet is recent.
+	 * The response to the previous challenge, kept to check delayed packets. A response
+	 * proves that a packet is recent only if the packet has the same or a higher sequence
+	 * number. For example, the last two responses have the numbers 100 and 200, and
+	 * packet 150 arrives late. Only response 100 proves that packet 150 is recent.
 	 */
 	private @Nullable ChallengeResponse previousResponse;
 

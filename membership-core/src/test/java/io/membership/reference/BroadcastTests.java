@@ -21,9 +21,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /**
  * Port of Tarantool's {@code test/integration/broadcast_test.lua}.
  * <p>
- * The original broadcasts on the host's network. Tests must not contact other machines,
- * so one case uses a private network namespace, and the other uses loopback, which is the
- * original's fallback.
+ * Tarantool's test broadcasts on the host's network, and falls back to loopback. The
+ * tests here must not contact other machines. One test therefore broadcasts in a private
+ * network namespace, and the other test broadcasts on loopback.
  */
 class BroadcastTests {
 
@@ -32,8 +32,9 @@ class BroadcastTests {
 	private static final String BROADCAST_ADDRESS = "10.20.30.255";
 
 	/**
-	 * The operating system does not let a socket bound to loopback send to another
-	 * network.
+	 * Broadcasts from a socket that is bound to loopback. The broadcast cannot reach
+	 * other machines, because the operating system does not let such a socket send to
+	 * another network.
 	 */
 	@Test
 	void testJoinOnLoopback() throws SocketException {

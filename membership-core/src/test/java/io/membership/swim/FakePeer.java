@@ -75,8 +75,9 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 	}
 
 	/**
-	 * Makes this peer answer every short PING (the compact form that carries a hash of
-	 * the member list) as if both member lists were equal.
+	 * Makes this peer answer every short PING as if its member list were equal to the
+	 * sender's list. A short PING is the compact form of a PING, which carries a hash of
+	 * the sender's member list.
 	 */
 	FakePeer answeringShortPings() {
 		this.answeringShortPings = true;
@@ -155,9 +156,9 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 
 	/**
 	 * Tells the recipient that unresponsive members are dead or have left, and waits
-	 * until it has applied the report. Each member is first reported as suspected by the
-	 * recipient itself. The recipient then needs only one unanswered ping to accept the
-	 * report.
+	 * until the recipient has applied the report. This method first sends a rumor for
+	 * each member, which claims that the recipient already suspects that member. The
+	 * recipient then needs only one unanswered ping to accept the report.
 	 */
 	public void reportDeparted(MemberUri to, Rumor... departed) {
 		gossip(to,

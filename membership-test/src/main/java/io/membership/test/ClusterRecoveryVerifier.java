@@ -42,10 +42,11 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 
 	/**
 	 * The maximum average number of bytes that a member of an idle cluster may send per
-	 * protocol period. The check raises this limit by the size of the largest payload,
-	 * because pings to dead members carry a payload. The limit applies only if all
-	 * members use anti-entropy. Without anti-entropy, members fill every packet with
-	 * gossip even when nothing changes.
+	 * protocol period. Pings to dead members carry a payload, so the check adds the size
+	 * of the largest payload to this limit.
+	 * <p>
+	 * The limit applies only if all members use anti-entropy. Without anti-entropy,
+	 * members fill every packet with gossip even when nothing changes.
 	 */
 	private static final double MAX_IDLE_BYTES = 600;
 
@@ -100,11 +101,12 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns the extra time allowed for convergence if some members do not use
-	 * anti-entropy, or zero if all use it. Without anti-entropy, payloads spread one
-	 * packet at a time, so each kilobyte of payload adds one protocol period. A node may
-	 * also have to probe every member to find the dead ones, so each known member adds
-	 * one more period.
+	 * Returns the extra time that the cluster may take to converge without anti-entropy.
+	 * Returns zero if all members use anti-entropy.
+	 * <p>
+	 * The extra time has two parts. Payloads spread one packet at a time, so each
+	 * kilobyte of payload adds one protocol period. A node may also have to probe every
+	 * member to find the dead members, so each known member adds one more period.
 	 */
 	private Duration extraTimeWithoutAntiEntropy(MembershipOptions slowest, int knownMembers) {
 		int kilobytes = payloadLengths().sum() / 1000;
@@ -214,9 +216,10 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	}
 
 	/**
-	 * Returns whether the cluster size exceeds seven eighths of the node's maximum member
-	 * list size. Such a node may have paused anti-entropy. A node pauses anti-entropy
-	 * when its list overflows, and resumes it when an eighth of the list is free again.
+	 * Returns whether a node's member list may be so full that the node has paused
+	 * anti-entropy. A node pauses anti-entropy when its list overflows. It resumes
+	 * anti-entropy when one eighth of the list is free again. This method therefore
+	 * checks whether the running members would fill more than seven eighths of the list.
 	 */
 	private boolean isNearlyFull(Membership node) {
 		int max = node.options().maxMembers();

@@ -322,10 +322,14 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	/**
 	 * Returns whether the cluster is configured so that the documented time limits apply.
-	 * That requires four conditions. All members use all protocol extensions. All members
-	 * use the scenario's initial protocol period, to which a restarted member also
-	 * returns. No size limit or allowlist restricts a member list. Every DNS name belongs
-	 * to a single host.
+	 * That requires four conditions:
+	 * <ul>
+	 * <li>All members use all protocol extensions.</li>
+	 * <li>All members use the scenario's initial protocol period. The initial period is
+	 * required because a restarted member returns to it.</li>
+	 * <li>No size limit or allowlist restricts a member list.</li>
+	 * <li>Every DNS name belongs to a single host.</li>
+	 * </ul>
 	 */
 	boolean isStandardSetup() {
 		Duration period = this.scenario.options(0).protocolPeriod();
@@ -345,8 +349,9 @@ final class FaultScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a random selection of running nodes. It usually has one to three nodes, but
-	 * sometimes up to 40% of the cluster, or up to all nodes but one.
+	 * Returns a random selection of running nodes. Most selections have one to three
+	 * nodes. One selection in six may have up to 40% of the nodes. Another one in six may
+	 * have all nodes but one.
 	 */
 	List<FaultScenarioNode> randomNodes(SplittableRandom random) {
 		int size = this.running.size();
@@ -691,9 +696,10 @@ final class FaultScenarioCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Ensures that all nodes that advertise the same DNS name run on one host, because
-	 * the name resolves to only one host. If the given node runs on another host, it
-	 * leaves the cluster. It then restarts on the right host, if its port is free there.
+	 * Moves a node to the host that its DNS name belongs to. Several nodes may advertise
+	 * the same name, but the name resolves to only one host. If the given node runs on a
+	 * different host, the node leaves the cluster. The node then restarts on the name's
+	 * host, unless its port is taken there.
 	 */
 	private void moveToHostOfName(FaultScenarioNode node) {
 		String name = node.name();

@@ -104,10 +104,13 @@ record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 	}
 
 	/**
-	 * Returns a random fault duration, below one of four upper bounds. The three lower
-	 * bounds make faults end near a timeout of the failure detector: the short timeout
-	 * after ICMP port unreachable, or the suspect timeout. The highest bound lets a fault
-	 * outlast both timeouts.
+	 * Returns a random fault duration. This method first picks one of four upper bounds,
+	 * and then picks a duration below that bound.
+	 * <p>
+	 * The three smaller bounds make a fault end at about the time when a timeout of the
+	 * failure detector expires. There are two such timeouts: the suspect timeout, and the
+	 * shorter timeout that applies after ICMP port unreachable. The largest bound lets a
+	 * fault outlast both timeouts.
 	 */
 	private static Duration randomDuration(SplittableRandom random) {
 		return FaultScenarioCluster.randomDuration(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);

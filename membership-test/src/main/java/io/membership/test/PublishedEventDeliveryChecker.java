@@ -71,8 +71,9 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 
 	/**
 	 * The total time for which hosts were paused after an event was published, by event
-	 * name. The clocks of a paused host stand still, so members may underestimate the
-	 * event's age by up to this time.
+	 * name. A host's clocks stand still during a pause. For example, an event that waits
+	 * on a host during a pause of 10 s looks 10 s younger than it is. The check of an
+	 * event's age allows for this error.
 	 */
 	private final Map<String, Duration> hiddenAge = new HashMap<>();
 
@@ -136,8 +137,11 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	/**
 	 * Checks that a paused host does not pass on expired events when it resumes. This
 	 * method restarts one node, and pauses the host of another node for longer than
-	 * {@link #RETENTION}. The paused node can notice the pause only from its wall clock.
-	 * The check is therefore skipped if the scenario makes wall clocks wrong.
+	 * {@link #RETENTION}. The restarted node must not receive the paused node's old
+	 * events.
+	 * <p>
+	 * The check is skipped if the scenario makes wall clocks wrong, because the paused
+	 * node can notice the pause only from its wall clock.
 	 */
 	private void stopHostBeyondRetention(SplittableRandom random) {
 		List<FaultScenarioNode> two = FaultScenarioCluster.sample(this.cluster.running(), 2, random);
@@ -230,9 +234,9 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 
 	/**
 	 * Publishes events from a random member, and checks that the other members receive
-	 * them in time. Some members are not expected to receive the events, because member
-	 * lists may be incomplete. A member is checked only if its allowlist accepts the
-	 * publisher, and the two see each other as alive.
+	 * them in time. Member lists may be incomplete, so not every member is expected to
+	 * receive the events. A member is checked only if its allowlist accepts the
+	 * publisher. The member and the publisher must also see each other as alive.
 	 */
 	private void assertDelivered(String description, int count, Duration within, SplittableRandom random) {
 		FaultScenarioNode origin = this.cluster.randomNode(random);

@@ -190,8 +190,9 @@ public final class VirtualHost implements Platform {
 		}
 		long deadline = System.nanoTime() + timeout.toNanos();
 		try {
-			// Wait for all executors twice, because a task on one executor may submit a
-			// task to an executor that was already checked
+			// Wait for all executors twice. During the first round, a task on one
+			// executor may submit a new task to an executor that this loop has already
+			// passed. The second round waits for that new task.
 			for (int round = 0; round < 2; round++) {
 				for (ExecutorService executor : this.eventExecutors) {
 					awaitIdle(executor, deadline - System.nanoTime());

@@ -111,9 +111,10 @@ final class VirtualTcpPort implements StreamPort {
 
 		/**
 		 * Simulates the SYN-ACK and the final ACK of the TCP handshake, and then runs the
-		 * callback. The callback sends the accepting node's protocol header. The
-		 * connecting node waits for that header, so opening a connection takes two round
-		 * trips in total.
+		 * callback. The callback sends the accepting node's protocol header to the
+		 * connecting node. The connection counts as open only when that header arrives.
+		 * Opening a connection therefore takes two round trips: SYN and SYN-ACK, then ACK
+		 * and header.
 		 */
 		private void finishHandshake(Runnable accept) {
 			VirtualNetwork network = VirtualTcpPort.this.network;

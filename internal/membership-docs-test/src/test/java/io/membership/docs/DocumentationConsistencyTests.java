@@ -40,8 +40,9 @@ class DocumentationConsistencyTests {
 			"((?:kill|crash|death)[^.|]*(?:known?|notice[ds]?|dead)\\b[^.|]*(?:after|within|in)\\s[\\d.]+\\sm?s\\b)");
 
 	/**
-	 * Matches the forbidden ways to state a default value. A test could not compare such
-	 * a statement with the configuration metadata.
+	 * Matches a default value that is stated in a forbidden form, such as "The default is
+	 * 5". These forms are forbidden because the tests cannot compare them with the
+	 * configuration metadata.
 	 */
 	private static final Pattern DEFAULT = Pattern
 		.compile("(`membership\\.[a-z.-]+`\\s\\(`?(?:\\d|true|false)|[Tt]he default is `?\\d"

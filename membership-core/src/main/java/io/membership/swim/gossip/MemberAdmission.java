@@ -33,18 +33,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a newly reported node is added to the member list. A rumor (gossiped
- * member state) about such a node is rejected if the node has a tombstone that is at
- * least as new, or if the list has reached {@code maxMembers}. That limit bounds memory,
- * because any sender can invent members. Live seed nodes and members that the application
- * adds are exempt from the limit.
+ * Decides whether a newly reported node is added to the member list. Nodes are reported
+ * in rumors, which are gossiped member states. A rumor about an unknown node is rejected
+ * in two cases:
+ * <ul>
+ * <li>The node has a tombstone that is at least as new as the rumor. A tombstone is the
+ * record of a removed member.</li>
+ * <li>The list has reached {@code maxMembers}. That limit bounds memory, because any
+ * sender can invent members. Live seed nodes and members that the application adds are
+ * exempt from the limit.</li>
+ * </ul>
  * <p>
  * A rejected member that may be alive is pinged:
  * <ul>
  * <li>If the member has a tombstone, the ping tells the member that it is considered
  * dead, so that it can refute. This quickly merges two sides of a partition that have
- * reaped each other. If the member does not respond, the sender of the rumor is told that
- * the member is gone.</li>
+ * removed each other's members. If the member does not respond, this node tells the
+ * sender of the rumor that the member is gone.</li>
  * <li>If the list was full, the member is pinged as soon as there is room. Until then
  * this node stops comparing member list digests (hashes), because its incomplete list
  * cannot match the lists of other members.</li>
@@ -67,8 +72,9 @@ public final class MemberAdmission {
 	static final int MAX_REJECTED = 64;
 
 	/**
-	 * The number of rejected members that are pinged during one trial period.
-	 * {@link #trialBackoff} explains the trial period.
+	 * The number of rejected members that are pinged during one trial period. A trial
+	 * period is the time during which this node checks whether rejected members are still
+	 * alive; see {@link #trialBackoff}.
 	 */
 	private static final int PINGS_PER_TRIAL = 4;
 
@@ -116,9 +122,9 @@ public final class MemberAdmission {
 	private final Backoff trialBackoff;
 
 	/**
-	 * The timer for the next ping of the trial period. The timer stays scheduled until
-	 * the member list counts as complete again. A scheduled timer therefore also means
-	 * that this node is rejecting live members.
+	 * The timer for the next ping of the trial period. The timer also serves as a flag:
+	 * while it is scheduled, the member list counts as incomplete, because this node has
+	 * recently rejected live members.
 	 */
 	private final PauseAwareClock.Timer trialTimer;
 
@@ -273,10 +279,14 @@ public final class MemberAdmission {
 	}
 
 	/**
-	 * Continues or ends the trial period. If a live member was rejected within the last
-	 * trial period, this method pings one rejected member to see whether that member is
-	 * still alive. Otherwise the trial ends, and this node compares member list digests
-	 * again. The table may still be full, but no live member seems to be missing.
+	 * Continues or ends the trial period, depending on when this node last rejected a
+	 * live member.
+	 * <p>
+	 * If that rejection is less than one trial period ago, the trial continues. This
+	 * method then pings one rejected member to see whether that member is still alive.
+	 * <p>
+	 * Otherwise, no live member seems to be missing, even if the table is still full. The
+	 * trial then ends, and this node compares member list digests again.
 	 */
 	private void continueTrial() {
 		if (this.scheduler.nanoTime() - this.lastRejectedNanos < this.trialBackoff.currentDelay().toNanos()) {

@@ -67,18 +67,19 @@ public final class RumorDisseminator {
 	private static final int LAMBDA = 3;
 
 	/**
-	 * The retransmission multiplier for rumors that arrive with an expired TTL. Such
-	 * rumors are not recent updates: they come from push-pull, or were added to fill
-	 * spare room in a packet. Other members nearly always know them already, so the
+	 * The retransmission multiplier for rumors that arrive with an expired TTL. Such a
+	 * rumor is not a recent update. It comes from push-pull, or it was added to fill
+	 * spare room in a packet. Other members nearly always know the rumor already, so the
 	 * multiplier is low. With the normal multiplier, a node that joins a cluster of 1,000
 	 * members would send each member's state 30 times.
 	 * <p>
-	 * The multiplier is not zero, because the state can still be new to other members,
-	 * for example when two clusters merge. This node sends the state with a valid TTL, so
-	 * a recipient that did not know the state gossips it with the normal multiplier.
+	 * The multiplier is not zero, because the rumor can still be new to other members,
+	 * for example when two clusters merge. A few transmissions are enough in that case.
+	 * This node sends the rumor with an unexpired TTL, so a recipient to which the rumor
+	 * is new uses the normal multiplier.
 	 * <p>
 	 * In measurements, two clusters of 50 members merged in 1 s with this multiplier or a
-	 * higher one. With a fixed limit of 3 transmissions, they took up to 6 s.
+	 * higher one. With a fixed limit of 3 transmissions, the merge took up to 6 s.
 	 */
 	private static final int LAMBDA_FOR_EXPIRED_TTL = 1;
 
@@ -173,7 +174,10 @@ public final class RumorDisseminator {
 		}
 	}
 
-	/** Broadcasts a reported crash that this node is still verifying. */
+	/**
+	 * Broadcasts a report that a member has crashed, while this node is still verifying
+	 * the report.
+	 */
 	public void broadcastUnverified(Rumor death) {
 		if (isGossipEnabled() && this.table.mayGossipAbout(death.uri())) {
 			this.deathBroadcast.offerUnverified(death);
@@ -189,10 +193,13 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Queues a rumor for gossip, unless the member's state is unconfirmed after a long
-	 * pause of this process. The payload (metadata) of a member that is dead or has left
-	 * is omitted. After a rolling restart, those payloads would otherwise fill the
-	 * packets for minutes.
+	 * Queues a rumor for gossip. After a long pause of this process, its member states
+	 * may be outdated. A rumor about a member is therefore not queued until that member's
+	 * state has been confirmed.
+	 * <p>
+	 * If the member is dead or has left, the rumor is queued without the member's payload
+	 * (metadata). After a rolling restart, the payloads of the old members would
+	 * otherwise fill the packets for minutes.
 	 */
 	void enqueue(Rumor rumor) {
 		if (!this.table.mayGossipAbout(rumor.uri())) {
@@ -220,11 +227,12 @@ public final class RumorDisseminator {
 	/**
 	 * Resets the TTL of a rumor in which a member refutes its own death.
 	 * <p>
-	 * The received TTL has often expired already. When the member resumes after a pause,
-	 * it answers all waiting pings at once, and its first few ACKs use up the rumor's
-	 * transmissions. The remaining ACKs carry the member's state with an expired TTL.
-	 * Without the reset, their recipients would treat the refutation as an old state and
-	 * retransmit it less often, so some members would miss it.
+	 * Such a refutation often arrives with an expired TTL. For example, a member resumes
+	 * after a pause and answers all waiting pings at once. Each ACK carries the
+	 * refutation, so the first few ACKs use up the refutation's transmissions. The
+	 * remaining ACKs carry the refutation with an expired TTL. Without the reset, the
+	 * recipients of those ACKs would treat the refutation as an old state and retransmit
+	 * it less often. Some members would then miss the refutation.
 	 */
 	Rumor withFreshTimeToLive(Rumor rumor) {
 		return isGossipEnabled() ? rumor.withTimeToLive(initialTimeToLive(this.table.size())) : rumor;
@@ -279,10 +287,11 @@ public final class RumorDisseminator {
 	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. The copy's TTL
 	 * is decremented.
 	 * <p>
-	 * With the gossip extension, the TTL is also clamped between 1 and the usual initial
-	 * TTL. This node does not count down TTLs in that mode, but Tarantool members do. A
-	 * higher TTL would make those members resend the rumor for minutes. A TTL of 0 would
-	 * mark the rumor as an old state rather than an update.
+	 * With the gossip extension, this node does not count down TTLs, but the TTL still
+	 * matters to recipients. The copy's TTL is therefore kept between two limits. The
+	 * upper limit is the usual initial TTL, because Tarantool members would resend a
+	 * rumor with a higher TTL for minutes. The lower limit is 1, because a TTL of 0 marks
+	 * a rumor as an old state rather than an update.
 	 */
 	Rumor piggybackCopyOf(Rumor pending) {
 		double left = pending.timeToLive() - 1;
@@ -401,10 +410,10 @@ public final class RumorDisseminator {
 
 	/**
 	 * Selects random recipients.
-	 * @param preferValidated whether to prefer members whose addresses have already
-	 * answered a ping. The {@link AmplificationLimiter} may hold back a message to any
-	 * other member until that member answers a ping. Pass {@code true} if the message is
-	 * urgent, or if members are overloaded and answer slowly
+	 * @param preferValidated whether to prefer validated members. A member is validated
+	 * once its address has answered a ping. Until then, the {@link AmplificationLimiter}
+	 * may hold back messages to the member. Pass {@code true} if the message is urgent,
+	 * or if members are overloaded and answer slowly
 	 */
 	List<Rumor> selectRecipients(int count, boolean preferValidated, Predicate<Rumor> condition) {
 		List<Rumor> valid = preferValidated
@@ -414,9 +423,9 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Returns whether a member may receive gossip. A dead member qualifies while the
-	 * rumor of its death is queued, so that it can refute (memberlist: {@code
-	 * GossipToTheDeadTime}).
+	 * Returns whether a member may receive gossip. A dead member may receive gossip while
+	 * the rumor of its death is queued. If the member is in fact alive, it can then
+	 * refute the rumor (memberlist: {@code GossipToTheDeadTime}).
 	 */
 	private boolean isEligibleRecipient(Rumor member) {
 		return !this.table.isSelf(member.uri())
@@ -500,10 +509,10 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Returns whether a packet goes to this node itself while the gossip extension is
-	 * enabled. Such a packet informs no other member, so it does not count as a
-	 * transmission. Without the extension, the result is always false, because Tarantool
-	 * counts these packets too.
+	 * Returns whether the gossip extension is enabled and this node is sending the packet
+	 * to itself. Such a packet informs no other member, so it does not count as a
+	 * transmission. Without the extension, this node follows Tarantool, which also counts
+	 * the packets that a node sends to itself.
 	 */
 	private boolean isLoopback(OutgoingPacket packet) {
 		return this.table.isSelf(packet.to) && isGossipEnabled();

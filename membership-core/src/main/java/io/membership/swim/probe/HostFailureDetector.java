@@ -23,23 +23,26 @@ import io.membership.swim.state.Suspicion;
 /**
  * Detects the failure of several members on one host. Such members often stop together.
  * <p>
- * Fast crash detection depends on <em>refusals</em>: the ICMP port unreachable errors
- * that a host sends for packets to a closed port. Linux rate-limits these errors. It
- * sends each remote host a burst of six and then one per second, for all ports together.
- * Errors to senders on the same host are not limited.
+ * Fast crash detection depends on <em>refusals</em>. A refusal is the ICMP port
+ * unreachable error that a host sends for a packet to a closed port. Linux rate-limits
+ * refusals: each remote host gets a burst of six, and then one per second. All ports
+ * share this limit. Refusals to senders on the same host are not limited.
  * <p>
- * When a member fails, this class therefore probes the other members on that member's
- * host at once, before other traffic exhausts the rate limit. This class also probes
- * suspects that run on this node's own host, because no limit applies there. If the rate
- * limit suppresses the refusal for a crashed member, that member is declared dead after
- * the normal suspect timeout.
+ * This class works around the limit in two ways. When a member fails, this class at once
+ * probes the other members on the failed member's host, before other traffic exhausts the
+ * limit. This class also probes suspects that run on this node's own host, because no
+ * limit applies there.
+ * <p>
+ * The limit may still suppress the refusal for a crashed member. That member is then
+ * declared dead after the normal suspect timeout.
  */
 public final class HostFailureDetector {
 
 	/**
-	 * The maximum number of concurrent probes that this class starts. It is slightly
-	 * above the burst of six ICMP errors that a host allows. More probes would be
-	 * wasteful, because each probe of a running member occupies a socket for one second.
+	 * The maximum number of concurrent probes that this class starts. A host sends a
+	 * burst of only six ICMP errors, so the maximum is slightly above six. More probes
+	 * would get no further errors. They would also waste sockets, because each probe of a
+	 * running member occupies a socket for one second.
 	 */
 	public static final int MAX_REFUSAL_PROBES = 8;
 
@@ -84,9 +87,10 @@ public final class HostFailureDetector {
 	 * probes start at once, before indirect probes and gossip exhaust that host's ICMP
 	 * rate limit.
 	 * <p>
-	 * If the failed member's port was not found closed, the host may just be overloaded.
-	 * Further probes could then start many false suspicions, and refuting them would add
-	 * to the load. In that case, this method does nothing if the host runs many members.
+	 * This method does nothing if the host runs many members and the failed member's port
+	 * was not found closed. Such a host may just be overloaded. Further probes could
+	 * start many false suspicions, and refuting those suspicions would add to the host's
+	 * load.
 	 * @param wasRefused whether the failed member's port was found closed
 	 */
 	void probeHostOf(MemberUri member, boolean wasRefused) {
@@ -109,12 +113,16 @@ public final class HostFailureDetector {
 	}
 
 	/**
-	 * Handles another member's confirmation of a suspicion. If the suspect's port has
-	 * been found closed, this method records that the suspect's host sends refusals.
+	 * Handles another member's confirmation of a suspicion. If some member has found the
+	 * suspect's port closed, this method records that the suspect's host sends refusals.
 	 * <p>
-	 * Otherwise, the host's ICMP rate limit may have suppressed the refusal. A few
-	 * members then check the port themselves. This node can be one of them if it runs on
-	 * the suspect's host, or if that host has recently sent refusals for other suspects.
+	 * If no member has found the port closed, the host's ICMP rate limit may have
+	 * suppressed the refusal. A few more members then check the port. This node can be
+	 * one of those members in two cases:
+	 * <ul>
+	 * <li>This node runs on the suspect's host.</li>
+	 * <li>The suspect's host has recently sent refusals for other suspects.</li>
+	 * </ul>
 	 */
 	public void onSuspicionConfirmed(Suspicion suspicion) {
 		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
@@ -132,12 +140,13 @@ public final class HostFailureDetector {
 
 	/**
 	 * Returns whether further members should check the suspect's port. They should if the
-	 * suspect's host has recently sent refusals, because its ICMP rate limit may then
-	 * have suppressed the refusal for this suspect.
+	 * suspect's host has recently sent refusals. Those refusals may have used up the
+	 * host's ICMP rate limit, leaving no refusal for this suspect.
 	 * <p>
-	 * No further check is needed if the suspect uses lifelines (idle TCP connections for
-	 * crash detection). Its crash would have broken the lifelines, and the members at the
-	 * other ends would already have asked members on other hosts to check the port.
+	 * No further check is needed if the suspect uses lifelines. A lifeline is an idle TCP
+	 * connection between two members, which breaks when one of them crashes. A member
+	 * whose lifeline to the suspect broke has already asked members on other hosts to
+	 * check the port.
 	 */
 	private boolean needsMoreRefusals(MemberUri suspect) {
 		Long nanos = this.refusingHosts.get(suspect.host());
@@ -147,9 +156,10 @@ public final class HostFailureDetector {
 
 	/**
 	 * Returns whether this node is one of the few members that should probe the suspect.
-	 * If all members probed the suspect, they would overload a slow host. The {@code
-	 * MemberRing} orders all members by hash, and the first few candidates after the
-	 * suspect are selected.
+	 * If all members probed the suspect, they would overload a slow host. To select the
+	 * few members, this method walks the {@code MemberRing}, which orders all members by
+	 * hash. The walk starts at the suspect, and takes the first members that match {@code
+	 * candidates}.
 	 */
 	private boolean isAmongNearest(MemberUri suspect, Predicate<MemberUri> candidates) {
 		return this.table.ring()

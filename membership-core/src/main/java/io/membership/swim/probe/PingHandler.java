@@ -43,9 +43,9 @@ public final class PingHandler {
 	private static final int MAX_TRACKED_SENDERS = 4096;
 
 	/**
-	 * The number of members whose last PING is remembered, so that this node can
-	 * recognize a retry. The number is large enough because a retry follows quickly, and
-	 * few other members ping this node in between.
+	 * The number of members whose last PING this node remembers, in order to recognize a
+	 * retry of that PING. A small number is enough. A retry follows quickly, so few other
+	 * members ping this node between a PING and its retry.
 	 */
 	private static final int MAX_RECENT_PROBERS = 64;
 
@@ -128,8 +128,9 @@ public final class PingHandler {
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
 		}
-		// A broadcast PING names its own sender as the target. This node forwards it
-		// back, even to a non-member, so that the sender discovers this node.
+		// A broadcast PING names its own sender as the target. This node forwards such a
+		// PING back to the sender, even if the sender is not a member yet. The sender
+		// discovers this node from the forwarded PING.
 		else if (mayForward(sender, target, target.equals(sender))) {
 			probeOnBehalfOf(sender, target, ping.data());
 		}
@@ -158,12 +159,14 @@ public final class PingHandler {
 
 	/**
 	 * Acts as an indirect prober for a target that has probably crashed. An indirect
-	 * prober normally forwards the PING first and checks the target's port later. This
-	 * method checks the port first, which confirms a crash sooner.
+	 * prober normally forwards the PING first, and later checks whether the target's port
+	 * is closed. This method checks the port first, which confirms a crash sooner.
 	 * <p>
-	 * The order also matters because the target's host rate-limits its ICMP errors. The
-	 * forwarded PING could use up the last error that the limit allows. This node would
-	 * not see that error, because it forwards PINGs from an unconnected socket.
+	 * There is a second reason for this order. A host reports a closed port with an ICMP
+	 * error, and sends only a limited number of these errors. A PING that was forwarded
+	 * first could trigger the last allowed error, and the port check would then get none.
+	 * The error for the PING would be wasted: this node forwards PINGs from an
+	 * unconnected socket, which does not report ICMP errors.
 	 */
 	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();
@@ -181,9 +184,10 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Answers a PING in the full format. If the same PING arrives twice, the prober did
-	 * not get the first ACK in time. The network may be dropping packets from this node's
-	 * main port, so this node then also sends the ACK from a second port.
+	 * Answers a PING that has the full format, as opposed to a short PING. If the same
+	 * PING arrives a second time, this node also sends the ACK from a second port. A
+	 * repeated PING shows that the prober did not get the first ACK in time, so the
+	 * network may be dropping packets from this node's main port.
 	 */
 	private void answer(ProbeData ping, MemberUri sender) {
 		Long digest = this.capabilities.recordSource(ping);
@@ -249,14 +253,15 @@ public final class PingHandler {
 	}
 
 	/**
-	 * Schedules a NACK, which is sent unless the target answers. The NACK shows the
-	 * prober that its own network works (Lifeguard §IV.A). If the target does not answer
-	 * quickly, this node also checks the target's port, and sends the NACK at once if the
-	 * port is closed.
+	 * Schedules a NACK, which is sent to the prober unless the target answers. The NACK
+	 * shows the prober that the prober's network works (Lifeguard §IV.A). If the target
+	 * does not answer quickly, this node also checks the target's port. If the port is
+	 * closed, this node sends the NACK at once.
 	 * <p>
-	 * Unlike other timeouts, the delay is not multiplied by this node's local health
-	 * multiplier. A longer delay would make the NACK late. The prober would count it as
-	 * missed and wrongly worsen its own local health score.
+	 * This node lengthens its other timeouts when its local health is poor, but it never
+	 * lengthens the delay of the NACK. A delayed NACK would reach the prober too late.
+	 * The prober would count the NACK as missed, and would wrongly worsen its own local
+	 * health score.
 	 */
 	private void scheduleNack(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();

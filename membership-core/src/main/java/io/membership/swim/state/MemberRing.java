@@ -98,15 +98,15 @@ public final class MemberRing {
 	}
 
 	/**
-	 * Returns the member that a given member should probe in a protocol period. The
-	 * period number determines a distance, which is the same for all members. Every
-	 * member probes the member that is this many positions ahead on the ring. Each member
+	 * Returns the member that a given member should probe in a protocol period. All
+	 * members compute the same distance from the number of the period. Every member
+	 * probes the member that is this many positions ahead on the ring. Each member
 	 * therefore has exactly one prober.
 	 * <p>
-	 * The distance varies pseudo-randomly between periods. If the distance simply grew by
-	 * one each period, a member would be probed by ring neighbors, one after another. If
-	 * those neighbors all had packet loss, they would suspect that member in consecutive
-	 * periods.
+	 * The distance varies pseudo-randomly between periods. Suppose that the distance grew
+	 * by one in each period instead. The successive probers of a member would then be
+	 * neighbors on the ring. If those probers all had packet loss, they would suspect the
+	 * member in several consecutive periods.
 	 * @param member the prober, which must be on the ring
 	 * @param period the number of the protocol period
 	 * @return the target, or the prober if there is no other member

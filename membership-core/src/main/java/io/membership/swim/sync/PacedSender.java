@@ -100,9 +100,10 @@ public final class PacedSender {
 	}
 
 	/**
-	 * Sends the next packet to each recipient. A queue is kept for one more interval
-	 * after its last packet. Otherwise the first packet of a new series could follow
-	 * immediately and exceed the rate limit.
+	 * Sends the next packet to each recipient. A queue that has become empty is kept for
+	 * one more interval. The first packet to a recipient without a queue is sent
+	 * immediately. If the empty queue were removed at once, a new series could therefore
+	 * start too early and exceed the rate limit.
 	 */
 	private void sendOneToEach() {
 		discardIfStale();

@@ -10,13 +10,14 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Remembers which members have changed recently. Anti-entropy sends these changes to
- * peers that cannot compare member list digests. Such a peer otherwise gets only random
- * samples of the member list, and could miss a change for a long time.
+ * Remembers which members have changed recently. Anti-entropy sends the states of these
+ * members to peers that cannot compare member list digests. Such a peer otherwise gets
+ * only random samples of the member list, and could miss a change for a long time.
  * <p>
- * Entries are kept in two generations. After each {@link #LIFETIME}, the older generation
- * is dropped. The entries therefore need no timestamps, which saves memory when a node
- * joins a cluster of thousands.
+ * The entries are kept in two lists, called generations. New entries go into the current
+ * generation. After each {@link #LIFETIME}, the previous generation is dropped, and the
+ * current generation takes its place. The entries therefore need no timestamps. That
+ * saves memory when a node joins a cluster of thousands of members.
  */
 public final class RecentlyChangedMembers {
 

@@ -44,9 +44,9 @@ final class WorkerProcess {
 				"-Xlog:disable", "-cp", System.getProperty("java.class.path"), WorkerApplication.class.getName(),
 				"--spring.main.banner-mode=off", "--logging.level.com.zaxxer=error",
 				"--logging.level.net.javacrumbs=off", "--team=team" + team,
-				// Every process runs the ShedLock job. Multiply its delay by the number
-				// of processes, so that it runs about as often as the exclusive job it is
-				// compared with.
+				// Make the ShedLock job run about as often as the exclusive job that it
+				// is compared with. Every process runs the ShedLock job, so its delay is
+				// multiplied by the number of processes.
 				"--shedlock-delay=" + teamSize * WorkerJobType.FREQUENT_DELAY,
 				"--url=" + database.url(this.databaseHost) + "&socketTimeout=" + timeout,
 				"--membership.address=" + this.host, "--membership.advertise.host=" + this.host,
@@ -110,12 +110,18 @@ final class WorkerProcess {
 		send("empty-pool");
 	}
 
-	/** Makes the next repeated run of a job end the process; {@code null} cancels it. */
+	/**
+	 * Makes the process crash the next time that it retries a run of the given job.
+	 * Passing {@code null} cancels the planned crash.
+	 */
 	void crashInRetry(@Nullable WorkerJobType job) {
 		send("crash-in-retry " + job);
 	}
 
-	/** Waits until a run is at a breakpoint, and returns whether one arrived there. */
+	/**
+	 * Sets a breakpoint, and waits until a run of the breakpoint's job reaches it.
+	 * Returns {@code false} if the wait times out.
+	 */
 	boolean reaches(FaultBreakpoint breakpoint) {
 		send("break " + breakpoint.format());
 		return awaitReply(breakpoint.format(), 3 + breakpoint.job().interval / 1000);
@@ -143,9 +149,9 @@ final class WorkerProcess {
 	}
 
 	/**
-	 * Makes the process look crashed: pauses it, and aborts the other members' TCP
-	 * connections to it. The abort is needed because a member does not treat a closed
-	 * port as a crash while such a connection is still open.
+	 * Makes the process look crashed. This method pauses the process, and aborts the
+	 * other members' TCP connections to the process. While a member still has an open
+	 * connection to the process, that member does not treat a closed port as a crash.
 	 */
 	void feignCrash(long millis) {
 		signal("STOP");

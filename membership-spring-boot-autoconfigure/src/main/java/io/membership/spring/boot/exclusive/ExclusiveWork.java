@@ -25,26 +25,30 @@ import org.jspecify.annotations.Nullable;
 public interface ExclusiveWork {
 
 	/**
-	 * Runs a job on this thread, if this instance holds the lock and no other thread runs
-	 * under it. The instance competes for the lock from the first call on, and keeps it
-	 * between runs. All instances should therefore make the same calls, with a fixed set
-	 * of names.
+	 * Runs a job on this thread under a named lock. The job runs only if this instance
+	 * holds the lock and no other thread is running a job under that lock.
 	 * <p>
-	 * If a {@code @Scheduled} method makes the call, the lock holder may invoke that
-	 * method once more, to catch up a missed trigger time or to repeat an interrupted
-	 * run.
+	 * An instance starts to compete for a lock when it first calls this method with the
+	 * lock's name. The instance that acquires the lock keeps it between runs. All
+	 * instances should therefore make the same calls, with a fixed set of names.
+	 * <p>
+	 * If a {@code @Scheduled} method calls this method, the lock holder may invoke the
+	 * scheduled method an extra time. The extra invocation catches up a missed trigger
+	 * time or repeats an interrupted run.
 	 * @param name the name of the lock, up to 200 characters
-	 * @param job the code to run; transactions on other threads are not fenced
+	 * @param job the code to run. Only transactions on the calling thread are fenced:
+	 * their commit fails if the lock was lost.
 	 * @return whether the job ran
 	 * @throws LeaseLostException if the job tried to commit after the lock was lost
-	 * @throws IllegalStateException if called within a transaction, which would commit
-	 * after the run
+	 * @throws IllegalStateException if called within a transaction, because that
+	 * transaction would commit only after the run has ended
 	 */
 	boolean run(String name, Consumer<Lease> job);
 
 	/**
-	 * Returns the id that an {@link Heir} receives after this process has ended. Store
-	 * the id with each task that the process begins. Do not cache it, because a process
+	 * Returns the current id of this process. Store the id with each task that the
+	 * process begins. After this process has ended, an {@link Heir} receives the id and
+	 * can use it to find the unfinished tasks. Do not cache the id, because a process
 	 * whose lease has expired continues with a new id.
 	 * @return the current id of this process, a random number
 	 */

@@ -7,16 +7,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one lock and its jobs, as this instance last read it from the database.
+ * <p>
+ * The {@code reason} is one of these values:
+ * <ul>
+ * <li>{@code new}: the lock had never been acquired.</li>
+ * <li>{@code released}: the previous holder released the lock.</li>
+ * <li>{@code refused}: the previous holder's port was closed.</li>
+ * <li>{@code left}: the previous holder left the cluster.</li>
+ * <li>{@code disconnected}: the previous holder was disconnected from the database.</li>
+ * <li>{@code restarted}: the previous holder restarted.</li>
+ * <li>{@code silent}: the previous holder's lease expired.</li>
+ * </ul>
  *
  * @param work the name of the lock
  * @param holder the URI of the instance that holds the lock, or {@code null}
  * @param epoch a {@linkplain Lease#epoch() counter} that increases each time the lock is
  * acquired, or 0 if it was never acquired
  * @param since when the lock was last acquired, by the database's clock
- * @param reason why the lock was available at that time. Either the lock was {@code new}
- * or {@code released}, or the previous holder lost it: {@code refused} (its port was
- * closed), {@code left} (the cluster), {@code disconnected} (from the database), {@code
- * restarted} or {@code silent} (its lease expired).
+ * @param reason why the lock was available when it was last acquired
  * @param next the URI of the instance that would take over, or {@code null}
  * @param waiting a human-readable explanation of why the next instance does not hold the
  * lock

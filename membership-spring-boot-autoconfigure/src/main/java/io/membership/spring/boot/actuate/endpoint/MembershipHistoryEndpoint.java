@@ -48,9 +48,11 @@ public class MembershipHistoryEndpoint {
 	@ReadOperation
 	public HistoryDescriptor history(@Nullable String uri, @Nullable String since) {
 		Predicate<MembershipChange> filter = memberFilter(uri).and(sinceFilter(since));
-		// Read lastId before the changes. The client sends lastId as 'since' in its next
-		// request. In the opposite order, a change could be recorded between the two
-		// reads. Both this response and the next one would then omit that change.
+		// Read lastId before the changes, so that a polling client misses no change. The
+		// client sends lastId as 'since' in its next request. Suppose that the changes
+		// were read first, and change 43 was recorded before lastId was read. This
+		// response would omit change 43 but report lastId=43. The next response would
+		// start at change 44.
 		long lastId = this.history.lastId();
 		List<ChangeDescriptor> changes = this.history.changes(filter).stream().map(ChangeDescriptor::of).toList();
 		return new HistoryDescriptor(this.history.size(), lastId, changes);

@@ -32,9 +32,10 @@ final class WeightedTrafficSplit {
 	 * @param candidates the instances, at least one
 	 * @param warmUpFactors a multiplier for each instance's weight, which is below 1 for
 	 * a newly started instance
-	 * @param zoneRouting a function on maps that are keyed by zone. Its input is each
-	 * zone's target share of the calls from all callers. Its output is each zone's share
-	 * of the calls from this caller.
+	 * @param zoneRouting decides how this application divides its calls among the zones.
+	 * The input maps each zone to the share that the zone should receive of the calls
+	 * from all applications. The output maps each zone to its share of this application's
+	 * calls.
 	 */
 	WeightedTrafficSplit(List<WeightedInstance> candidates, double[] warmUpFactors,
 			UnaryOperator<Map<String, Double>> zoneRouting) {

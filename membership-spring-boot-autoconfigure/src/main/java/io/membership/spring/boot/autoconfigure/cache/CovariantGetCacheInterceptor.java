@@ -79,9 +79,9 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 					: AopUtils.invokeJoinpointUsingReflection(cache.target(), invoked, call.getArguments());
 		});
 		Object proxy = factory.getProxy(type.getClassLoader());
-		// A final method, such as getName in Spring's caches, cannot be intercepted. It
-		// runs on the proxy and reads the proxy's own fields, so copy the cache's field
-		// values into the proxy.
+		// Copy the cache's field values into the proxy, so that final methods work. An
+		// example is getName in Spring's caches. A final method cannot be intercepted, so
+		// it runs on the proxy and reads the proxy's own fields.
 		ReflectionUtils.doWithFields(type, (field) -> field.set(proxy, field.get(cache.target())),
 				(field) -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
 		return proxy;

@@ -14,9 +14,10 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.util.AntPathMatcher;
 
 /**
- * Detects dashboard paths that a controller or actuator endpoint already handles. The
- * existing handler keeps such a path, and a warning is logged. Catch-all mappings, as in
- * single-page applications, are not conflicts: the dashboard takes precedence over them.
+ * Detects dashboard paths that a controller or actuator endpoint already handles. For
+ * such a path, the existing handler continues to serve the requests, and this class logs
+ * a warning. A catch-all mapping, such as that of a single-page application, does not
+ * count as a conflict. The dashboard takes precedence over a catch-all mapping.
  */
 final class PathConflictDetector implements SmartInitializingSingleton {
 

@@ -13,14 +13,15 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /**
- * Publishes the gRPC server's port in the instance metadata, unless the application has
- * set that entry itself. With this entry, a gRPC server needs neither a web server nor
- * {@code membership.discovery.port}.
+ * Publishes the gRPC server's port as an entry in the instance metadata. If the
+ * application has set that entry itself, this class leaves the entry unchanged. With the
+ * entry, a gRPC server needs neither a web server nor {@code membership.discovery.port}.
  * <p>
  * The feature is off by default for two reasons. First, the entry takes space in the
- * member payload. Second, the entry overrides {@code membership.discovery.port} for gRPC
- * clients. If that property names an externally mapped port, clients would use the
- * unreachable internal port instead.
+ * member payload. Second, gRPC clients prefer the entry to {@code
+ * membership.discovery.port}. For example, a container maps external port 19090 to
+ * internal port 9090, and the property is set to 19090. With the entry, clients would
+ * call port 9090, which they cannot reach.
  */
 final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEvent> {
 

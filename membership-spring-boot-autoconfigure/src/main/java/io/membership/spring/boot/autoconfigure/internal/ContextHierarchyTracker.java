@@ -20,10 +20,12 @@ import org.springframework.core.Ordered;
 
 /**
  * Tracks the application contexts that share one membership node. These are the context
- * that contains the node, its ancestors, and its started descendants. A descendant with
- * its own node is excluded. A Spring context has no references to its children, so this
- * class discovers them through the events that they propagate to their parent. This class
- * is thread-safe.
+ * that contains the node, that context's ancestors, and its started descendants. A
+ * descendant that has its own node is excluded.
+ * <p>
+ * A Spring context has no references to its children. However, a child propagates its
+ * events to its parent. This class discovers the descendants from those events. This
+ * class is thread-safe.
  */
 public final class ContextHierarchyTracker implements ApplicationListener<ApplicationContextEvent>, Ordered {
 

@@ -91,12 +91,13 @@ public final class CurrentTransaction {
 		}
 
 		/**
-		 * Records whether this is an ordinary rollback, that is, one without a preceding
-		 * commit attempt.
+		 * Records whether the transaction is ending with an ordinary rollback. A rollback
+		 * is ordinary if no commit was attempted before it.
 		 * <p>
-		 * This synchronization may be registered in the middle of a commit, for example
-		 * during a JPA flush. Spring then never calls this method, and the flag stays
-		 * {@code false}. A later rollback thus correctly counts as an unknown outcome.
+		 * Spring does not call this method if the synchronization was registered in the
+		 * middle of a commit, for example during a JPA flush. In that case, {@code
+		 * isRollingBack} stays {@code false}. A later rollback then counts as an unknown
+		 * outcome. That is correct, because a commit was attempted.
 		 */
 		@Override
 		public void beforeCompletion() {

@@ -97,8 +97,9 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	}
 
 	/**
-	 * Returns the tracker of the named job or role, and creates it on first use. That can
-	 * happen at any time, because a bean with an {@code @OwnerOnly} method may be lazy.
+	 * Returns the tracker of the named job or role, and creates the tracker on first use.
+	 * The first use can come after startup, because a bean with an {@code @OwnerOnly}
+	 * method may be lazy.
 	 */
 	RoleOwnershipTracker role(String name) {
 		RoleOwnershipTracker known = this.roles.get(name);
@@ -172,9 +173,12 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 
 	/**
 	 * Decides whether to run a job for which no node is registered as a candidate. That
-	 * situation occurs while beans are still being created, if the application has no
-	 * membership node, or if the node is a mock. In the last two cases, the job always
-	 * runs.
+	 * happens in three cases:
+	 * <ul>
+	 * <li>The beans are still being created. The job runs only if the node owns it.</li>
+	 * <li>The application has no membership node. The job always runs.</li>
+	 * <li>The node is a mock. The job always runs.</li>
+	 * </ul>
 	 */
 	private boolean isOwnedWithoutRegistration(RoleOwnershipTracker role) {
 		Membership node = node();

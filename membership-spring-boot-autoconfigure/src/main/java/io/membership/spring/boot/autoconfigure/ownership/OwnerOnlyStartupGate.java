@@ -108,8 +108,9 @@ final class OwnerOnlyStartupGate {
 
 	/**
 	 * Returns whether a call should wait until the owner is known. A call never waits
-	 * before the membership node has started. The calling thread may be the thread that
-	 * has to start the node, so the wait could never succeed.
+	 * before the membership node has started. At that point, the calling thread may be
+	 * the same thread that later starts the node. Blocking that thread would keep the
+	 * node from starting, so no owner would ever be known.
 	 */
 	boolean shouldWait() {
 		return isAwaitingOwner() && !this.stopped && isNodeRunning() && !hasTimedOut();

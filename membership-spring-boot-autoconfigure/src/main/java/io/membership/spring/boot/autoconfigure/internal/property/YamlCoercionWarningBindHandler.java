@@ -124,9 +124,10 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 	}
 
 	private void warnAboutChanges(ConfigurationProperty property, boolean isSecret) {
-		// Skip string values, because YAML has not converted them. There are two
-		// exceptions. An empty string may have been a YAML null. A property name with
-		// brackets may contain a key that YAML converted to a number or a boolean
+		// Skip a string value, because YAML has not converted it. Two kinds of strings
+		// must still be checked. An empty string may have been a YAML null. If the
+		// property name has brackets, YAML may have converted the map key in the brackets
+		// to a number or a boolean.
 		if (property.getValue() instanceof CharSequence text && !text.isEmpty()
 				&& !property.getName().toString().contains("[")) {
 			return;
@@ -160,8 +161,9 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 
 	/**
 	 * Returns whether the change is a YAML null that deliberately clears a setting. Such
-	 * a change needs no warning. Returns {@code false} for entries of free-text maps such
-	 * as the payload, because the user may have meant the literal text "null" there.
+	 * a change needs no warning. A null in a map of arbitrary text, such as the payload,
+	 * does not count as deliberate. In such a map, the user may have meant the literal
+	 * text "null".
 	 */
 	private static boolean unsetsASetting(ConfigurationProperty property, Change change) {
 		return !change.isKey() && change.read().isEmpty()

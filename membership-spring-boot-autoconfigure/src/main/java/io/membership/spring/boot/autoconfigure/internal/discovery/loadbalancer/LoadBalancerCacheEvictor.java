@@ -52,11 +52,11 @@ public final class LoadBalancerCacheEvictor implements ServiceChangeListener {
 	}
 
 	/**
-	 * Evicts a service's cached instance list, because one instance was temporarily
-	 * removed from load balancing (ejected) or was restored.
+	 * Evicts a service's cached instance list after one instance was ejected or restored.
+	 * An ejected instance is temporarily removed from load balancing.
 	 * @param service the service ID
 	 * @param ejectionTime how long the instance stays ejected. The list is evicted again
-	 * after this time, so that the instance reappears in it.
+	 * after this time, so that the instance reappears in the list.
 	 */
 	void evict(String service, Duration ejectionTime) {
 		evict(Set.of(service),

@@ -139,9 +139,9 @@ public final class JobRunner {
 	}
 
 	/**
-	 * Records the end of a run. Returns {@code false} if the background thread that
-	 * renews the lease still has work to do for this run, such as storing the outcome or
-	 * releasing the lock.
+	 * Records the end of a run, and returns whether the run needs no further work.
+	 * Further work, such as storing the outcome or releasing the lock, is left to the
+	 * background thread that renews the lease.
 	 */
 	private boolean finish(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome end) {
 		if (end.equals(RunOutcome.NO_CONNECTION)) {
@@ -154,9 +154,10 @@ public final class JobRunner {
 		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
 		boolean isSaved = this.recorder.finish(lock, call.job(), record);
 		if (record.isRepeatable()) {
-			// Give up the lock before the run is retried. If the response to a commit was
-			// lost, that commit may still be in progress. Acquiring the lock again waits
-			// for the commit, so the retry then knows whether it succeeded.
+			// Give up the lock, so that the retry must acquire the lock again. The reason
+			// is that the run's last commit may still be in progress if the database's
+			// response was lost. Acquiring the lock waits until that commit has ended.
+			// The retry then knows whether the commit succeeded.
 			run.heldLease().end();
 		}
 		return isSaved;
@@ -166,9 +167,9 @@ public final class JobRunner {
 		ExclusiveJob job = call.job();
 		RunRecord earlier = job.skipped(call);
 		if (earlier != null) {
-			// The scheduled method called the job several times: the earlier calls ran,
-			// but this one was skipped. Record the run as interrupted and committed, so
-			// that the earlier calls are not repeated.
+			// The scheduled method called the job several times. The earlier calls ran,
+			// but this call was skipped. Record the run as interrupted. Also record it as
+			// committed, so that the earlier calls are not repeated.
 			RunOutcome end = this.coordinator.acceptsScheduledRuns() ? RunOutcome.LEASE_LOST : RunOutcome.SHUTDOWN;
 			this.recorder.finish(lock, job, earlier.finish(end, this.clock.millis(), true));
 			this.coordinator.wake();

@@ -125,9 +125,9 @@ public final class ExclusiveRun implements Lease {
 	}
 
 	/**
-	 * Returns the database record that the run's next commit must mark as committed.
-	 * Returns {@code null} if an earlier commit has already set that mark, or if the run
-	 * has no record.
+	 * Returns the run's database record if that record must still be marked as committed.
+	 * The run's next transaction sets the mark. Returns {@code null} if an earlier
+	 * transaction has already set the mark, or if the run has no record.
 	 */
 	@Nullable RunRecord recordToMark() {
 		return (this.start != null && !this.committed) ? this.start.run() : null;
@@ -143,8 +143,9 @@ public final class ExclusiveRun implements Lease {
 
 	/**
 	 * Records that the run has committed a transaction.
-	 * @param isFenced whether the transaction kept the lock's database row locked until
-	 * the commit, so that no other instance could take over in between
+	 * @param isFenced whether the transaction was fenced. A fenced transaction holds a
+	 * database row lock on the row of the job's lock until the commit. No other instance
+	 * can take over the job during that time.
 	 */
 	void committed(boolean isFenced) {
 		this.committed = true;

@@ -11,12 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes MariaDB close a connection if this process pauses just before a commit. At that
- * point, the transaction holds a row lock that prevents other instances from taking over
- * the job. Closing the connection releases the row lock.
+ * Sets an idle timeout, so that MariaDB closes a connection if this process pauses just
+ * before a commit. Just before the commit, the transaction holds a row lock that prevents
+ * other instances from taking over the job. Closing the connection releases the row lock.
  * <p>
- * MariaDB has no idle timeout for a single transaction, so this class changes a session
- * variable. The variable must be restored before the connection returns to the pool.
+ * MariaDB cannot set an idle timeout for only one transaction. This class therefore
+ * changes a session variable, which applies to the whole connection. The variable must be
+ * restored before the connection returns to the pool.
  */
 final class MariaDbIdleTimeout {
 

@@ -151,9 +151,11 @@ public final class CatchUpScheduler {
 			}
 			finally {
 				CatchUpScheduler.this.submitted.remove(this.job, this);
-				// Schedule the next catch-up at once if this one came too early, or if it
-				// started a run. In any other case, the next catch-up would probably be
-				// skipped too. Leave it to the next periodic check, to avoid a busy loop.
+				// Schedule the next catch-up at once in two cases: this catch-up came too
+				// early, or it started a run. In any other case, this catch-up was
+				// skipped, and the next one would probably be skipped too. Scheduling it
+				// at once would cause a busy loop, so it is left to the next periodic
+				// check.
 				if (isEarly || !Objects.equals(before, this.job.history().last())) {
 					submit(this.lock);
 				}

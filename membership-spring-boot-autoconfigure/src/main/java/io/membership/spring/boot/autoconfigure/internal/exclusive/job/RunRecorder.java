@@ -55,8 +55,8 @@ public final class RunRecorder {
 	}
 
 	/**
-	 * Stores the start of a run before the job is called, so that a run that kills its
-	 * process still counts as an attempt.
+	 * Stores the start of a run before the job is called. The run then counts as an
+	 * attempt even if the job crashes the process.
 	 * @return whether the job may be called
 	 */
 	public boolean start(LocalLockState lock, JobCall call, ExclusiveJob.PendingRun start, HeldLease lease) {
@@ -100,8 +100,9 @@ public final class RunRecorder {
 	}
 
 	/**
-	 * Stores the end of a run now, or queues it to be stored by {@link #flush}.
-	 * @return whether the end has been stored
+	 * Stores the outcome of a run. If the run was interrupted or the update fails, this
+	 * method queues the outcome for {@link #flush}.
+	 * @return whether the outcome has been stored
 	 */
 	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
 		job.onEnded(run);
@@ -122,7 +123,10 @@ public final class RunRecorder {
 		return false;
 	}
 
-	/** Stores the queued ends of runs. It is called after each lease renewal. */
+	/**
+	 * Stores the run outcomes that {@link #finish} has queued. This method is called
+	 * after each lease renewal.
+	 */
 	public void flush(LocalLockState lock) throws SQLException {
 		if (lock.unsavedRuns().isEmpty() || isInCommit(lock)) {
 			return;
@@ -134,8 +138,9 @@ public final class RunRecorder {
 	}
 
 	private boolean isInCommit(LocalLockState lock) throws SQLException {
-		// isRowLocked() uses SKIP LOCKED, so it also returns true for a deleted row.
-		// Therefore check that the row exists.
+		// isRowLocked() selects the row with SKIP LOCKED, and returns true if it gets no
+		// row. It also gets no row if the row was deleted. The second condition therefore
+		// checks that the row exists.
 		return this.storage.isRowLocked(lock.name()) && this.storage.read().locks().containsKey(lock.name());
 	}
 

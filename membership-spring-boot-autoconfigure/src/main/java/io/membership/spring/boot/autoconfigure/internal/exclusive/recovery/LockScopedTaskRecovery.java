@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers tasks, such as Spring Batch executions, that a dead process began from within
- * an exclusive job. The instance that now holds the job's lock restarts them under that
- * lock, so a restarted task never overlaps with a new run of the job.
+ * Recovers the unfinished tasks that an exclusive job began in a process that has since
+ * died. A Spring Batch execution is an example of such a task. The instance that now
+ * holds the job's lock restarts the tasks under that lock. A restarted task therefore
+ * never overlaps with a new run of the job.
  */
 final class LockScopedTaskRecovery {
 

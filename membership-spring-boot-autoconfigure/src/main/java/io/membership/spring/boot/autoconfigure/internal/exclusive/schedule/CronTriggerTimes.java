@@ -76,10 +76,11 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 	}
 
 	/**
-	 * Returns the trigger time to which a call by the scheduler belongs. Normally, that
-	 * is the latest past trigger time, even if the call is very late. If the next trigger
-	 * time is very close, that time is returned instead, because a clock adjustment can
-	 * make a call slightly early.
+	 * Returns the trigger time for which the scheduler is calling the job. Normally, the
+	 * result is the latest past trigger time, even if the call is very late. If the next
+	 * trigger time is very close, the result is the next trigger time, because a clock
+	 * adjustment can make a call slightly early. For example, a call of an hourly job at
+	 * 10:40 belongs to 10:00, but a call at 10:59:58 belongs to 11:00.
 	 */
 	public long intendedTime(long now) {
 		long last = last(now);

@@ -86,8 +86,8 @@ public final class RunHistoryStorage {
 	}
 
 	/**
-	 * Stores the outcome of a run that a former lock holder left unfinished, unless that
-	 * process has stored an outcome in the meantime.
+	 * Stores the outcome of a run that a former lock holder left unfinished. Stores
+	 * nothing if the former holder has stored its own outcome in the meantime.
 	 */
 	public boolean closeOrphan(RunRecord run) throws SQLException {
 		RunOutcome end = Objects.requireNonNull(run.end());
@@ -96,9 +96,10 @@ public final class RunHistoryStorage {
 	}
 
 	/**
-	 * Records in the cron table that the job has run for the given run's scheduled time.
-	 * Normally, the run's first commit records that. This method is needed for a run that
-	 * committed nothing.
+	 * Records in the cron table that a scheduled time of a job is done. The time is the
+	 * one that triggered the given run. Normally, the first transaction that the run
+	 * commits also records the time. This method is needed for a run that committed no
+	 * transaction.
 	 */
 	public void markDone(RunRecord run, String lockName) throws SQLException {
 		this.storage.update(
