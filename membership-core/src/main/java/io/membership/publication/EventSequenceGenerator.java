@@ -45,7 +45,8 @@ final class EventSequenceGenerator {
 	 * If this process is restored from a virtual machine snapshot, the event counter goes
 	 * back and would repeat sequence numbers. This method therefore starts a new series
 	 * if it sees a sign of a restore since the previous event. One sign is a jump of the
-	 * wall clock. The other sign is that this node has refuted a rumor about itself.
+	 * wall clock. The other sign is that this node has refuted a rumor about itself,
+	 * which a restored process does when it finds that its peers have declared it dead.
 	 */
 	Publication next(Rumor self, Payload content) {
 		long offset = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.environment.nanoTime());

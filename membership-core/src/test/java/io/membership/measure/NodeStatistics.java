@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param cpuMicros the CPU time of the process
  * @param heapBytes the heap usage after the last garbage collection
  * @param received the number of received packets
- * @param members the number of real members
- * @param fakeMembers the number of fake members
+ * @param members the number of members that have a process
+ * @param fakeMembers the number of members that the load generator invented
  * @param failures the number of unexpected errors
  * @param dropped the number of dropped packets and rumors, by reason
  */

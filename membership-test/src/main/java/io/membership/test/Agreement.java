@@ -52,9 +52,10 @@ public final class Agreement implements BooleanSupplier {
 
 	/**
 	 * Creates the condition for the given nodes.
-	 * @param hasPartialList selects the nodes whose member lists are not repaired by
-	 * anti-entropy. Such a node may lack members, and may hold an outdated incarnation of
-	 * a member. The payloads that it holds must still be current.
+	 * @param hasPartialList selects the nodes with a size limit or a list of allowed
+	 * members. Anti-entropy cannot repair their member lists. Such a node may lack
+	 * members, and may hold an outdated incarnation of a member. The payloads that it
+	 * holds must still be current.
 	 */
 	Agreement(Collection<Membership> nodes, Predicate<Membership> hasPartialList) {
 		this.nodes = nodes;

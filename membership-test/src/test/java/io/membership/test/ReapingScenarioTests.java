@@ -110,7 +110,10 @@ class ReapingScenarioTests {
 		}
 	}
 
-	/** The clock is set back, so the new incarnation does not exceed the old one. */
+	/**
+	 * A restarted member takes its incarnation from its clock. This test sets that clock
+	 * back, so the member returns with an incarnation that is no higher than before.
+	 */
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
 	void reapedMemberRejoinsQuicklyAfterARestart(Extensions kind) {

@@ -115,7 +115,8 @@ class UdpBlockedTransportTests implements MembershipObserver {
 
 		assertThat(this.nodes).extracting(Membership::reachedByTcp)
 			.containsExactly(Set.of(uri(1)), Set.of(uri(0)), Set.of(), Set.of());
-		assertThat(lines).hasSize(2).anyMatch((line) -> line.contains("[10.0.0.2:3301]: open UDP port 3301"));
+		assertThat(lines).hasSize(2)
+			.anyMatch((line) -> line.contains("[10.0.0.2:3301]. To fix this, open UDP port 3301"));
 		this.network.heal();
 		await(() -> this.nodes.stream().allMatch((node) -> node.reachedByTcp().isEmpty()), Duration.ofSeconds(40));
 		assertThat(this.suspected).isEmpty();

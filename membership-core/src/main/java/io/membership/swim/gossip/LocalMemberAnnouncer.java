@@ -130,8 +130,8 @@ public final class LocalMemberAnnouncer {
 			checkFits(after);
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
-						"This node can no longer update its metadata (payload), because the metadata's version "
-								+ "counter (incarnation number) has reached its maximum");
+						"This node cannot publish metadata changes, because its incarnation number has reached "
+								+ "the maximum. Restart the node with a different host or port");
 			}
 			announce(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
 		}

@@ -75,8 +75,8 @@ public final class RumorDisseminator {
 	 * <p>
 	 * The multiplier is not zero, because the rumor can still be new to other members,
 	 * for example when two clusters merge. A few transmissions are enough in that case.
-	 * This node sends the rumor with an unexpired TTL, so a recipient to which the rumor
-	 * is new uses the normal multiplier.
+	 * This node raises the rumor's TTL to at least 1 when it forwards the rumor, so a
+	 * recipient to which the rumor is new uses the normal multiplier.
 	 * <p>
 	 * In measurements, two clusters of 50 members merged in 1 s with this multiplier or a
 	 * higher one. With a fixed limit of 3 transmissions, the merge took up to 6 s.
@@ -162,8 +162,9 @@ public final class RumorDisseminator {
 
 	/**
 	 * Starts disseminating a rumor, and replaces any queued rumor about the same member.
-	 * A report of a proven crash goes to the faster {@link DeathBroadcast}. Any other
-	 * rumor is {@linkplain #enqueue queued} for gossip.
+	 * A death that two witnesses have confirmed, at least one of them by ICMP port
+	 * unreachable, goes to the faster {@link DeathBroadcast}. Any other rumor is
+	 * {@linkplain #enqueue queued} for gossip.
 	 */
 	public void add(Rumor rumor) {
 		if (isGossipEnabled() && this.table.mayGossipAbout(rumor.uri()) && this.deathBroadcast.offer(rumor)) {
@@ -193,9 +194,9 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Queues a rumor for gossip. After a long pause of this process, its member states
-	 * may be outdated. A rumor about a member is therefore not queued until that member's
-	 * state has been confirmed.
+	 * Queues a rumor for gossip. There is one exception. After this process was paused
+	 * for a long time, rumors about a member are dropped until that member's state is
+	 * confirmed again.
 	 * <p>
 	 * If the member is dead or has left, the rumor is queued without the member's payload
 	 * (metadata). After a rolling restart, the payloads of the old members would
@@ -287,11 +288,11 @@ public final class RumorDisseminator {
 	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. The copy's TTL
 	 * is decremented.
 	 * <p>
-	 * With the gossip extension, this node does not count down TTLs, but the TTL still
-	 * matters to recipients. The copy's TTL is therefore kept between two limits. The
-	 * upper limit is the usual initial TTL, because Tarantool members would resend a
-	 * rumor with a higher TTL for minutes. The lower limit is 1, because a TTL of 0 marks
-	 * a rumor as an old state rather than an update.
+	 * With the gossip extension, only the recipients use the TTL. The copy's TTL is
+	 * therefore kept between two limits. The upper limit is the usual initial TTL,
+	 * because Tarantool members would resend a rumor with a higher TTL for minutes. The
+	 * lower limit is 1, because a TTL of 0 marks a rumor as an old state rather than an
+	 * update.
 	 */
 	Rumor piggybackCopyOf(Rumor pending) {
 		double left = pending.timeToLive() - 1;

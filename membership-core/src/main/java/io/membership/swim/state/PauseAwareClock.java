@@ -328,11 +328,9 @@ public final class PauseAwareClock {
 		}
 
 		/**
-		 * Stores the handle of the next scheduled task, and cancels the previous task.
-		 * <p>
-		 * The caller must schedule the next task before it calls this method. Scheduling
-		 * can fail with an {@code OutOfMemoryError}. The previous task has then not been
-		 * canceled yet, so the timer still fires.
+		 * Replaces the scheduled task. Schedule the new task before calling this method,
+		 * so that the old task still fires if scheduling throws an {@code
+		 * OutOfMemoryError}.
 		 */
 		private void replace(@Nullable Cancellable next) {
 			Cancellable last = this.scheduled;

@@ -351,11 +351,9 @@ public final class AntiEntropyScheduler {
 		long before = this.table.digest();
 		this.divergence.receive(range);
 		for (Rumor entry : range.entries()) {
-			// Make sure that the peer learns this node's payload. The peer's entry about
-			// this node may have no payload, because the peer does not know it. Treat a
-			// missing payload as an empty payload. If this node's real payload is not
-			// empty, this node then refutes the entry. The refutation carries the real
-			// payload to the peer.
+			// If the peer lacks this node's payload, treat the peer's entry as claiming
+			// an empty payload. This node then refutes the entry, and the refutation
+			// sends the real payload to the peer.
 			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
 			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}

@@ -25,7 +25,7 @@ class LineEntity {
 	@Id
 	long id = 1;
 
-	/** Runs when JPA has inserted the row, as an entity listener would. */
+	/** A test hook that is called after JPA has inserted the row. */
 	@Transient
 	@Nullable Runnable onInsert;
 

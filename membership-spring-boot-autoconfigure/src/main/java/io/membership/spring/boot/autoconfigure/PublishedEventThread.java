@@ -12,8 +12,8 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.util.ClassUtils;
 
 /**
- * Delivers the events that other members publish to one listener on a dedicated thread,
- * so that a slow listener does not delay other listeners.
+ * Runs one listener on its own thread, so that it cannot delay other listeners. The
+ * listener receives the events that other members publish.
  *
  * @deprecated this internal utility was public by mistake. It keeps working, but
  * applications should override {@link PublishedEventListener#threadName()}.

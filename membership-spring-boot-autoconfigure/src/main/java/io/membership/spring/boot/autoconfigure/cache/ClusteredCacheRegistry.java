@@ -159,9 +159,10 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 		if (!BroadcastingCacheManagerPostProcessor.isProxied(manager)
 				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
 				&& this.completedChecks.add("announces " + type)) {
-			logger.warn("Evictions from the cache manager {} may not reach other instances, because "
-					+ "'membership.cache.evict' could not be applied to that bean. Declare the bean in the main"
-					+ " Spring Boot context, and do not inject the bean into a BeanPostProcessor.", type);
+			logger.warn("Evictions from the cache manager {} may not reach other instances. Either this bean is "
+					+ "declared outside the main application context, or a BeanPostProcessor injects it and so "
+					+ "creates it too early. Correct that, so that 'membership.cache.evict' can apply to the "
+					+ "bean.", type);
 		}
 	}
 

@@ -36,9 +36,9 @@ import org.springframework.context.event.SmartApplicationListener;
  * context.
  * <p>
  * The registration is an entry in the node's payload. The entry is sent when the node
- * joins, and the registration ends when the node leaves. The entry encodes readiness as a
- * number of fixed size. A readiness change therefore needs no extra space and succeeds
- * even if the payload is full.
+ * joins, and the registration ends when the node leaves. The states ready and not ready
+ * take the same number of bytes. A readiness change therefore needs no extra space and
+ * succeeds even if the payload is full.
  * <p>
  * This class publishes the same events and honors the same properties as Spring Cloud's
  * {@code AbstractAutoServiceRegistration}. That class is unsuitable as a base class for

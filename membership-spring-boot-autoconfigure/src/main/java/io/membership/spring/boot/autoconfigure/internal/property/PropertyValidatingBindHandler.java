@@ -221,7 +221,7 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	/**
 	 * Resolves a conflict between {@code key} and {@code keys}. If both are set, this
 	 * method keeps the one whose property source has the higher precedence, and clears
-	 * the other. A blank {@code key} is always cleared.
+	 * the other. A blank {@code key} always loses against {@code keys}.
 	 */
 	private static void resolveKeyPrecedence(MembershipEncryptionProperties encryption, BindContext context) {
 		if (encryption.getKey() == null || encryption.getKeys().isEmpty()) {

@@ -242,11 +242,10 @@ public final class LocalLockState {
 	public synchronized void onRunReturned(boolean fenced) {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
-			logger.warn("The first run of the exclusive job with the lock '{}' had no transaction protected by "
-					+ "that lock. The job could therefore keep writing after another instance has taken over. "
-					+ "Write in a @Transactional method on the job's own thread, or send Lease.epoch() with "
-					+ "each write as a fencing token, so that the receiving system can reject writes from a "
-					+ "previous lock holder.", this.name);
+			logger.warn("The exclusive job with the lock '{}' had no transaction protected by that lock, so it "
+					+ "could keep writing after another instance has taken over. Write in a @Transactional "
+					+ "method on the job's own thread. For external systems, send Lease.epoch() with each "
+					+ "write, and reject older values there.", this.name);
 		}
 		this.hasCheckedFencing = true;
 	}

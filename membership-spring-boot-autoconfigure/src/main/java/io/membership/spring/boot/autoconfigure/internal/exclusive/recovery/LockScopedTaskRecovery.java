@@ -109,8 +109,8 @@ final class LockScopedTaskRecovery {
 		}
 		catch (RuntimeException ex) {
 			logger.warn(
-					"Failed to query the database for Spring Batch jobs and event publications that crashed "
-							+ "or stopped instances left unfinished. Retrying in {} ms. Error: {}",
+					"Failed to query the database for unfinished Spring Batch jobs and event publications "
+							+ "(left by instances that crashed or stopped). Retrying in {} ms. Error: {}",
 					this.retryIntervalMillis, LeaseSession.describe(ex));
 		}
 	}
