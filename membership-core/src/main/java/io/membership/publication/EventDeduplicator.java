@@ -24,9 +24,8 @@ import io.membership.message.Publication;
 final class EventDeduplicator {
 
 	/**
-	 * The maximum number of entries in each map of this class. Events are published at a
-	 * limited rate, so only a limited number of ids must be remembered at one time. This
-	 * maximum is more than twice that number.
+	 * The size limit of each map in this class. It is more than twice the number of
+	 * events that the rate limit allows while an id is remembered.
 	 */
 	static final int MAX_ENTRIES = 8192;
 
@@ -46,10 +45,10 @@ final class EventDeduplicator {
 	private final Map<Long, Long> highestExpired = new LinkedHashMap<>(0, 0.75f, true);
 
 	/**
-	 * The events that may have been published just before this node started. The key is
-	 * the event id. The value is the uptime from which this node may accept the event.
-	 * The value is {@link #NEVER} if a member has reported that the event is older than
-	 * this node's uptime.
+	 * The events that may have been published just before this node started, by id. The
+	 * value is the earliest time at which the event may be accepted, in nanoseconds since
+	 * startup. The special value {@link #NEVER} means that a member reported the event as
+	 * published before the start.
 	 */
 	private final Map<Long, Long> borderline = new HashMap<>(0);
 
@@ -88,7 +87,8 @@ final class EventDeduplicator {
 	}
 
 	/**
-	 * Returns whether a forwarded event was certainly published after this node started.
+	 * Returns whether a forwarded event can be treated as published after this node
+	 * started.
 	 * <p>
 	 * A forwarding member may have been paused briefly without noticing. That member then
 	 * reports an age that is too low. For example, this node started 10 s ago, and the
@@ -104,10 +104,9 @@ final class EventDeduplicator {
 	boolean isPublishedAfterStartup(long id, long ageNanos, long undetectedPauseNanos, boolean originKnown) {
 		long now = this.uptime.getAsLong();
 		long pause = Math.min(undetectedPauseNanos, MAX_AGE_NANOS);
-		// NEVER means that another member reported an age above this node's uptime. If
-		// the age reported now is lower, the two reports disagree, so some member was
-		// paused without noticing. This node may have been paused too. Therefore require
-		// a safety margin of three pauses instead of one.
+		// One member reported that the event predates this node's start, and this report
+		// may say otherwise. Then some process, possibly this one, was paused without
+		// noticing. In that case, require three times the usual safety margin.
 		int pauses = (this.borderline.getOrDefault(id, 0L) == NEVER) ? 3 : 1;
 		if (ageNanos + pauses * pause <= now) {
 			return true;

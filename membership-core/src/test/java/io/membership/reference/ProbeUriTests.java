@@ -21,9 +21,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /**
  * Port of Tarantool's {@code test/integration/probe_uri_test.lua}.
  * <p>
- * Deviation: service names and paths ({@code unix/:/dev/null}, {@code -:/}) are rejected
- * as malformed, whereas the original reports that the ping was not sent. Only one
- * unresolvable name remains, so there is one warning instead of three.
+ * The original probes three bad addresses and expects three warnings. This library
+ * rejects two of them ({@code unix/:/dev/null} and {@code -:/}) as malformed, so only the
+ * unknown host causes a warning.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

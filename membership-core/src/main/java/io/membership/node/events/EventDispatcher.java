@@ -142,9 +142,9 @@ final class EventDispatcher {
 		}
 
 		/**
-		 * Returns the heap size of the member metadata (payload) that only this event
-		 * references. A payload that is still in the member list is not counted, because
-		 * the member list keeps that payload in memory anyway.
+		 * Returns the heap size of the metadata (payload) that this event alone keeps in
+		 * memory. That is the old payload of a payload change, or the payload of a
+		 * removed member.
 		 */
 		private static long retainedBytes(MembershipEvent event) {
 			if (event instanceof MemberPayloadChangedEvent change) {

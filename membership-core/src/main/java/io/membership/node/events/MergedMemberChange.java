@@ -86,12 +86,12 @@ final class MergedMemberChange {
 	}
 
 	/**
-	 * Reduces the memory that a queued removal event uses. A removal event normally
-	 * contains the member's last payload. This method substitutes the payload of
-	 * {@link #before} if that payload is smaller.
+	 * Saves memory by giving a removal event the member's earlier payload, if that is
+	 * smaller than the member's last payload. Listeners may therefore see the earlier
+	 * payload.
 	 * <p>
-	 * The node limits the memory for payloads, but the limit does not cover removed
-	 * members. Without the substitution, queued removal events could fill the heap.
+	 * The node's limit on payload memory does not cover removed members. Without this
+	 * method, queued removal events could fill the heap.
 	 */
 	private MembershipEvent withSmallerPayload(MembershipEvent event) {
 		if (event instanceof MemberRemovedEvent && this.before != null && HeapSizeEstimator

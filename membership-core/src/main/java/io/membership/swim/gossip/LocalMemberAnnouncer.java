@@ -130,8 +130,9 @@ public final class LocalMemberAnnouncer {
 			checkFits(after);
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
-						"This node cannot publish metadata changes, because its incarnation number has reached "
-								+ "the maximum. Restart the node with a different host or port");
+						"This node cannot publish metadata changes, because its version counter (incarnation) is "
+								+ "at the maximum. Other members remember the counter by address, so restart the node with "
+								+ "a different host or port");
 			}
 			announce(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
 		}

@@ -21,20 +21,20 @@ import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Suspicion;
 
 /**
- * Detects the failure of several members on one host. Such members often stop together.
+ * Speeds up the detection of crashes when several members on one host stop together.
  * <p>
  * Fast crash detection depends on <em>refusals</em>. A refusal is the ICMP port
- * unreachable error that a host sends for a packet to a closed port. Linux rate-limits
- * refusals: each remote host gets a burst of six, and then one per second. All ports
- * share this limit. Refusals to senders on the same host are not limited.
+ * unreachable error that a host sends for a packet to a closed port. A Linux host sends
+ * each other host at most six refusals at once and then one per second, across all its
+ * ports. Refusals to its own processes are not limited.
  * <p>
- * This class works around the limit in two ways. When a member fails, this class at once
- * probes the other members on the failed member's host, before other traffic exhausts the
- * limit. This class also probes suspects that run on this node's own host, because no
- * limit applies there.
+ * This class works around the limit in two ways. When a member fails, this class
+ * immediately probes the other members on the same host, before gossip and indirect
+ * probes use up the six refusals. This class also probes suspects on this node's own
+ * host, where no limit applies.
  * <p>
- * The limit may still suppress the refusal for a crashed member. That member is then
- * declared dead after the normal suspect timeout.
+ * If the limit still suppresses a refusal, the crashed member is declared dead after the
+ * normal suspect timeout.
  */
 public final class HostFailureDetector {
 
@@ -61,8 +61,7 @@ public final class HostFailureDetector {
 	private final Consumer<MemberUri> startProbe;
 
 	/**
-	 * The hosts on which some member has recently found a suspect's port closed, with the
-	 * time of the latest such report.
+	 * For each host, the time at which a member last reported a closed port on it.
 	 */
 	private final Map<String, Long> refusingHosts = new BoundedMap<>(MAX_REFUSAL_PROBES);
 
@@ -116,11 +115,11 @@ public final class HostFailureDetector {
 	 * Handles another member's confirmation of a suspicion. If some member has found the
 	 * suspect's port closed, this method records that the suspect's host sends refusals.
 	 * <p>
-	 * If no member has found the port closed, the host's ICMP rate limit may have
-	 * suppressed the refusal. A few more members then check the port. This node can be
-	 * one of those members in two cases:
+	 * Otherwise the host's ICMP rate limit may have suppressed the refusal, and each node
+	 * decides for itself whether to check the port. A node is a candidate for that check
+	 * in two cases:
 	 * <ul>
-	 * <li>This node runs on the suspect's host.</li>
+	 * <li>It runs on the suspect's host.</li>
 	 * <li>The suspect's host has recently sent refusals for other suspects.</li>
 	 * </ul>
 	 */

@@ -128,9 +128,9 @@ public final class PingHandler {
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
 		}
-		// A broadcast PING names its own sender as the target. This node forwards such a
-		// PING back to the sender, even if the sender is not a member yet. The sender
-		// discovers this node from the forwarded PING.
+		// A node that looks for members by UDP broadcast names itself as the target of
+		// its PING. Send such a PING back, even to a non-member, so that the searching
+		// node learns this node's address.
 		else if (mayForward(sender, target, target.equals(sender))) {
 			probeOnBehalfOf(sender, target, ping.data());
 		}
@@ -162,11 +162,9 @@ public final class PingHandler {
 	 * prober normally forwards the PING first, and later checks whether the target's port
 	 * is closed. This method checks the port first, which confirms a crash sooner.
 	 * <p>
-	 * There is a second reason for this order. A host reports a closed port with an ICMP
-	 * error, and sends only a limited number of these errors. A PING that was forwarded
-	 * first could trigger the last allowed error, and the port check would then get none.
-	 * The error for the PING would be wasted: this node forwards PINGs from an
-	 * unconnected socket, which does not report ICMP errors.
+	 * The order also matters because hosts rate-limit the ICMP errors that reveal a
+	 * closed port. A forwarded PING could use up the last allowed error, and this node
+	 * would not even see that error, because it forwards from an unconnected socket.
 	 */
 	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
 		PauseAwareClock.Timer timer = this.clock.deadline();

@@ -154,7 +154,8 @@ class FailureDetectorTests {
 		}
 
 		/**
-		 * Another node received the PING at the target's presumed address and relayed it.
+		 * The ACK comes from a different node, so the target's cached address may now
+		 * belong to that node.
 		 */
 		@Test
 		void thatAnotherNodeAnswersMarksTheAddressAsUnreliable() {

@@ -184,7 +184,7 @@ class TestMeshTests {
 		assertThatIllegalStateException().isThrownBy(() -> this.mesh.addPeer("b:3301"))
 			.withMessage("b:3301 is already running in the test cluster, so it cannot be added again");
 		assertThatIllegalStateException().isThrownBy(() -> this.mesh.addPeer("app:3301"))
-			.withMessage("app:3301 is already running");
+			.withMessage("app:3301 is already running in the test cluster, so it cannot be added again");
 	}
 
 	@Test

@@ -66,10 +66,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
 
 	/**
-	 * How long this class waits to publish the cleared member list after this node has
-	 * left the cluster. During an application shutdown, this bean stops before the delay
-	 * ends, so the cleared list is never published. Browsers then keep showing the last
-	 * member list.
+	 * Leaving the cluster empties the member list. The empty list is published after this
+	 * delay. During an application shutdown, this bean stops first, so browsers keep
+	 * showing the last members.
 	 */
 	private static final Duration LEAVE_REFRESH_DELAY = Duration.ofSeconds(3);
 
@@ -195,10 +194,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			return new SseFrameCursor(this.frames, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
 		}
 		long last = this.frames.lastNumber();
-		// Make the next frame send the diagnostics to all clients. Normally, a frame
-		// omits diagnostics that equal this field, because all clients already have them.
-		// The new client, however, starts with the current diagnostics, which may differ
-		// from this field.
+		// Forget the last published diagnostics, so that the next frame includes them.
+		// The new client starts with newer values, and would otherwise miss a change back
+		// to the published ones.
 		this.diagnostics = null;
 		return new SseFrameCursor(this.frames, last, frame(RETRY_FIELD, "state", last, state()));
 	}

@@ -19,17 +19,13 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Sends a {@code @ClusterEvent} to the other instances if the event is published in an
- * ancestor of the node's application context. Cluster events are normally sent by a
- * listener in the node's own context. That listener does not see the events of ancestor
- * contexts.
+ * Sends to the cluster each {@code @ClusterEvent} that is published in an ancestor of the
+ * node's application context. The normal listener in the node's own context cannot see
+ * those events.
  * <p>
- * This forwarder listens in the root context, because Spring propagates every event up to
- * the root. The forwarder therefore also receives events from the node's own context,
- * which have already been sent. Spring does not reveal in which context an event was
- * published. This class therefore remembers the sent events, and does not send them
- * again. The sent events are kept in static fields, because several nodes can share one
- * root context.
+ * This class listens in the root context, which receives all events, and skips the events
+ * that were already sent. The record of sent events is static, because several nodes can
+ * share one root context.
  */
 final class AncestorContextEventForwarder implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
 

@@ -105,9 +105,10 @@ public final class JobStatusReport {
 	}
 
 	/**
-	 * Returns whether a run was left unfinished by a former lock holder. The result is
-	 * {@code false} if the run's holder acquired the lock after the snapshot was read.
-	 * The snapshot cannot tell whether that holder is still running.
+	 * Returns whether a former lock holder left a run unfinished. The run may have been
+	 * read from the database later than the snapshot of the locks. If it belongs to a
+	 * newer holder than the snapshot knows, it cannot be judged, and the result is {@code
+	 * false}.
 	 */
 	private boolean isOrphan(String lockName, RunRecord run) {
 		LockRow row = this.snapshot.locks().get(lockName);

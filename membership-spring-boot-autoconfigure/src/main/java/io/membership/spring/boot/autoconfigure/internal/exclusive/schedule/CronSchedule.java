@@ -79,12 +79,12 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 	}
 
 	/**
-	 * Returns the time up to which no trigger time counts as missed. Normally, the result
-	 * is the previous run's trigger time plus that run's duration. The duration is added
-	 * because Spring's scheduler also skips trigger times that pass during a run.
+	 * Returns when the previous run would have ended if it had started on time. Trigger
+	 * times up to then do not count as missed, because Spring's scheduler would have
+	 * skipped them too.
 	 * <p>
-	 * For example, a run was due at 10:00, started at 10:02 and took 5 minutes. The
-	 * result is 10:05, because the late start does not count.
+	 * For example, a run that was due at 10:00 and took 5 minutes gives 10:05, even if it
+	 * started at 10:02.
 	 */
 	private long coveredUntil(StoredJobState history) {
 		long lastTriggerTime = lastTriggerTime(history);

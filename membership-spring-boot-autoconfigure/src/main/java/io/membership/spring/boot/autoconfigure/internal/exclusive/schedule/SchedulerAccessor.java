@@ -116,10 +116,9 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 			.filter((task) -> task.toString().equals(name))
 			.toList();
 		if (tasks.size() > 1 && this.warnedMethods.add(name)) {
-			logger.warn(
-					"The method {} has {} schedules and calls exclusive jobs, so missed or interrupted runs "
-							+ "of those jobs will not be repeated. Use a separate method for each schedule.",
-					name, tasks.size());
+			logger.warn("The method {} has {} schedules and calls @Exclusive methods. It is unknown which "
+					+ "schedule a run belongs to, so missed or interrupted runs of those jobs will not be "
+					+ "repeated. Use a separate method for each schedule.", name, tasks.size());
 		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
 			return new ScheduledCaller(cron, new CronSchedule(CronTriggerTimes.of(cron), Clock.systemUTC()));

@@ -173,8 +173,8 @@ public final class DedicatedConnection {
 		}
 		if (!awaitBegin(begun)) {
 			throw new NotSentException(
-					"Cannot access the locks of exclusive jobs, because their database connection is still "
-							+ "waiting for an earlier statement. Check whether the database is slow or unreachable");
+					"Cannot access the locks of exclusive jobs, because an earlier SQL statement on the lock "
+							+ "connection has not finished. Check whether the database is slow or unreachable");
 		}
 		try {
 			return result.join();
