@@ -576,7 +576,7 @@ public sealed interface Message {
 		}
 
 		public boolean isIn(int capabilities) {
-			return capabilities != RumorSupplement.UNKNOWN && (capabilities & this.bit) != 0;
+			return capabilities != RumorExtensionFields.UNKNOWN && (capabilities & this.bit) != 0;
 		}
 
 	}

@@ -43,8 +43,8 @@ public final class PacketSizeValidator {
 		Rumor rumorAboutPeer = new Rumor(peer, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, null, Short.MAX_VALUE);
 		int capacity = format.capacity(options.maxPacketSize());
 		int keys = (capacity < options.maxPacketSize()) ? Encryption.MOST_KEYS : 0;
-		RumorSupplement supplement = TarantoolMode.isEnabled(options) ? RumorSupplement.NONE
-				: RumorSupplement.ofSelf(Byte.MAX_VALUE, RumorSupplement.MAX_BOOT_ID)
+		RumorExtensionFields supplement = TarantoolMode.isEnabled(options) ? RumorExtensionFields.NONE
+				: RumorExtensionFields.ofSelf(Byte.MAX_VALUE, RumorExtensionFields.MAX_BOOT_ID)
 					.withKeys(Collections.nCopies(keys, -1))
 					.withAddress(-1);
 		Rumor rumorAboutSelf = new Rumor(uri, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, payload, Short.MAX_VALUE,

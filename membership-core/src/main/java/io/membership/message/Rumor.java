@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * holds the boot id
  */
 public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
-		RumorSupplement supplement, int separateBootId) {
+		RumorExtensionFields supplement, int separateBootId) {
 
 	/**
 	 * The maximum incarnation. Tarantool's Lua numbers cannot represent larger integers
@@ -57,7 +57,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param supplement the additional fields, including the boot id
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
-			RumorSupplement supplement) {
+			RumorExtensionFields supplement) {
 		this(uri, status, incarnation, payload, timeToLive, supplement, 0);
 	}
 
@@ -70,7 +70,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param timeToLive the number of remaining retransmissions
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive) {
-		this(uri, status, incarnation, payload, timeToLive, RumorSupplement.NONE);
+		this(uri, status, incarnation, payload, timeToLive, RumorExtensionFields.NONE);
 	}
 
 	/**
@@ -129,7 +129,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/**
 	 * Returns the random id of the member's process, which changes when it restarts.
-	 * @return 1 to 2<sup>32</sup>−1, or {@link RumorSupplement#UNKNOWN}
+	 * @return 1 to 2<sup>32</sup>−1, or {@link RumorExtensionFields#UNKNOWN}
 	 */
 	public long bootId() {
 		return (this.separateBootId != 0) ? Integer.toUnsignedLong(this.separateBootId) : this.supplement.bootId();
@@ -142,7 +142,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param other the supplement to compare
 	 * @return {@code true} if the supplements match
 	 */
-	public boolean hasSupplement(RumorSupplement other) {
+	public boolean hasExtensionFields(RumorExtensionFields other) {
 		return this.supplement.equalsIgnoringProcess(other) && bootId() == other.bootId();
 	}
 
@@ -154,12 +154,12 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 */
 	@SuppressWarnings("ReferenceEquality") // The identity check tells whether this rumor
 											// already holds the shared instance
-	public Rumor mergeInto(@Nullable Rumor previous, SupplementInterner interner) {
+	public Rumor mergeInto(@Nullable Rumor previous, ExtensionFieldsInterner interner) {
 		Payload newest = (this.payload != null || previous == null) ? this.payload : previous.payload;
-		RumorSupplement retained = interner
-			.intern(this.supplement.retainedFields((previous != null) ? previous.supplement : RumorSupplement.NONE));
-		long bootId = (bootId() != RumorSupplement.UNKNOWN || previous == null) ? bootId() : previous.bootId();
-		int separate = (bootId != RumorSupplement.UNKNOWN) ? (int) bootId : 0;
+		RumorExtensionFields retained = interner.intern(
+				this.supplement.retainedFields((previous != null) ? previous.supplement : RumorExtensionFields.NONE));
+		long bootId = (bootId() != RumorExtensionFields.UNKNOWN || previous == null) ? bootId() : previous.bootId();
+		int separate = (bootId != RumorExtensionFields.UNKNOWN) ? (int) bootId : 0;
 		return (newest == this.payload && this.timeToLive == 0 && retained == this.supplement
 				&& separate == this.separateBootId) ? this
 						: new Rumor(this.uri, this.status, this.incarnation, newest, 0, retained, separate);
@@ -198,11 +198,11 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/**
 	 * Returns a copy with a different boot id, which may be
-	 * {@link RumorSupplement#UNKNOWN}.
+	 * {@link RumorExtensionFields#UNKNOWN}.
 	 */
 	public Rumor withBootId(long bootId) {
 		return new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive,
-				this.supplement.withoutBootId(), (bootId != RumorSupplement.UNKNOWN) ? (int) bootId : 0);
+				this.supplement.withoutBootId(), (bootId != RumorExtensionFields.UNKNOWN) ? (int) bootId : 0);
 	}
 
 	public Rumor withTimeToLive(double timeToLive) {
@@ -210,8 +210,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 				timeToLive, this.supplement, this.separateBootId);
 	}
 
-	public Rumor with(RumorSupplement supplement) {
-		return hasSupplement(supplement) ? this
+	public Rumor with(RumorExtensionFields supplement) {
+		return hasExtensionFields(supplement) ? this
 				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, supplement);
 	}
 

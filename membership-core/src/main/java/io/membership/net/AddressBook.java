@@ -87,13 +87,13 @@ public final class AddressBook implements AutoCloseable {
 
 	private final BiConsumer<String, Throwable> onError;
 
-	private final LookupExecutor threads;
+	private final LookupExecutor lookupExecutor;
 
 	private final LogRateLimiter failureLogLimiter = new LogRateLimiter(System.nanoTime());
 
 	private final Map<MemberUri, CacheEntry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-	private int bytes;
+	private int cacheBytes;
 
 	private final Map<InetSocketAddress, Set<MemberUri>> urisByAddress = new HashMap<>();
 
@@ -122,7 +122,7 @@ public final class AddressBook implements AutoCloseable {
 		this.protocolThread = protocolThread;
 		this.lookup = lookup;
 		this.onError = onError;
-		this.threads = LookupExecutor.withQueue(threadName, THREADS, MAX_BYTES / ENTRY_OVERHEAD_BYTES);
+		this.lookupExecutor = LookupExecutor.withQueue(threadName, THREADS, MAX_BYTES / ENTRY_OVERHEAD_BYTES);
 	}
 
 	/**
@@ -153,7 +153,7 @@ public final class AddressBook implements AutoCloseable {
 		if (literal != null) {
 			updateAddresses(uri, entry, (peer) -> peer.onResolved(List.of(literal)));
 		}
-		InetSocketAddress primary = route.isRetriedIfLost() ? entry.peerAddresses.primaryIfTestDue() : null;
+		InetSocketAddress primary = route.isRetriedIfLost() ? entry.peerAddresses.startPrimaryTestIfDue() : null;
 		if (primary != null) {
 			route.sendTo(primary);
 			route.complete();
@@ -281,7 +281,7 @@ public final class AddressBook implements AutoCloseable {
 	private void startLookup(MemberUri uri, CacheEntry entry) {
 		entry.isLookupRunning = true;
 		try {
-			Executor lookups = this.lookup.isImmediate() ? Runnable::run : this.threads;
+			Executor lookups = this.lookup.isImmediate() ? Runnable::run : this.lookupExecutor;
 			lookups.execute(LookupExecutor.lookup(() -> resolve(uri, entry), List.of(), this.protocolThread,
 					(List<InetSocketAddress> addresses) -> onLookupComplete(uri, entry, addresses)));
 		}
@@ -322,7 +322,7 @@ public final class AddressBook implements AutoCloseable {
 	 * can make the lookups of all members fail.
 	 */
 	private void logFailure(MemberUri uri, Exception ex) {
-		int number = this.failureLogLimiter.next(System.nanoTime());
+		int number = this.failureLogLimiter.countLine(System.nanoTime());
 		logger.atLevel((number <= LogRateLimiter.MAX_LINES) ? Level.WARN : Level.DEBUG)
 			.log("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri,
 					ex.getMessage());
@@ -377,8 +377,8 @@ public final class AddressBook implements AutoCloseable {
 		if (entry == null) {
 			entry = new CacheEntry(!IpLiterals.isLiteral(uri.host()));
 			this.entries.put(uri, entry);
-			this.bytes += ENTRY_OVERHEAD_BYTES + uri.length();
-			while (this.bytes > MAX_BYTES) {
+			this.cacheBytes += ENTRY_OVERHEAD_BYTES + uri.length();
+			while (this.cacheBytes > MAX_BYTES) {
 				remove(this.entries.keySet().iterator().next());
 			}
 		}
@@ -438,7 +438,7 @@ public final class AddressBook implements AutoCloseable {
 		CacheEntry entry = this.entries.remove(uri);
 		if (entry != null) {
 			this.changeCount++;
-			this.bytes -= ENTRY_OVERHEAD_BYTES + uri.length();
+			this.cacheBytes -= ENTRY_OVERHEAD_BYTES + uri.length();
 			removeFromIndex(uri, entry.peerAddresses.primary());
 		}
 	}
@@ -449,7 +449,7 @@ public final class AddressBook implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		this.threads.close();
+		this.lookupExecutor.close();
 	}
 
 	private @Nullable InetSocketAddress ipv4(MemberUri uri) {

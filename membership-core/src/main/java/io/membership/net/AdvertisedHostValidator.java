@@ -68,8 +68,8 @@ public final class AdvertisedHostValidator {
 			return;
 		}
 		Map<Seed, CompletableFuture<List<InetAddress>>> lookups = new LinkedHashMap<>();
-		try (LookupExecutor threads = LookupExecutor.withoutQueue("membership-self-check", MAX_THREADS)) {
-			seeds.forEach((seed) -> lookups.put(seed, lookUp(hostOf(seed), threads)));
+		try (LookupExecutor lookupExecutor = LookupExecutor.withoutQueue("membership-self-check", MAX_THREADS)) {
+			seeds.forEach((seed) -> lookups.put(seed, lookUp(hostOf(seed), lookupExecutor)));
 			CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
 				.completeOnTimeout(null, LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
 				.join();
@@ -88,8 +88,9 @@ public final class AdvertisedHostValidator {
 		if (this.platform.names().isImmediate()) {
 			return addresses(host);
 		}
-		try (LookupExecutor threads = LookupExecutor.withoutQueue("membership-self-check", 1)) {
-			return lookUp(host, threads).completeOnTimeout(List.of(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+		try (LookupExecutor lookupExecutor = LookupExecutor.withoutQueue("membership-self-check", 1)) {
+			return lookUp(host, lookupExecutor)
+				.completeOnTimeout(List.of(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
 				.join();
 		}
 	}
@@ -109,12 +110,13 @@ public final class AdvertisedHostValidator {
 		return (seed instanceof AddressSeed name) ? name.name() : null;
 	}
 
-	private CompletableFuture<List<InetAddress>> lookUp(@Nullable String host, Executor threads) {
+	private CompletableFuture<List<InetAddress>> lookUp(@Nullable String host, Executor lookupExecutor) {
 		if (host == null || IpLiterals.isLiteral(host)) {
 			return CompletableFuture.completedFuture((host != null) ? addresses(host) : List.of());
 		}
 		try {
-			return CompletableFuture.supplyAsync(() -> addresses(host), threads).exceptionally((ex) -> List.of());
+			return CompletableFuture.supplyAsync(() -> addresses(host), lookupExecutor)
+				.exceptionally((ex) -> List.of());
 		}
 		catch (RejectedExecutionException ex) {
 			return CompletableFuture.completedFuture(List.of());

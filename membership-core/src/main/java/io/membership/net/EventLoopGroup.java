@@ -23,7 +23,7 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 
 	private final List<EventLoop> loops;
 
-	private final AtomicInteger tenants = new AtomicInteger();
+	private final AtomicInteger nextLoopIndex = new AtomicInteger();
 
 	/**
 	 * Creates a group and starts its daemon threads.
@@ -57,7 +57,7 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	 */
 	@Override
 	public ProtocolThread createProtocolThread(String name, Runnable afterEachTurn, Consumer<Throwable> onError) {
-		EventLoop loop = this.loops.get(Math.floorMod(this.tenants.getAndIncrement(), this.loops.size()));
+		EventLoop loop = this.loops.get(Math.floorMod(this.nextLoopIndex.getAndIncrement(), this.loops.size()));
 		if (loop.isClosed()) {
 			throw new MembershipException(
 					"The node cannot start, because its shared network threads (EventLoopGroup) are closed", null);

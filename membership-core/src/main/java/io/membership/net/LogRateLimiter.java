@@ -21,7 +21,7 @@ final class LogRateLimiter {
 	}
 
 	/** Counts a line and returns its position in the current window, starting at 1. */
-	synchronized int next(long nowNanos) {
+	synchronized int countLine(long nowNanos) {
 		if (nowNanos - this.windowStartNanos >= WINDOW_NANOS) {
 			this.windowStartNanos = nowNanos;
 			this.count = 0;

@@ -62,7 +62,7 @@ public final class PacketSourceFilter {
 		int maxPerSecond = this.maxPerSource.getAsInt();
 		if (maxPerSecond > 0) {
 			this.rateLimiter.setLimit(maxPerSecond);
-			if (!this.rateLimiter.admits(from, this.nanoTime.getAsLong())) {
+			if (!this.rateLimiter.tryAdmit(from, this.nanoTime.getAsLong())) {
 				return DropReason.RATE_LIMITED;
 			}
 		}

@@ -74,12 +74,12 @@ final class PacketSourceRateLimiter {
 	 * this method also counts the packet. Packets from unknown sources are counted by
 	 * {@link #onInvalidPacket} instead.
 	 */
-	boolean admits(InetSocketAddress from, long nowNanos) {
+	boolean tryAdmit(InetSocketAddress from, long nowNanos) {
 		int slot = this.sources.find(from);
-		return (slot != SourceTimestampTable.ABSENT) ? admits(slot, nowNanos) : admitsUnknownSource(from, nowNanos);
+		return (slot != SourceTimestampTable.ABSENT) ? tryAdmit(slot, nowNanos) : admitsUnknownSource(from, nowNanos);
 	}
 
-	private boolean admits(int slot, long nowNanos) {
+	private boolean tryAdmit(int slot, long nowNanos) {
 		long used = this.sources.timeAt(slot);
 		boolean admitted = !this.limit.isExhausted(used, nowNanos);
 		if (admitted) {

@@ -58,7 +58,7 @@ final class PeerAddresses {
 	 * A former candidate address that is now ignored, because the primary address turned
 	 * out to work.
 	 */
-	private @Nullable InetSocketAddress alias;
+	private @Nullable InetSocketAddress ruledOutCandidate;
 
 	/** The number of consecutive ACKs that did not show which address worked. */
 	private int ambiguousAcks;
@@ -107,7 +107,7 @@ final class PeerAddresses {
 	 * test whether it works. The test then counts as started. Returns {@code null} if no
 	 * test is due.
 	 */
-	@Nullable InetSocketAddress primaryIfTestDue() {
+	@Nullable InetSocketAddress startPrimaryTestIfDue() {
 		if (!this.isPrimaryTestDue || this.primary == null) {
 			return null;
 		}
@@ -161,7 +161,7 @@ final class PeerAddresses {
 	void markUncertain() {
 		this.isUnresponsive = true;
 		this.isPrimaryTestDue = false;
-		this.alias = null;
+		this.ruledOutCandidate = null;
 	}
 
 	/**
@@ -193,7 +193,7 @@ final class PeerAddresses {
 
 	private void addCandidate(InetSocketAddress address) {
 		boolean isNew = !address.equals(this.primary) && !address.equals(this.replySource)
-				&& !address.equals(this.alias);
+				&& !address.equals(this.ruledOutCandidate);
 		if (isNew && (this.isConfirmed || this.isUnresponsive || this.primary == null)) {
 			this.candidate = address;
 		}
@@ -221,10 +221,10 @@ final class PeerAddresses {
 
 	private void confirm(InetSocketAddress address, @Nullable InetSocketAddress from) {
 		if (!address.equals(this.primary)) {
-			this.alias = null;
+			this.ruledOutCandidate = null;
 		}
 		else if (this.triedCandidate != null) {
-			this.alias = this.triedCandidate;
+			this.ruledOutCandidate = this.triedCandidate;
 		}
 		this.triedCandidate = null;
 		this.ambiguousAcks = 0;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SeedAddressResolver implements AutoCloseable {
 
-	private static final Duration REFRESH = Duration.ofSeconds(1);
+	private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
 
 	private static final int MAX_THREADS = 64;
 
@@ -34,20 +34,21 @@ public final class SeedAddressResolver implements AutoCloseable {
 
 	private final List<Seed> seeds;
 
-	private final AddressBook.Lookup names;
+	private final AddressBook.Lookup resolver;
 
-	private final LookupExecutor threads = LookupExecutor.withoutQueue("membership-lookup-resolver", MAX_THREADS);
+	private final LookupExecutor lookupExecutor = LookupExecutor.withoutQueue("membership-lookup-resolver",
+			MAX_THREADS);
 
 	private final Map<Seed, Resolution> resolutions = new ConcurrentHashMap<>();
 
 	/**
 	 * Creates a resolver. No lookup starts until {@link #current()} is called.
 	 * @param seeds the seeds to resolve
-	 * @param names resolves names, and may block
+	 * @param resolver resolves names, and may block
 	 */
-	public SeedAddressResolver(Collection<? extends Seed> seeds, AddressBook.Lookup names) {
+	public SeedAddressResolver(Collection<? extends Seed> seeds, AddressBook.Lookup resolver) {
 		this.seeds = List.copyOf(seeds);
-		this.names = names;
+		this.resolver = resolver;
 	}
 
 	/**
@@ -69,7 +70,7 @@ public final class SeedAddressResolver implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.threads.close();
+		this.lookupExecutor.close();
 	}
 
 	/** The last successful result for one seed. */
@@ -96,14 +97,14 @@ public final class SeedAddressResolver implements AutoCloseable {
 			}
 			this.running = true;
 			try {
-				if (SeedAddressResolver.this.names.isImmediate()
+				if (SeedAddressResolver.this.resolver.isImmediate()
 						|| (this.seed instanceof MemberUri uri && IpLiterals.isLiteral(uri.host()))) {
 					resolve();
 				}
 				else {
-					SeedAddressResolver.this.threads.execute(this::resolve);
+					SeedAddressResolver.this.lookupExecutor.execute(this::resolve);
 				}
-				this.dueNanos = now + REFRESH.toNanos();
+				this.dueNanos = now + REFRESH_INTERVAL.toNanos();
 			}
 			catch (RejectedExecutionException ex) {
 				this.running = false;
@@ -119,7 +120,7 @@ public final class SeedAddressResolver implements AutoCloseable {
 					this.addresses = lookUp(host.name(), host.port());
 				}
 				else {
-					this.targets = SeedAddressResolver.this.names.byService(((ServiceSeed) this.seed).name());
+					this.targets = SeedAddressResolver.this.resolver.byService(((ServiceSeed) this.seed).name());
 				}
 			}
 			catch (UnknownHostException | RuntimeException ex) {
@@ -131,7 +132,7 @@ public final class SeedAddressResolver implements AutoCloseable {
 		}
 
 		private List<InetSocketAddress> lookUp(String host, int port) throws UnknownHostException {
-			return Stream.of(SeedAddressResolver.this.names.allByName(host))
+			return Stream.of(SeedAddressResolver.this.resolver.allByName(host))
 				.map((address) -> new InetSocketAddress(address, port))
 				.toList();
 		}

@@ -58,7 +58,7 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 
 	private final BiConsumer<String, Throwable> onError;
 
-	private final LookupExecutor threads;
+	private final LookupExecutor lookupExecutor;
 
 	private final List<Seed> configuredSeeds;
 
@@ -85,7 +85,7 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 		this.names = names;
 		this.onFailure = onFailure;
 		this.onError = onError;
-		this.threads = LookupExecutor.withoutQueue(threadName, MAX_THREADS);
+		this.lookupExecutor = LookupExecutor.withoutQueue(threadName, MAX_THREADS);
 		this.configuredSeeds = List.copyOf(configuredSeeds);
 		this.providers = providers.stream()
 			.map((provider) -> new Source("the seed provider " + provider, provider))
@@ -118,7 +118,7 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 		}
 		source.isQueryRunning = true;
 		try {
-			Executor executor = this.names.isImmediate() ? Runnable::run : this.threads;
+			Executor executor = this.names.isImmediate() ? Runnable::run : this.lookupExecutor;
 			executor.execute(LookupExecutor.lookup(() -> query(source), source.lastResult, this.protocolThread,
 					(result) -> onResult(source, result, onFound)));
 		}
@@ -156,7 +156,7 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	 * {@link #close()} interrupted is not reported.
 	 */
 	private void reportFailure(Source source, Exception failure) {
-		if (this.threads.isClosed()) {
+		if (this.lookupExecutor.isClosed()) {
 			logger.debug("The seed lookup of {} was canceled because the node is stopping", source.name, failure);
 			return;
 		}
@@ -238,7 +238,7 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	/** Stops all queries and waits briefly for the threads. */
 	@Override
 	public void close() {
-		this.threads.close();
+		this.lookupExecutor.close();
 	}
 
 	/** A DNS name or a provider, with its latest result. */

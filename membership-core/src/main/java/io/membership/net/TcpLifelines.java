@@ -100,7 +100,7 @@ final class TcpLifelines implements LifelinePort {
 			LifelineListener listener) {
 		Lifeline lifeline = new Lifeline((int) (secret >>> Integer.SIZE), (int) secret, CLIENT_KEEPALIVE_IDLE,
 				listener);
-		lifeline.runOrFail(() -> lifeline.dial(localAddress, to));
+		lifeline.runOrFail(() -> lifeline.connectTo(localAddress, to));
 		return lifeline;
 	}
 
@@ -203,7 +203,7 @@ final class TcpLifelines implements LifelinePort {
 			monitor(client);
 		}
 
-		void dial(InetSocketAddress localAddress, InetSocketAddress to) throws IOException {
+		void connectTo(InetSocketAddress localAddress, InetSocketAddress to) throws IOException {
 			this.connection = Sockets.connect(TcpLifelines.this.loop, localAddress, to, (channel) -> {
 				sendSecret(channel);
 				awaitSecret(channel, () -> monitor(channel), () -> closeAndNotify(false));

@@ -19,11 +19,11 @@ final class CompositeObserver implements MembershipObserver {
 
 	private final MembershipObserver[] observers;
 
-	private final ErrorReporter failures;
+	private final ErrorReporter errors;
 
-	CompositeObserver(List<MembershipObserver> observers, ErrorReporter failures) {
+	CompositeObserver(List<MembershipObserver> observers, ErrorReporter errors) {
 		this.observers = observers.toArray(MembershipObserver[]::new);
-		this.failures = failures;
+		this.errors = errors;
 	}
 
 	@Override
@@ -120,7 +120,7 @@ final class CompositeObserver implements MembershipObserver {
 				notification.apply(observer, first, second);
 			}
 			catch (Throwable ex) {
-				this.failures.report("an observer", ex);
+				this.errors.report("an observer", ex);
 			}
 		}
 	}

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberChangeHandler {
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
 	private final RejectedSenderTracker rejectedSenders;
 
@@ -39,7 +39,7 @@ final class MemberChangeHandler {
 
 	private final NodeEncryption encryption;
 
-	private final MemberChangeLogger log;
+	private final MemberChangeLogger changeLogger;
 
 	private final ListenerRegistry listeners;
 
@@ -49,27 +49,27 @@ final class MemberChangeHandler {
 	 */
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
-	MemberChangeHandler(ReadableMemberList view, AddressBook addresses, RejectedSenderTracker rejectedSenders,
+	MemberChangeHandler(ReadableMemberList memberList, AddressBook addressBook, RejectedSenderTracker rejectedSenders,
 			TcpFallback tcpFallback, LargePacketLossDetector lossDetector, LifelineHandshake lifelines,
-			NodeEncryption encryption, MemberChangeLogger log, ListenerRegistry listeners) {
-		this.view = view;
-		this.addresses = addresses;
+			NodeEncryption encryption, MemberChangeLogger changeLogger, ListenerRegistry listeners) {
+		this.memberList = memberList;
+		this.addressBook = addressBook;
 		this.rejectedSenders = rejectedSenders;
 		this.tcpFallback = tcpFallback;
 		this.lossDetector = lossDetector;
 		this.lifelines = lifelines;
 		this.encryption = encryption;
-		this.log = log;
+		this.changeLogger = changeLogger;
 		this.listeners = listeners;
-		this.addressOf = addresses::cachedAddress;
+		this.addressOf = addressBook::cachedAddress;
 	}
 
 	void update(MemberSnapshot member) {
-		if (this.view.put(member)) {
+		if (this.memberList.put(member)) {
 			this.lifelines.markStale();
 		}
 		if (member.state().status() != MemberStatus.ALIVE) {
-			this.addresses.markUncertain(member.state().uri());
+			this.addressBook.markUncertain(member.state().uri());
 		}
 		else {
 			this.rejectedSenders.recordAlive(member.state().uri(), this.addressOf);
@@ -77,13 +77,13 @@ final class MemberChangeHandler {
 	}
 
 	void remove(MemberUri uri) {
-		this.view.remove(uri);
+		this.memberList.remove(uri);
 		this.lifelines.markStale();
-		InetSocketAddress address = this.addresses.cachedAddress(uri);
-		if (address != null && this.addresses.allUrisAt(address).stream().noneMatch(this.view::contains)) {
+		InetSocketAddress address = this.addressBook.cachedAddress(uri);
+		if (address != null && this.addressBook.allUrisAt(address).stream().noneMatch(this.memberList::contains)) {
 			this.tcpFallback.forget(address);
 		}
-		this.addresses.remove(uri);
+		this.addressBook.remove(uri);
 		this.lossDetector.forget(uri);
 		this.tcpFallback.forget(uri);
 		this.encryption.forget(uri);
@@ -91,9 +91,9 @@ final class MemberChangeHandler {
 
 	void publish(MembershipEvent event) {
 		if (event instanceof MemberStatusChangedEvent && event.member().status() == MemberStatus.DEAD) {
-			this.tcpFallback.onDeclaredDead(this.addresses.cachedAddress(event.member().uri()));
+			this.tcpFallback.onDeclaredDead(this.addressBook.cachedAddress(event.member().uri()));
 		}
-		this.log.log(() -> event);
+		this.changeLogger.log(() -> event);
 		this.listeners.publish(event);
 	}
 

@@ -80,7 +80,7 @@ public final class MembershipFacade implements Membership {
 
 	private final Platform platform;
 
-	private final NodeAddressManager address;
+	private final NodeAddressManager addressManager;
 
 	private final MembershipTransport transport;
 
@@ -92,11 +92,11 @@ public final class MembershipFacade implements Membership {
 
 	private final MembershipObserver observer;
 
-	private final ErrorReporter failures;
+	private final ErrorReporter errors;
 
 	private final ListenerRegistry listeners;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final StoppedNodeState stoppedState;
 
@@ -104,7 +104,7 @@ public final class MembershipFacade implements Membership {
 
 	private final Set<String> acceptedNames;
 
-	private final SnapshotPersister snapshots;
+	private final SnapshotPersister snapshotPersister;
 
 	private volatile MembershipOptions options;
 
@@ -122,15 +122,15 @@ public final class MembershipFacade implements Membership {
 	 */
 	public MembershipFacade(NodeSettings settings) {
 		this.platform = settings.platform();
-		this.address = settings.address().requireTcp(settings.transport() == MembershipTransport.TCP);
+		this.addressManager = settings.address().requireTcp(settings.transport() == MembershipTransport.TCP);
 		this.transport = settings.transport();
 		this.serversStarted = settings.serversStarted();
 		this.seeds = settings.seeds();
-		this.failures = new ErrorReporter(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
+		this.errors = new ErrorReporter(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
 		this.ownership = new OwnershipRegistry(this, this.platform::nanoTime, this::isReliable);
 		this.observer = new CompositeObserver(
-				Stream.concat(Stream.of(this.ownership), settings.observers().stream()).toList(), this.failures);
-		this.listeners = new ListenerRegistry(this.observer, this.failures, this.platform::createEventThread,
+				Stream.concat(Stream.of(this.ownership), settings.observers().stream()).toList(), this.errors);
+		this.listeners = new ListenerRegistry(this.observer, this.errors, this.platform::createEventThread,
 				this.ownership);
 		this.options = settings.options();
 		this.encryption = settings.encryption();
@@ -139,9 +139,9 @@ public final class MembershipFacade implements Membership {
 		this.allowedNetworks = settings.allowedNetworks();
 		this.stoppedState = new StoppedNodeState(NodeEncryption.format(this.encryption).emptyPayload(),
 				settings.allowedMembers());
-		this.view = new ReadableMemberList(this.stoppedState.stoppedMember(this.address.expectedUri()),
+		this.memberList = new ReadableMemberList(this.stoppedState.stoppedMember(this.addressManager.expectedUri()),
 				this.platform.createRandom().nextLong());
-		this.snapshots = new SnapshotPersister(settings.snapshotFile(), this.failures);
+		this.snapshotPersister = new SnapshotPersister(settings.snapshotFile(), this.errors);
 		setPayload(settings.payload());
 		settings.listeners().forEach(this::subscribe);
 	}
@@ -150,7 +150,7 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void start() {
-		locked(() -> {
+		withLock(() -> {
 			if (this.node != null && this.node.isClosed()) {
 				stopNode(SwimProtocol::stop, false);
 			}
@@ -162,25 +162,25 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private void startNode() {
-		DatagramPort socket = this.address.bind();
+		DatagramPort socket = this.addressManager.bind();
 		RunningNode starting = null;
 		try {
-			MemberUri self = this.address.boundUri();
+			MemberUri self = this.addressManager.boundUri();
 			new AdvertisedHostValidator(this.platform).requireReachable(self, this.seeds.listed());
-			starting = new RunningNode(this.platform, this.transport, socket, this.address, self, this.options,
-					this.encryption, this.clusterName, this.acceptedNames, this.seeds, this.view, this.listeners,
-					this.observer, this.failures);
+			starting = new RunningNode(this.platform, this.transport, socket, this.addressManager, self, this.options,
+					this.encryption, this.clusterName, this.acceptedNames, this.seeds, this.memberList, this.listeners,
+					this.observer, this.errors);
 			starting.setAllowedNetworks(this.allowedNetworks);
 			starting.tcpPort().deferUntil(this.serversStarted);
-			this.stoppedState.restore(this.snapshots, self);
+			this.stoppedState.restore(this.snapshotPersister, self);
 			this.listeners.start("membership-" + self.port());
-			this.view.reset(this.stoppedState.stoppedMember(self));
+			this.memberList.reset(this.stoppedState.stoppedMember(self));
 			starting.attachOwnership(this.ownership, this.seeds.mayFindOthers(self));
 			starting.start();
 			this.node = starting;
-			starting.initialize(this::begin);
-			this.snapshots.start("membership-" + self.port() + "-snapshot",
-					() -> this.stoppedState.snapshot(this.view));
+			starting.initialize(this::startProtocolAndJoin);
+			this.snapshotPersister.start("membership-" + self.port() + "-snapshot",
+					() -> this.stoppedState.snapshot(this.memberList));
 		}
 		catch (Throwable ex) {
 			this.node = null;
@@ -188,14 +188,14 @@ public final class MembershipFacade implements Membership {
 				starting.close();
 			}
 			socket.close();
-			this.snapshots.stop(null);
-			this.snapshots.await();
+			this.snapshotPersister.stop(null);
+			this.snapshotPersister.await();
 			this.listeners.shutdown().await(LISTENER_SHUTDOWN_TIMEOUT);
 			throw ex;
 		}
 	}
 
-	private void begin(SwimProtocol protocol) {
+	private void startProtocolAndJoin(SwimProtocol protocol) {
 		this.stoppedState.startProtocol(protocol);
 		protocol.join(this.seeds.members(), this.seeds.broadcastPort());
 	}
@@ -222,14 +222,14 @@ public final class MembershipFacade implements Membership {
 	 * released before this method waits for the threads to end.
 	 */
 	private void shutdown(Consumer<SwimProtocol> stopAction, boolean graceful) {
-		locked(() -> {
+		withLock(() -> {
 			stopNode(stopAction, graceful);
 			return this.listeners.shutdown();
 		}).await(LISTENER_SHUTDOWN_TIMEOUT);
 	}
 
 	private boolean stopNode(Consumer<SwimProtocol> stopAction, boolean graceful) {
-		return locked(() -> {
+		return withLock(() -> {
 			RunningNode running = this.node;
 			if (running == null) {
 				return false;
@@ -237,9 +237,9 @@ public final class MembershipFacade implements Membership {
 			stopProtocol(running, stopAction, graceful);
 			this.node = null;
 			running.close();
-			this.snapshots.await();
-			this.stoppedState.saveIncarnation(this.view);
-			this.view.reset(this.stoppedState.stoppedMember(this.view.self().uri()));
+			this.snapshotPersister.await();
+			this.stoppedState.saveIncarnation(this.memberList);
+			this.memberList.reset(this.stoppedState.stoppedMember(this.memberList.self().uri()));
 			this.ownership.stop();
 			this.listeners.checkOwners();
 			return true;
@@ -252,9 +252,9 @@ public final class MembershipFacade implements Membership {
 	 */
 	private void stopProtocol(RunningNode running, Consumer<SwimProtocol> stopAction, boolean graceful) {
 		try {
-			NodeSnapshot last = this.stoppedState.snapshot(this.view);
-			this.stoppedState.saveContacts(last);
-			this.snapshots.stop(graceful ? last : null);
+			NodeSnapshot finalSnapshot = this.stoppedState.snapshot(this.memberList);
+			this.stoppedState.saveContacts(finalSnapshot);
+			this.snapshotPersister.stop(graceful ? finalSnapshot : null);
 			running.call((protocol) -> {
 				this.stoppedState.setPayload(protocol.payload());
 				stopAction.accept(protocol);
@@ -267,21 +267,21 @@ public final class MembershipFacade implements Membership {
 			// group was closed. No leave message can be sent.
 		}
 		catch (Throwable ex) {
-			this.failures.report("leaving the cluster", ex);
+			this.errors.report("leaving the cluster", ex);
 		}
 	}
 
 	@Override
 	public void reinit(String host, int port) {
 		MemberUri requested = MemberUri.of(host, port);
-		locked(() -> {
+		withLock(() -> {
 			RunningNode running = this.node;
 			if (running != null) {
 				HostAddressSnapshot hostAddresses = HostAddressSnapshot.of(this.platform, requested.host());
 				return running.call((protocol) -> move(requested, hostAddresses, running, protocol));
 			}
-			this.address.moveTo(requested, null);
-			this.view.reset(this.stoppedState.stoppedMember(this.address.expectedUri()));
+			this.addressManager.moveTo(requested, null);
+			this.memberList.reset(this.stoppedState.stoppedMember(this.addressManager.expectedUri()));
 			return true;
 		});
 	}
@@ -289,7 +289,7 @@ public final class MembershipFacade implements Membership {
 	private boolean move(MemberUri requested, HostAddressSnapshot hostAddresses, RunningNode running,
 			SwimProtocol protocol) {
 		PacketSizeValidator.checkPayload(protocol.payload(), requested, running.format(), this.options);
-		DatagramPort socket = this.address.moveTo(requested, running.socket());
+		DatagramPort socket = this.addressManager.moveTo(requested, running.socket());
 		try {
 			if (socket != null) {
 				running.listenOn(socket);
@@ -299,8 +299,8 @@ public final class MembershipFacade implements Membership {
 			// The address has already changed at this point, so update the URI even if
 			// listening failed. Listening can fail if another process has just taken the
 			// TCP port.
-			MemberUri self = this.address.movedUri(hostAddresses);
-			this.view.renameSelf(self);
+			MemberUri self = this.addressManager.movedUri(hostAddresses);
+			this.memberList.renameSelf(self);
 			protocol.moveTo(self);
 		}
 		return true;
@@ -310,22 +310,22 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public Member myself() {
-		return this.view.self();
+		return this.memberList.self();
 	}
 
 	@Override
 	public Optional<Member> member(MemberUri uri) {
-		return Optional.ofNullable(this.view.get(uri));
+		return Optional.ofNullable(this.memberList.get(uri));
 	}
 
 	@Override
 	public Map<MemberUri, Member> members() {
-		return this.view.snapshot();
+		return this.memberList.snapshot();
 	}
 
 	@Override
 	public Map<MemberUri, List<String>> keyFingerprints() {
-		return this.view.keyFingerprints();
+		return this.memberList.keyFingerprints();
 	}
 
 	@Override
@@ -380,7 +380,7 @@ public final class MembershipFacade implements Membership {
 		RunningNode running = this.node;
 		int backlog = this.listeners.backlog();
 		return (running != null && !running.isClosed()) ? running.state(backlog)
-				: new MembershipState(false, null, null, null, 0, backlog, 0, false, this.failures.count());
+				: new MembershipState(false, null, null, null, 0, backlog, 0, false, this.errors.count());
 	}
 
 	@Override
@@ -407,12 +407,12 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void addMember(MemberUri uri) {
-		runByState((protocol) -> protocol.addMember(uri), () -> this.stoppedState.add(uri));
+		runIfRunningOrElse((protocol) -> protocol.addMember(uri), () -> this.stoppedState.add(uri));
 	}
 
 	@Override
 	public void doubt(MemberUri uri) {
-		if (this.view.contains(uri)) {
+		if (this.memberList.contains(uri)) {
 			submit((protocol) -> protocol.doubt(uri));
 		}
 	}
@@ -485,34 +485,34 @@ public final class MembershipFacade implements Membership {
 		if (broadcastPort < 1 || broadcastPort > 65535) {
 			throw new IllegalArgumentException("Port " + broadcastPort + " is not in the range 1 to 65535");
 		}
-		return callByState((protocol) -> protocol.broadcast(broadcastPort), () -> 0);
+		return callIfRunningOrElse((protocol) -> protocol.broadcast(broadcastPort), () -> 0);
 	}
 
 	@Override
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
 		Map<String, ? extends @Nullable Object> encoded = PacketCodec.encodeChanges(changes);
-		runByState((protocol) -> protocol.setPayload(encoded), () -> {
+		runIfRunningOrElse((protocol) -> protocol.setPayload(encoded), () -> {
 			Payload changed = this.stoppedState.payload().with(encoded);
 			checkFits(changed, this.encryption, this.options);
 			this.stoppedState.setPayload(changed);
-			this.view.reset(this.stoppedState.stoppedMember(this.view.self().uri()));
+			this.memberList.reset(this.stoppedState.stoppedMember(this.memberList.self().uri()));
 		});
 	}
 
 	@Override
 	public boolean markLeft(MemberUri uri) {
-		return callByState((protocol) -> protocol.markLeft(uri), () -> false);
+		return callIfRunningOrElse((protocol) -> protocol.markLeft(uri), () -> false);
 	}
 
 	@Override
 	public void removeMember(MemberUri uri) {
-		runByState((protocol) -> protocol.removeMember(uri), () -> this.stoppedState.remove(uri));
+		runIfRunningOrElse((protocol) -> protocol.removeMember(uri), () -> this.stoppedState.remove(uri));
 	}
 
 	@Override
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		Set<MemberUri> copy = Set.copyOf(uris);
-		runByState((protocol) -> {
+		runIfRunningOrElse((protocol) -> {
 			this.stoppedState.setAllowed(copy);
 			protocol.setAllowedMembers(copy);
 		}, () -> this.stoppedState.setAllowed(copy));
@@ -521,7 +521,7 @@ public final class MembershipFacade implements Membership {
 	@Override
 	public void setAllowedNetworks(Collection<CidrBlock> networks) {
 		Set<CidrBlock> copy = Set.copyOf(networks);
-		runByState((protocol) -> {
+		runIfRunningOrElse((protocol) -> {
 			runningNode().setAllowedNetworks(copy);
 			this.allowedNetworks = copy;
 		}, () -> this.allowedNetworks = copy);
@@ -541,12 +541,12 @@ public final class MembershipFacade implements Membership {
 			// Derive the encryption keys on the calling thread. Deriving them on the
 			// protocol thread would delay probes.
 			NodeEncryption.format(changed);
-			isDone = locked(() -> this.encryption.equals(previous) && applyEncryption(changed));
+			isDone = withLock(() -> this.encryption.equals(previous) && applyEncryption(changed));
 		}
 	}
 
 	private boolean applyEncryption(Encryption changed) {
-		runByState((protocol) -> runningNode().setEncryption(changed),
+		runIfRunningOrElse((protocol) -> runningNode().setEncryption(changed),
 				() -> checkFits(this.stoppedState.payload(), changed, this.options));
 		this.encryption = changed;
 		return true;
@@ -554,9 +554,9 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void updateOptions(UnaryOperator<MembershipOptions.Builder> change) {
-		locked(() -> {
+		withLock(() -> {
 			MembershipOptions changed = change.apply(this.options.toBuilder()).build();
-			runByState((protocol) -> protocol.setOptions(changed), () -> checkMaxPacketSize(changed));
+			runIfRunningOrElse((protocol) -> protocol.setOptions(changed), () -> checkMaxPacketSize(changed));
 			this.options = changed;
 			return true;
 		});
@@ -567,7 +567,8 @@ public final class MembershipFacade implements Membership {
 	 * starts.
 	 */
 	private void checkFits(Payload payload, Encryption encryption, MembershipOptions options) {
-		PacketSizeValidator.checkPayload(payload, this.view.self().uri(), NodeEncryption.format(encryption), options);
+		PacketSizeValidator.checkPayload(payload, this.memberList.self().uri(), NodeEncryption.format(encryption),
+				options);
 	}
 
 	private void checkMaxPacketSize(MembershipOptions changed) {
@@ -583,7 +584,7 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public Subscription subscribe(MembershipListener listener) {
-		return callByState((protocol) -> this.listeners.subscribe(listener, members()),
+		return callIfRunningOrElse((protocol) -> this.listeners.subscribe(listener, members()),
 				() -> this.listeners.subscribe(listener, members()));
 	}
 
@@ -591,7 +592,7 @@ public final class MembershipFacade implements Membership {
 	public void publish(String name, @Nullable Object value) {
 		Payload content = PacketCodec.encodeEvent(name, value);
 		try {
-			runByState((protocol) -> EventBroadcaster.of(protocol).publish(content), () -> {
+			runIfRunningOrElse((protocol) -> EventBroadcaster.of(protocol).publish(content), () -> {
 				throw notRunning();
 			});
 		}
@@ -602,7 +603,7 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void checkPublishable(String name, @Nullable Object value) {
-		EventBroadcaster.checkFits(PacketCodec.encodeEvent(name, value), this.view.self().uri(),
+		EventBroadcaster.checkFits(PacketCodec.encodeEvent(name, value), this.memberList.self().uri(),
 				NodeEncryption.format(this.encryption), this.options);
 	}
 
@@ -624,15 +625,15 @@ public final class MembershipFacade implements Membership {
 	 * Calls the first function on the protocol thread if the node is running, and the
 	 * second one otherwise.
 	 */
-	private <T> T callByState(Function<SwimProtocol, T> running, Supplier<T> stopped) {
-		return locked(() -> {
+	private <T> T callIfRunningOrElse(Function<SwimProtocol, T> running, Supplier<T> stopped) {
+		return withLock(() -> {
 			RunningNode current = this.node;
 			return (current != null) ? current.call(running) : stopped.get();
 		});
 	}
 
-	private void runByState(Consumer<SwimProtocol> running, Runnable stopped) {
-		callByState((protocol) -> {
+	private void runIfRunningOrElse(Consumer<SwimProtocol> running, Runnable stopped) {
+		callIfRunningOrElse((protocol) -> {
 			running.accept(protocol);
 			return true;
 		}, () -> {
@@ -649,7 +650,7 @@ public final class MembershipFacade implements Membership {
 		return Objects.requireNonNull(this.node);
 	}
 
-	private <T> T locked(Supplier<T> action) {
+	private <T> T withLock(Supplier<T> action) {
 		this.lock.lock();
 		try {
 			return action.get();

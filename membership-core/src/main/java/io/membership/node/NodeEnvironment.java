@@ -60,15 +60,15 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	private final LifelineHandshake lifelines;
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
 	private final PeerAddressLearner addressLearner;
 
 	private final OwnAddressMonitor ownAddressMonitor;
 
-	private final SeedNodeDiscovery seeds;
+	private final SeedNodeDiscovery seedDiscovery;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final MemberChangeHandler memberChanges;
 
@@ -78,8 +78,8 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	NodeEnvironment(Platform platform, ProtocolScheduler scheduler, RandomGenerator random, NodeEncryption encryption,
 			PacketSender sender, PacketReceiver receiver, TcpFallback tcpFallback, LargePacketLossDetector lossDetector,
-			LifelineHandshake lifelines, AddressBook addresses, PeerAddressLearner addressLearner,
-			OwnAddressMonitor ownAddressMonitor, SeedNodeDiscovery seeds, ReadableMemberList view,
+			LifelineHandshake lifelines, AddressBook addressBook, PeerAddressLearner addressLearner,
+			OwnAddressMonitor ownAddressMonitor, SeedNodeDiscovery seedDiscovery, ReadableMemberList memberList,
 			MemberChangeHandler memberChanges, PublishedEventDispatcher publishedEvents, MembershipObserver observer) {
 		this.platform = platform;
 		this.scheduler = scheduler;
@@ -90,11 +90,11 @@ final class NodeEnvironment implements ProtocolEnvironment {
 		this.tcpFallback = tcpFallback;
 		this.lossDetector = lossDetector;
 		this.lifelines = lifelines;
-		this.addresses = addresses;
+		this.addressBook = addressBook;
 		this.addressLearner = addressLearner;
 		this.ownAddressMonitor = ownAddressMonitor;
-		this.seeds = seeds;
-		this.view = view;
+		this.seedDiscovery = seedDiscovery;
+		this.memberList = memberList;
 		this.memberChanges = memberChanges;
 		this.publishedEvents = publishedEvents;
 		this.observer = observer;
@@ -193,7 +193,7 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	@Override
 	public @Nullable InetSocketAddress addressKeyOf(MemberUri member) {
-		return this.addresses.cachedAddress(member);
+		return this.addressBook.cachedAddress(member);
 	}
 
 	@Override
@@ -208,7 +208,7 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	@Override
 	public void recheckAddress(MemberUri member) {
-		this.addresses.markUncertain(member);
+		this.addressBook.markUncertain(member);
 		this.ownAddressMonitor.recheck();
 	}
 
@@ -219,7 +219,7 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	@Override
 	public Collection<MemberUri> membersAt(MemberUri uri) {
-		return this.addresses.urisSharingAddress(uri);
+		return this.addressBook.urisSharingAddress(uri);
 	}
 
 	@Override
@@ -234,18 +234,18 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	@Override
 	public void findSeeds(Consumer<Collection<MemberUri>> callback) {
-		this.seeds.find(callback);
+		this.seedDiscovery.find(callback);
 	}
 
 	@Override
 	public boolean isSeedDiscoveryFailing() {
-		return this.seeds.isFailing();
+		return this.seedDiscovery.isFailing();
 	}
 
 	@Override
 	public boolean hasUnresolvedSeed(Collection<MemberUri> contacted) {
-		return this.seeds.hasUnresolvedName()
-				|| contacted.stream().anyMatch((seed) -> this.addresses.cachedAddress(seed) == null);
+		return this.seedDiscovery.hasUnresolvedName()
+				|| contacted.stream().anyMatch((seed) -> this.addressBook.cachedAddress(seed) == null);
 	}
 
 	// Member list and events
@@ -262,7 +262,7 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	@Override
 	public void onRouteChanged(MemberUri member, @Nullable MemberUri via) {
-		this.view.setVia(member, via);
+		this.memberList.setVia(member, via);
 	}
 
 	@Override

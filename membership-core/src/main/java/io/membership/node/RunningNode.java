@@ -80,31 +80,31 @@ final class RunningNode {
 
 	private final Platform platform;
 
-	private final NodeAddressManager address;
+	private final NodeAddressManager addressManager;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final ListenerRegistry listeners;
 
-	private final ErrorReporter failures;
+	private final ErrorReporter errors;
 
-	private final MemberChangeLogger log;
+	private final MemberChangeLogger changeLogger;
 
 	private final NodeEncryption encryption;
 
 	private final ProtocolThread loop;
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
 	private final SeedNodeDiscovery seeds;
 
-	private final RefusalDetector refusalProbes;
+	private final RefusalDetector refusalDetector;
 
 	private final PacketSourceFilter sourceFilter;
 
 	private final LifelinePort lifelinePort;
 
-	private final StreamPort streams;
+	private final StreamPort tcpTransport;
 
 	private final TcpPortBinder tcpPort;
 
@@ -129,75 +129,77 @@ final class RunningNode {
 	private boolean isStarted;
 
 	/** Creates and connects the components. Nothing runs until {@link #start()}. */
-	RunningNode(Platform platform, MembershipTransport transport, DatagramPort socket, NodeAddressManager address,
-			MemberUri self, MembershipOptions options, Encryption encryption, String clusterName,
-			Set<String> acceptedNames, SeedSettings seeds, ReadableMemberList view, ListenerRegistry listeners,
-			MembershipObserver observer, ErrorReporter failures) {
+	RunningNode(Platform platform, MembershipTransport transport, DatagramPort socket,
+			NodeAddressManager addressManager, MemberUri self, MembershipOptions options, Encryption encryption,
+			String clusterName, Set<String> acceptedNames, SeedSettings seeds, ReadableMemberList memberList,
+			ListenerRegistry listeners, MembershipObserver observer, ErrorReporter errors) {
 		this.platform = platform;
-		this.address = address;
+		this.addressManager = addressManager;
 		RandomGenerator random = platform.createRandom();
 		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0);
-		this.view = view;
-		this.log = new MemberChangeLogger(platform::nanoTime);
+		this.memberList = memberList;
+		this.changeLogger = new MemberChangeLogger(platform::nanoTime);
 		this.listeners = listeners;
-		this.failures = failures;
+		this.errors = errors;
 		this.socket = socket;
-		this.encryption = new NodeEncryption(encryption,
-				new PacketCipherContext(clusterName, acceptedNames, () -> view.self().uri(), new SecureRandom(),
-						new SenderReplayCache(), platform::wallMicros, platform::nanoTime),
-				view);
+		this.encryption = new NodeEncryption(
+				encryption, new PacketCipherContext(clusterName, acceptedNames, () -> memberList.self().uri(),
+						new SecureRandom(), new SenderReplayCache(), platform::wallMicros, platform::nanoTime),
+				memberList);
 		String threadPrefix = "membership-" + self.port();
 		this.loop = platform.createProtocolThread(threadPrefix + "-protocol", this::afterIteration, this::reportError);
 		try {
-			this.addresses = new AddressBook(threadPrefix + "-resolver", this.loop, platform.names(), failures::report);
+			this.addressBook = new AddressBook(threadPrefix + "-resolver", this.loop, platform.names(), errors::report);
 			this.seeds = new SeedNodeDiscovery(threadPrefix + "-seeds", this.loop, platform.names(), seeds.names(),
-					seeds.providers(), observer::seedsFailed, failures::report);
-			this.refusalProbes = this.loop.createRefusalDetector();
+					seeds.providers(), observer::seedsFailed, errors::report);
+			this.refusalDetector = this.loop.createRefusalDetector();
 			this.sourceFilter = new PacketSourceFilter(platform::nanoTime, () -> options().maxDatagramsPerSource(),
 					this::isOwnSource);
 			this.lifelinePort = this.loop.createLifelines(this.sourceFilter::isInAllowedNetwork);
-			this.streams = this.loop
-				.createStreams((from) -> this.sourceFilter.isInAllowedNetwork(from) || address.isOwn(from));
+			this.tcpTransport = this.loop
+				.createStreams((from) -> this.sourceFilter.isInAllowedNetwork(from) || addressManager.isOwn(from));
 
 			ProtocolScheduler scheduler = new ProtocolScheduler(platform::nanoTime, this.loop::schedule);
 			this.tcpPort = new TcpPortBinder(transport, scheduler, this::isTarantoolMode, this::boundAddress,
-					address::isAutoIncremented, new TcpDemandTracker(platform::nanoTime, view, this.addresses),
-					this.streams, this::receiveByTcp);
-			this.tcpFallback = new TcpFallback(transport, scheduler, observer, this::options, view, this::socket,
-					this.refusalProbes, this.streams, this.tcpPort);
+					addressManager::isAutoIncremented,
+					new TcpDemandTracker(platform::nanoTime, memberList, this.addressBook), this.tcpTransport,
+					this::receiveByTcp);
+			this.tcpFallback = new TcpFallback(transport, scheduler, observer, this::options, memberList, this::socket,
+					this.refusalDetector, this.tcpTransport, this.tcpPort);
 			LargePacketLossDetector lossDetector = new LargePacketLossDetector(this::maxPacketSize, platform::nanoTime,
-					view::contains);
-			this.sender = new PacketSender(this::encode, this::maxPacketSize, this::isTarantoolMode, this.addresses,
-					this.tcpFallback, observer, lossDetector, this.sourceFilter, view::isAlive,
+					memberList::contains);
+			this.sender = new PacketSender(this::encode, this::maxPacketSize, this::isTarantoolMode, this.addressBook,
+					this.tcpFallback, observer, lossDetector, this.sourceFilter, memberList::isAlive,
 					(to, result) -> protocol().undeliverable(to, result));
-			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addresses::cachedAddress, view,
-					this.lifelinePort, this::boundAddress);
+			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addressBook::cachedAddress,
+					memberList, this.lifelinePort, this::boundAddress);
 
-			DroppedPacketLog drops = new DroppedPacketLog(clusterName, this.encryption::guessClusterName, observer,
-					platform::nanoTime);
-			MultipathDuplicateDetector duplicates = new MultipathDuplicateDetector(address::isOwn,
-					() -> address.addressSnapshot().resolvedAddresses(), platform::nanoTime);
+			DroppedPacketLog droppedPacketLog = new DroppedPacketLog(clusterName, this.encryption::guessClusterName,
+					observer, platform::nanoTime);
+			MultipathDuplicateDetector duplicates = new MultipathDuplicateDetector(addressManager::isOwn,
+					() -> addressManager.addressSnapshot().resolvedAddresses(), platform::nanoTime);
 			this.rejectedSenders = new RejectedSenderTracker(
 					() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
-			PeerAddressLearner addressLearner = new PeerAddressLearner(this.addresses, address, this::boundAddress,
-					this::isTarantoolMode);
+			PeerAddressLearner addressLearner = new PeerAddressLearner(this.addressBook, addressManager,
+					this::boundAddress, this::isTarantoolMode);
 			this.receiver = new PacketReceiver(this::protocol, this::isTarantoolMode, this.sourceFilter,
-					this.encryption, duplicates, drops, this.rejectedSenders, lossDetector, this.tcpFallback,
-					this.lifelines, address, this.addresses, addressLearner, view, observer, failures);
+					this.encryption, duplicates, droppedPacketLog, this.rejectedSenders, lossDetector, this.tcpFallback,
+					this.lifelines, addressManager, this.addressBook, addressLearner, memberList, observer, errors);
 
-			OwnAddressMonitor ownAddressMonitor = new OwnAddressMonitor(address, this.addresses,
-					new HostAddressSnapshot.Refresher(platform, this.loop), view, this::isTarantoolMode,
+			OwnAddressMonitor ownAddressMonitor = new OwnAddressMonitor(addressManager, this.addressBook,
+					new HostAddressSnapshot.Refresher(platform, this.loop), memberList, this::isTarantoolMode,
 					this::uriChanged);
-			MemberChangeHandler memberChanges = new MemberChangeHandler(view, this.addresses, this.rejectedSenders,
-					this.tcpFallback, lossDetector, this.lifelines, this.encryption, this.log, listeners);
+			MemberChangeHandler memberChanges = new MemberChangeHandler(memberList, this.addressBook,
+					this.rejectedSenders, this.tcpFallback, lossDetector, this.lifelines, this.encryption,
+					this.changeLogger, listeners);
 			this.environment = new NodeEnvironment(platform, scheduler, random, this.encryption, this.sender,
-					this.receiver, this.tcpFallback, lossDetector, this.lifelines, this.addresses, addressLearner,
-					ownAddressMonitor, this.seeds, view, memberChanges, listeners.published(), observer);
+					this.receiver, this.tcpFallback, lossDetector, this.lifelines, this.addressBook, addressLearner,
+					ownAddressMonitor, this.seeds, memberList, memberChanges, listeners.published(), observer);
 			this.protocol = new SwimProtocol(this.environment, options, self, EventBroadcaster::new);
 
 			this.loop.whenDismissed(() -> {
 				this.protocol.leave();
-				this.log.close();
+				this.changeLogger.close();
 			});
 			ownAddressMonitor.cacheOwnAddress(self);
 			this.receiver.listen(this.loop, socket);
@@ -270,16 +272,16 @@ final class RunningNode {
 	/** Stops the thread and closes all sockets, even if closing one of them fails. */
 	void close() {
 		close(this.loop);
-		close(this.refusalProbes);
+		close(this.refusalDetector);
 		close(this.seeds);
-		close(this.addresses);
+		close(this.addressBook);
 		close(this.socket);
-		close(this.streams);
+		close(this.tcpTransport);
 		// Close the lifelines (idle TCP connections for crash detection) after the ports.
 		// A peer probes this node as soon as its lifeline breaks. That probe confirms the
 		// stop only if the ports are already closed.
 		close(this.lifelinePort);
-		close(this.log::close);
+		close(this.changeLogger::close);
 	}
 
 	private void close(AutoCloseable component) {
@@ -287,7 +289,7 @@ final class RunningNode {
 			component.close();
 		}
 		catch (Throwable ex) {
-			this.failures.report("closing this node", ex);
+			this.errors.report("closing this node", ex);
 		}
 	}
 
@@ -337,7 +339,7 @@ final class RunningNode {
 	 */
 	Map<MemberUri, Boolean> agreement() {
 		Map<MemberUri, Boolean> agreement = new TreeMap<>(call(SwimProtocol::agreement));
-		agreement.keySet().removeIf((uri) -> !this.view.isAlive(uri));
+		agreement.keySet().removeIf((uri) -> !this.memberList.isAlive(uri));
 		return Collections.unmodifiableMap(agreement);
 	}
 
@@ -346,7 +348,7 @@ final class RunningNode {
 	 * called by any thread.
 	 */
 	List<Stranger> rejectedSenders() {
-		return this.rejectedSenders.all().stream().filter((sender) -> !this.view.isAlive(sender.uri())).toList();
+		return this.rejectedSenders.all().stream().filter((sender) -> !this.memberList.isAlive(sender.uri())).toList();
 	}
 
 	Set<MemberUri> reachedByTcp() {
@@ -374,12 +376,12 @@ final class RunningNode {
 	 * thread.
 	 */
 	MembershipState state(int eventBacklog) {
-		ProtocolState last = this.state;
+		ProtocolState latestState = this.state;
 		return new MembershipState(true, this.socket.localAddress(),
-				Duration.ofNanos(this.platform.nanoTime() - last.periodBegunNanos()),
-				Duration.ofNanos(last.periodNanos()), last.pendingRumors(), eventBacklog, last.tombstones(),
-				last.duplicateUri(), this.failures.count(),
-				last.unanswered() ? Duration.ofNanos(this.platform.nanoTime() - last.answeredNanos()) : null);
+				Duration.ofNanos(this.platform.nanoTime() - latestState.periodBegunNanos()),
+				Duration.ofNanos(latestState.periodNanos()), latestState.pendingRumors(), eventBacklog,
+				latestState.tombstones(), latestState.duplicateUri(), this.errors.count(), latestState.unanswered()
+						? Duration.ofNanos(this.platform.nanoTime() - latestState.answeredNanos()) : null);
 	}
 
 	/**
@@ -388,9 +390,9 @@ final class RunningNode {
 	 * overdue by more than the given time. May be called by any thread.
 	 */
 	boolean isReliable(Duration maxDelay) {
-		ProtocolState last = this.state;
-		long due = last.periodBegunNanos() + last.periodNanos();
-		return !isClosed() && !last.duplicateUri() && this.platform.nanoTime() - due <= maxDelay.toNanos();
+		ProtocolState latestState = this.state;
+		long due = latestState.periodBegunNanos() + latestState.periodNanos();
+		return !isClosed() && !latestState.duplicateUri() && this.platform.nanoTime() - due <= maxDelay.toNanos();
 	}
 
 	/**
@@ -406,8 +408,8 @@ final class RunningNode {
 		this.state = this.protocol.state();
 		if (this.state.periodBegunNanos() != previous.periodBegunNanos()) {
 			this.listeners.checkProgress();
-			this.lifelines.refreshIfStale(this.addresses.changeCount());
-			this.log.logSummaries();
+			this.lifelines.refreshIfStale(this.addressBook.changeCount());
+			this.changeLogger.logSummaries();
 		}
 		if (this.listeners.checkOwners()) {
 			// A key moves to its new owner only after a delay. Schedule an empty task, so
@@ -419,7 +421,7 @@ final class RunningNode {
 	}
 
 	private void reportError(Throwable error) {
-		this.failures.report("the protocol thread", error);
+		this.errors.report("the protocol thread", error);
 	}
 
 	// The components are created before the protocol, so they reach it through the
@@ -460,8 +462,8 @@ final class RunningNode {
 	 */
 	private boolean isOwnSource(InetSocketAddress from) {
 		boolean isSamePort = from.getPort() == boundAddress().getPort();
-		return (isSamePort && this.address.isOwn(from.getAddress()))
-				|| from.equals(this.addresses.cachedAddress(this.view.self().uri()));
+		return (isSamePort && this.addressManager.isOwn(from.getAddress()))
+				|| from.equals(this.addressBook.cachedAddress(this.memberList.self().uri()));
 	}
 
 	private void uriChanged(MemberUri previous, MemberUri current) {

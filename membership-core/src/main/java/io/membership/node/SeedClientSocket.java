@@ -28,7 +28,7 @@ final class SeedClientSocket implements AutoCloseable {
 
 	private final DatagramPort socket;
 
-	private final StreamPort streams;
+	private final StreamPort tcpTransport;
 
 	private final TcpConnectionPool connections;
 
@@ -39,9 +39,9 @@ final class SeedClientSocket implements AutoCloseable {
 	SeedClientSocket(ProtocolThread loop, DatagramPort socket, PacketHandler handler) {
 		this.socket = socket;
 		this.handler = handler;
-		this.streams = loop.createStreams((from) -> true);
-		this.connections = new TcpConnectionPool(this.streams, System::nanoTime, loop::schedule, () -> CONNECT_TIMEOUT,
-				() -> {
+		this.tcpTransport = loop.createStreams((from) -> true);
+		this.connections = new TcpConnectionPool(this.tcpTransport, System::nanoTime, loop::schedule,
+				() -> CONNECT_TIMEOUT, () -> {
 				});
 		loop.register(socket, this::readPackets);
 	}
@@ -77,7 +77,7 @@ final class SeedClientSocket implements AutoCloseable {
 
 	private void listen() throws IOException {
 		if (!this.listening) {
-			this.streams.listen(localAddress(),
+			this.tcpTransport.listen(localAddress(),
 					(packet, from, origin) -> this.handler.receive(this, packet, packet.length, from, true));
 			this.listening = true;
 		}
@@ -87,7 +87,7 @@ final class SeedClientSocket implements AutoCloseable {
 	@Override
 	public void close() {
 		this.socket.close();
-		this.streams.close();
+		this.tcpTransport.close();
 	}
 
 	/** Handles received packets. */

@@ -83,19 +83,19 @@ public final class SeedMemberListClient implements AutoCloseable {
 	/** The only thread that may use the codec, the sockets and the mutable fields. */
 	private final ProtocolThread loop;
 
-	private final SeedClientSocket ephemeral;
+	private final SeedClientSocket ephemeralSocket;
 
-	private final Map<MemberUri, Rumor> known = new ConcurrentSkipListMap<>();
+	private final Map<MemberUri, Rumor> knownMembers = new ConcurrentSkipListMap<>();
 
 	/**
-	 * Released whenever {@link #known} changes, to wake the thread that waits in
+	 * Released whenever {@link #knownMembers} changes, to wake the thread that waits in
 	 * {@link #find}.
 	 */
 	private final Semaphore updates = new Semaphore(0);
 
 	private volatile @Nullable SeedClientSocket nodePortSocket;
 
-	private Set<InetSocketAddress> queried = Set.of();
+	private Set<InetSocketAddress> queriedSeeds = Set.of();
 
 	private int unansweredRounds;
 
@@ -138,7 +138,7 @@ public final class SeedMemberListClient implements AutoCloseable {
 			socket.close();
 			throw ex;
 		}
-		this.ephemeral = new SeedClientSocket(this.loop, socket, this::receive);
+		this.ephemeralSocket = new SeedClientSocket(this.loop, socket, this::receive);
 	}
 
 	/**
@@ -161,7 +161,11 @@ public final class SeedMemberListClient implements AutoCloseable {
 				this.loop.execute(() -> query(addresses));
 				if (this.updates.tryAcquire(Math.min(wait, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
 					this.updates.drainPermits();
-					found = this.known.values().stream().map(SeedMemberListClient::member).filter(filter).toList();
+					found = this.knownMembers.values()
+						.stream()
+						.map(SeedMemberListClient::member)
+						.filter(filter)
+						.toList();
 				}
 			}
 		}
@@ -171,14 +175,14 @@ public final class SeedMemberListClient implements AutoCloseable {
 		return found;
 	}
 
-	private static Member member(Rumor known) {
-		return new Member(known.uri(), known.status(), known.incarnation(), known.content(), Instant.now(), null, null,
-				null);
+	private static Member member(Rumor knownMembers) {
+		return new Member(knownMembers.uri(), knownMembers.status(), knownMembers.incarnation(), knownMembers.content(),
+				Instant.now(), null, null, null);
 	}
 
 	private void query(Set<InetSocketAddress> addresses) {
-		this.queried = addresses;
-		if (!addresses.isEmpty() && this.known.isEmpty()) {
+		this.queriedSeeds = addresses;
+		if (!addresses.isEmpty() && this.knownMembers.isEmpty()) {
 			this.unansweredRounds++;
 		}
 		int fallbacks = (this.unansweredRounds - 1) / ROUNDS_PER_FALLBACK;
@@ -192,23 +196,23 @@ public final class SeedMemberListClient implements AutoCloseable {
 	}
 
 	private void query(InetSocketAddress seed, boolean byTcp, int fallbacks) {
-		int port = this.ephemeral.localAddress().getPort();
+		int port = this.ephemeralSocket.localAddress().getPort();
 		InetAddress source = sourceAddressFor(seed);
 		if (source == null) {
 			return;
 		}
 		MemberUri local = MemberUri.of(new InetSocketAddress(source, port));
-		request(this.ephemeral, local, seed, byTcp);
+		request(this.ephemeralSocket, local, seed, byTcp);
 		MemberUri advertised = this.settings.advertised();
 		if (advertised == null) {
 			return;
 		}
 		if (fallbacks >= 1 && !byTcp && !advertised.host().equals(local.host())) {
-			request(this.ephemeral, MemberUri.of(advertised.host(), port), seed, false);
+			request(this.ephemeralSocket, MemberUri.of(advertised.host(), port), seed, false);
 		}
-		SeedClientSocket own = (fallbacks >= 3) ? bindNodePort() : null;
-		if (own != null) {
-			request(own, advertised, seed, byTcp);
+		SeedClientSocket nodeSocket = (fallbacks >= 3) ? bindNodePort() : null;
+		if (nodeSocket != null) {
+			request(nodeSocket, advertised, seed, byTcp);
 		}
 	}
 
@@ -272,7 +276,7 @@ public final class SeedMemberListClient implements AutoCloseable {
 			return;
 		}
 		Message ack = new Message.Ack(target, ping.withAnsweredAt(Platform.REAL.wallMicros()), List.of());
-		for (InetSocketAddress to : (!byTcp || this.queried.contains(from)) ? Set.of(from) : this.queried) {
+		for (InetSocketAddress to : (!byTcp || this.queriedSeeds.contains(from)) ? Set.of(from) : this.queriedSeeds) {
 			endpoint.send(this.codec.encode(ack), to, byTcp);
 		}
 	}
@@ -280,8 +284,8 @@ public final class SeedMemberListClient implements AutoCloseable {
 	private void merge(List<Rumor> entries) {
 		boolean changed = false;
 		for (Rumor entry : entries) {
-			if (entry.supersedes(this.known.get(entry.uri()))) {
-				this.known.put(entry.uri(), entry);
+			if (entry.supersedes(this.knownMembers.get(entry.uri()))) {
+				this.knownMembers.put(entry.uri(), entry);
 				changed = true;
 			}
 		}
@@ -308,10 +312,10 @@ public final class SeedMemberListClient implements AutoCloseable {
 	@Override
 	public void close() {
 		this.loop.close();
-		this.ephemeral.close();
-		SeedClientSocket own = this.nodePortSocket;
-		if (own != null) {
-			own.close();
+		this.ephemeralSocket.close();
+		SeedClientSocket nodeSocket = this.nodePortSocket;
+		if (nodeSocket != null) {
+			nodeSocket.close();
 		}
 		this.seeds.close();
 	}

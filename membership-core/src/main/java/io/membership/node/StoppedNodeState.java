@@ -21,7 +21,7 @@ import io.membership.swim.SwimProtocol;
  */
 final class StoppedNodeState {
 
-	private final Set<MemberUri> added = new LinkedHashSet<>();
+	private final Set<MemberUri> addedMembers = new LinkedHashSet<>();
 
 	/**
 	 * The members to contact at the next start. Each stop of the node replaces this set.
@@ -29,15 +29,15 @@ final class StoppedNodeState {
 	 */
 	private volatile Set<MemberUri> contacts = Set.of();
 
-	private Set<MemberUri> allowed;
+	private Set<MemberUri> allowedMembers;
 
 	private Payload payload;
 
 	private long lastIncarnation;
 
-	StoppedNodeState(Payload payload, Set<MemberUri> allowed) {
+	StoppedNodeState(Payload payload, Set<MemberUri> allowedMembers) {
 		this.payload = payload;
-		this.allowed = allowed;
+		this.allowedMembers = allowedMembers;
 	}
 
 	Payload payload() {
@@ -48,16 +48,16 @@ final class StoppedNodeState {
 		this.payload = payload;
 	}
 
-	void setAllowed(Set<MemberUri> allowed) {
-		this.allowed = allowed;
+	void setAllowed(Set<MemberUri> allowedMembers) {
+		this.allowedMembers = allowedMembers;
 	}
 
 	void add(MemberUri uri) {
-		this.added.add(uri);
+		this.addedMembers.add(uri);
 	}
 
 	void remove(MemberUri uri) {
-		this.added.remove(uri);
+		this.addedMembers.remove(uri);
 		Set<MemberUri> others = new LinkedHashSet<>(this.contacts);
 		others.remove(uri);
 		this.contacts = Collections.unmodifiableSet(others);
@@ -70,11 +70,11 @@ final class StoppedNodeState {
 	void startProtocol(SwimProtocol protocol) {
 		protocol.appear(this.lastIncarnation + 1, this.payload);
 		protocol.begin();
-		if (!this.allowed.isEmpty()) {
-			protocol.setAllowedMembers(this.allowed);
+		if (!this.allowedMembers.isEmpty()) {
+			protocol.setAllowedMembers(this.allowedMembers);
 		}
-		this.added.forEach(protocol::addMember);
-		this.added.clear();
+		this.addedMembers.forEach(protocol::addMember);
+		this.addedMembers.clear();
 		protocol.rejoin(this.contacts);
 	}
 
@@ -86,8 +86,8 @@ final class StoppedNodeState {
 	 * This method does nothing if the node has already run in the current process. In
 	 * that case, the state in memory is newer than the file.
 	 */
-	void restore(SnapshotPersister snapshots, MemberUri self) {
-		NodeSnapshot earlier = (this.lastIncarnation == 0) ? snapshots.read() : null;
+	void restore(SnapshotPersister snapshotPersister, MemberUri self) {
+		NodeSnapshot earlier = (this.lastIncarnation == 0) ? snapshotPersister.read() : null;
 		if (earlier != null) {
 			if (earlier.self().equals(self)) {
 				this.lastIncarnation = earlier.incarnation();
@@ -98,17 +98,17 @@ final class StoppedNodeState {
 	}
 
 	/** Returns a snapshot of the running node. May be called by any thread. */
-	NodeSnapshot snapshot(ReadableMemberList view) {
-		return NodeSnapshot.of(view, this.contacts);
+	NodeSnapshot snapshot(ReadableMemberList memberList) {
+		return NodeSnapshot.of(memberList, this.contacts);
 	}
 
 	/** Stores the members to contact at the next start. */
-	void saveContacts(NodeSnapshot last) {
-		this.contacts = last.members();
+	void saveContacts(NodeSnapshot finalSnapshot) {
+		this.contacts = finalSnapshot.members();
 	}
 
-	void saveIncarnation(ReadableMemberList view) {
-		this.lastIncarnation = view.self().incarnation();
+	void saveIncarnation(ReadableMemberList memberList) {
+		this.lastIncarnation = memberList.self().incarnation();
 	}
 
 	/** Returns the member that represents this node while it is stopped. */

@@ -38,12 +38,12 @@ final class OwnerCandidateTable {
 	/** Returns all candidates in a shared array, which the caller must not modify. */
 	OwnerCandidate[] all() {
 		long current = this.version.get();
-		Snapshot last = this.snapshot;
-		if (last.version != current) {
-			last = new Snapshot(current, this.byUri.values().toArray(OwnerCandidate[]::new));
-			this.snapshot = last;
+		Snapshot cached = this.snapshot;
+		if (cached.version != current) {
+			cached = new Snapshot(current, this.byUri.values().toArray(OwnerCandidate[]::new));
+			this.snapshot = cached;
 		}
-		return last.all;
+		return cached.all;
 	}
 
 	void clear() {

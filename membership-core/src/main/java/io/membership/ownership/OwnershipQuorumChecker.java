@@ -247,12 +247,12 @@ final class OwnershipQuorumChecker {
 	 * differently, which spreads the pings across the cluster.
 	 */
 	private Progress progressOf(RendezvousOwnership ownership) {
-		long needed = ownership.othersNeeded();
+		long needed = ownership.requiredAcks();
 		if (needed <= 0) {
 			return new Progress(List.of(), 0);
 		}
 		long self = RendezvousHashing.memberHash(this.registry.self());
-		List<OwnerCandidate> others = ownership.others();
+		List<OwnerCandidate> others = ownership.otherParticipants();
 		List<MemberUri> pending = new ArrayList<>(others.stream()
 			.sorted(Comparator.comparingLong((other) -> Hash64.fold(other.hash(), self)))
 			.limit(MAX_PING_TARGETS)

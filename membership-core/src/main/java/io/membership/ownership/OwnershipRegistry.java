@@ -58,7 +58,7 @@ public final class OwnershipRegistry implements MembershipObserver {
 	 * measured from this time. The time is reset when this node starts, joins a cluster
 	 * or resumes from a pause.
 	 */
-	private volatile long currentSinceNanos;
+	private volatile long upToDateSinceNanos;
 
 	/** Whether this node has been the only known member ever since it started. */
 	private volatile boolean alone;
@@ -123,7 +123,7 @@ public final class OwnershipRegistry implements MembershipObserver {
 		this.quorumChecker = new OwnershipQuorumChecker(this, environment, protocol);
 		this.alone = true;
 		this.searching = isSearching;
-		this.currentSinceNanos = this.nanoTime.getAsLong() + (isSearching ? JOIN_TIMEOUT.toNanos() : 0);
+		this.upToDateSinceNanos = this.nanoTime.getAsLong() + (isSearching ? JOIN_TIMEOUT.toNanos() : 0);
 	}
 
 	/**
@@ -145,8 +145,8 @@ public final class OwnershipRegistry implements MembershipObserver {
 		if (this.alone && !isLocal && event.member().status() != MemberStatus.LEFT) {
 			onFirstContact(now);
 		}
-		else if (isCatchingUp(event) && !this.alone && now - this.currentSinceNanos < handoverNanos()) {
-			this.currentSinceNanos = now;
+		else if (isCatchingUp(event) && !this.alone && now - this.upToDateSinceNanos < handoverNanos()) {
+			this.upToDateSinceNanos = now;
 		}
 		this.candidates.apply(event, now, handoverNanos());
 		if (isLocal && event.member().status() == MemberStatus.LEFT) {
@@ -180,8 +180,8 @@ public final class OwnershipRegistry implements MembershipObserver {
 	 * other member is the newcomer, and this node keeps its keys.
 	 */
 	private void onFirstContact(long now) {
-		if (this.searching || now - this.currentSinceNanos < handoverNanos()) {
-			this.currentSinceNanos = now;
+		if (this.searching || now - this.upToDateSinceNanos < handoverNanos()) {
+			this.upToDateSinceNanos = now;
 		}
 		this.alone = false;
 		this.searching = false;
@@ -193,13 +193,13 @@ public final class OwnershipRegistry implements MembershipObserver {
 	 * @param executor runs a notification on another thread
 	 * @return whether any notification was submitted
 	 */
-	public boolean checkOwners(Consumer<Runnable> executor) {
+	public boolean notifyIfOwnersChanged(Consumer<Runnable> executor) {
 		if (this.ownerships.isEmpty()) {
 			return false;
 		}
 		boolean notified = false;
 		for (RendezvousOwnership ownership : this.ownerships.values()) {
-			notified |= ownership.checkOwners(executor);
+			notified |= ownership.notifyIfOwnersChanged(executor);
 		}
 		return notified;
 	}
@@ -211,7 +211,7 @@ public final class OwnershipRegistry implements MembershipObserver {
 	@Override
 	public void paused(Duration duration) {
 		if (duration.toNanos() >= handoverNanos() && !this.searching) {
-			this.currentSinceNanos = this.nanoTime.getAsLong();
+			this.upToDateSinceNanos = this.nanoTime.getAsLong();
 		}
 	}
 
@@ -260,7 +260,7 @@ public final class OwnershipRegistry implements MembershipObserver {
 	 * been up to date for the whole handover delay.
 	 */
 	boolean isMemberListCurrent(long nowNanos, long handoverNanos) {
-		return this.isReliable.getAsBoolean() && nowNanos - this.currentSinceNanos >= handoverNanos;
+		return this.isReliable.getAsBoolean() && nowNanos - this.upToDateSinceNanos >= handoverNanos;
 	}
 
 	/**

@@ -31,9 +31,9 @@ final class RendezvousOwnership implements Ownership {
 
 	private final OwnershipRegistry registry;
 
-	private final long hash;
+	private final long jobHash;
 
-	private final int id;
+	private final int jobId;
 
 	private volatile int minimumMembers = 1;
 
@@ -64,8 +64,8 @@ final class RendezvousOwnership implements Ownership {
 
 	RendezvousOwnership(OwnershipRegistry registry, String name) {
 		this.registry = registry;
-		this.hash = Hash64.of(name);
-		this.id = JobWeights.jobId(this.hash);
+		this.jobHash = Hash64.of(name);
+		this.jobId = JobWeights.jobId(this.jobHash);
 	}
 
 	@Override
@@ -77,25 +77,25 @@ final class RendezvousOwnership implements Ownership {
 	@Override
 	public boolean isSettled() {
 		long now = this.registry.nanoTime();
-		long handover = this.registry.handoverNanos();
+		long handoverNanos = this.registry.handoverNanos();
 		int live = 0;
 		int quorumCount = 0;
 		for (OwnerCandidate candidate : this.registry.candidates()) {
 			if (isLiveParticipant(candidate)) {
-				if (!mayOwnKeys(candidate, now, handover)) {
+				if (!mayOwnKeys(candidate, now, handoverNanos)) {
 					return false;
 				}
 				live++;
-				quorumCount += countsTowardQuorum(candidate, now, handover) ? 1 : 0;
+				quorumCount += countsTowardQuorum(candidate, now, handoverNanos) ? 1 : 0;
 			}
 		}
-		return this.registry.isMemberListCurrent(now, handover)
+		return this.registry.isMemberListCurrent(now, handoverNanos)
 				&& (quorumCount >= this.minimumMembers || live < this.minimumMembers);
 	}
 
 	/** Returns whether the candidate is alive and participates in this job. */
 	private boolean isLiveParticipant(OwnerCandidate candidate) {
-		return candidate.liveness() == OwnerCandidate.Liveness.ALIVE && candidate.weights().weight(this.id) > 0;
+		return candidate.liveness() == OwnerCandidate.Liveness.ALIVE && candidate.weights().weight(this.jobId) > 0;
 	}
 
 	@Override
@@ -107,27 +107,27 @@ final class RendezvousOwnership implements Ownership {
 	/** Returns the owner of a key, or {@code null} if it currently has none. */
 	private @Nullable OwnerCandidate winner(String key) {
 		long now = this.registry.nanoTime();
-		long handover = this.registry.handoverNanos();
-		long hashedKey = RendezvousHashing.keyHash(this.hash, key);
+		long handoverNanos = this.registry.handoverNanos();
+		long hashedKey = RendezvousHashing.keyHash(this.jobHash, key);
 		OwnerCandidate winner = null;
 		long highest = 0;
 		int settled = 0;
 		for (OwnerCandidate candidate : this.registry.candidates()) {
-			int weight = candidate.weights().weight(this.id);
-			if (weight > 0 && candidate.mayOwn(now, handover)) {
+			int weight = candidate.weights().weight(this.jobId);
+			if (weight > 0 && candidate.mayOwn(now, handoverNanos)) {
 				long score = RendezvousHashing.score(candidate.hash(), weight, hashedKey);
 				if (winner == null || Long.compareUnsigned(score, highest) > 0) {
 					winner = candidate;
 					highest = score;
 				}
-				settled += countsTowardQuorum(candidate, now, handover) ? 1 : 0;
+				settled += countsTowardQuorum(candidate, now, handoverNanos) ? 1 : 0;
 			}
 		}
-		return (winner != null && hasQuorum(settled) && mayOwnKeys(winner, now, handover)) ? winner : null;
+		return (winner != null && hasQuorum(settled) && mayOwnKeys(winner, now, handoverNanos)) ? winner : null;
 	}
 
 	private boolean hasQuorum(int quorumCount) {
-		return quorumCount >= this.minimumMembers && !(this.quorumLost && othersNeeded() > 0);
+		return quorumCount >= this.minimumMembers && !(this.quorumLost && requiredAcks() > 0);
 	}
 
 	/**
@@ -137,33 +137,33 @@ final class RendezvousOwnership implements Ownership {
 	 * Such a candidate may still have the highest score for a key. The key then has no
 	 * owner. It does not pass to the candidate with the next highest score.
 	 */
-	private boolean mayOwnKeys(OwnerCandidate winner, long now, long handover) {
+	private boolean mayOwnKeys(OwnerCandidate winner, long now, long handoverNanos) {
 		return winner.liveness() != OwnerCandidate.Liveness.GONE
-				&& (!this.registry.isLocal(winner) || isReady(winner, now, handover));
+				&& (!this.registry.isLocal(winner) || isReady(winner, now, handoverNanos));
 	}
 
 	/** Returns whether the candidate counts toward the quorum. */
-	private boolean countsTowardQuorum(OwnerCandidate candidate, long now, long handover) {
-		return candidate.isSettled(now, handover) || this.registry.isLocal(candidate);
+	private boolean countsTowardQuorum(OwnerCandidate candidate, long now, long handoverNanos) {
+		return candidate.isSettled(now, handoverNanos) || this.registry.isLocal(candidate);
 	}
 
 	/**
 	 * Returns whether other members have had time to learn that this node is alive and
 	 * participates.
 	 */
-	private boolean isReady(OwnerCandidate local, long now, long handover) {
-		return this.weight > 0 && now - this.sinceNanos >= handover && local.isSettled(now, handover)
-				&& this.registry.isMemberListCurrent(now, handover);
+	private boolean isReady(OwnerCandidate local, long now, long handoverNanos) {
+		return this.weight > 0 && now - this.sinceNanos >= handoverNanos && local.isSettled(now, handoverNanos)
+				&& this.registry.isMemberListCurrent(now, handoverNanos);
 	}
 
 	@Override
 	public List<MemberUri> owners(String key, int count) {
-		long hashedKey = RendezvousHashing.keyHash(this.hash, key);
+		long hashedKey = RendezvousHashing.keyHash(this.jobHash, key);
 		record ScoredMember(MemberUri member, long score) {
 		}
 		List<ScoredMember> scores = new ArrayList<>();
 		for (OwnerCandidate candidate : this.registry.candidates()) {
-			int weight = candidate.weights().weight(this.id);
+			int weight = candidate.weights().weight(this.jobId);
 			if (weight > 0 && candidate.liveness() != OwnerCandidate.Liveness.GONE) {
 				scores.add(new ScoredMember(candidate.uri(),
 						RendezvousHashing.score(candidate.hash(), weight, hashedKey)));
@@ -180,9 +180,9 @@ final class RendezvousOwnership implements Ownership {
 					"The ownership weight must be from 1 to " + MAX_WEIGHT + ", but was " + weight);
 		}
 		synchronized (this) {
-			if (weight != this.weight || !this.registry.isAnnounced(this.id, weight)) {
+			if (weight != this.weight || !this.registry.isAnnounced(this.jobId, weight)) {
 				this.sinceNanos = this.registry.nanoTime();
-				this.registry.announce(this.id, weight);
+				this.registry.announce(this.jobId, weight);
 				this.weight = weight;
 			}
 		}
@@ -192,7 +192,7 @@ final class RendezvousOwnership implements Ownership {
 	public synchronized void withdraw() {
 		if (this.weight > 0) {
 			this.weight = 0;
-			this.registry.announce(this.id, 0);
+			this.registry.announce(this.jobId, 0);
 		}
 	}
 
@@ -202,12 +202,12 @@ final class RendezvousOwnership implements Ownership {
 	}
 
 	/** Returns the number of other participants that must respond for the quorum. */
-	int othersNeeded() {
+	int requiredAcks() {
 		return (this.weight > 0) ? Math.max(1, this.minimumMembers) - 1 : 0;
 	}
 
 	/** Returns the other participants that are alive. */
-	List<OwnerCandidate> others() {
+	List<OwnerCandidate> otherParticipants() {
 		return Arrays.stream(this.registry.candidates())
 			.filter((candidate) -> isLiveParticipant(candidate) && !this.registry.isLocal(candidate))
 			.toList();
@@ -224,7 +224,7 @@ final class RendezvousOwnership implements Ownership {
 	 * delay, so that those members have time to release the keys.
 	 */
 	void onQuorumConfirmed(long pingNanos) {
-		if (this.quorumLost && othersNeeded() > 0 && pingNanos - this.sinceNanos > 0) {
+		if (this.quorumLost && requiredAcks() > 0 && pingNanos - this.sinceNanos > 0) {
 			this.sinceNanos = pingNanos;
 		}
 		this.quorumLost = false;
@@ -254,7 +254,7 @@ final class RendezvousOwnership implements Ownership {
 	/**
 	 * Notifies the listeners if the owners may have changed, and returns whether it did.
 	 */
-	boolean checkOwners(Consumer<Runnable> executor) {
+	boolean notifyIfOwnersChanged(Consumer<Runnable> executor) {
 		if (this.listeners.isEmpty()) {
 			return false;
 		}
@@ -276,44 +276,44 @@ final class RendezvousOwnership implements Ownership {
 	 */
 	private long assignmentHash() {
 		long now = this.registry.nanoTime();
-		long handover = this.registry.handoverNanos();
+		long handoverNanos = this.registry.handoverNanos();
 		OwnerCandidate[] candidates = this.registry.candidates();
-		PartialHash others = this.partialHash;
-		if (others == null || others.candidates != candidates || others.handover != handover
-				|| now - others.untilNanos >= 0) {
-			others = partialHash(candidates, now, handover);
-			this.partialHash = others;
+		PartialHash partial = this.partialHash;
+		if (partial == null || partial.candidates != candidates || partial.handoverNanos != handoverNanos
+				|| now - partial.untilNanos >= 0) {
+			partial = partialHash(candidates, now, handoverNanos);
+			this.partialHash = partial;
 		}
-		OwnerCandidate local = others.local;
-		long sum = others.sum + ((local != null) ? hashTerm(local, now, handover) : 0);
-		return hasQuorum(others.quorumCount) ? sum : ~sum;
+		OwnerCandidate local = partial.local;
+		long sum = partial.sum + ((local != null) ? hashTerm(local, now, handoverNanos) : 0);
+		return hasQuorum(partial.quorumCount) ? sum : ~sum;
 	}
 
-	private PartialHash partialHash(OwnerCandidate[] candidates, long now, long handover) {
+	private PartialHash partialHash(OwnerCandidate[] candidates, long now, long handoverNanos) {
 		MemberUri self = this.registry.self();
 		OwnerCandidate local = null;
 		long sum = 0;
 		int quorumCount = 0;
 		long validNanos = Long.MAX_VALUE / 2;
 		for (OwnerCandidate candidate : candidates) {
-			if (candidate.weights().weight(this.id) > 0 && candidate.mayOwn(now, handover)) {
+			if (candidate.weights().weight(this.jobId) > 0 && candidate.mayOwn(now, handoverNanos)) {
 				if (candidate.uri().equals(self)) {
 					local = candidate;
 				}
 				else {
-					sum += hashTerm(candidate, now, handover);
+					sum += hashTerm(candidate, now, handoverNanos);
 				}
-				quorumCount += countsTowardQuorum(candidate, now, handover) ? 1 : 0;
-				long unsettled = candidate.sinceNanos() + handover - now;
+				quorumCount += countsTowardQuorum(candidate, now, handoverNanos) ? 1 : 0;
+				long unsettled = candidate.sinceNanos() + handoverNanos - now;
 				validNanos = (unsettled > 0) ? Math.min(validNanos, unsettled) : validNanos;
 			}
 		}
-		return new PartialHash(candidates, handover, now + validNanos, sum, quorumCount, local);
+		return new PartialHash(candidates, handoverNanos, now + validNanos, sum, quorumCount, local);
 	}
 
-	private long hashTerm(OwnerCandidate candidate, long now, long handover) {
-		int weight = candidate.weights().weight(this.id);
-		return Hash64.fold(candidate.hash(), mayOwnKeys(candidate, now, handover) ? weight : -weight);
+	private long hashTerm(OwnerCandidate candidate, long now, long handoverNanos) {
+		int weight = candidate.weights().weight(this.jobId);
+		return Hash64.fold(candidate.hash(), mayOwnKeys(candidate, now, handoverNanos) ? weight : -weight);
 	}
 
 	/**
@@ -322,8 +322,8 @@ final class RendezvousOwnership implements Ownership {
 	 * a member changes or a handover delay ends.
 	 */
 	@SuppressWarnings("ArrayRecordComponent") // The array is compared only by identity
-	private record PartialHash(OwnerCandidate[] candidates, long handover, long untilNanos, long sum, int quorumCount,
-			@Nullable OwnerCandidate local) {
+	private record PartialHash(OwnerCandidate[] candidates, long handoverNanos, long untilNanos, long sum,
+			int quorumCount, @Nullable OwnerCandidate local) {
 	}
 
 }

@@ -21,7 +21,7 @@ import io.membership.message.Message;
 import io.membership.message.PacketSizeValidator;
 import io.membership.message.Payload;
 import io.membership.message.Publication;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.message.WireFormat;
 import io.membership.swim.EventProtocolBridge;
 import io.membership.swim.SwimProtocol;
@@ -70,7 +70,7 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 */
 	private static final String CACHE_EVICTION_EVENT = "membership.cache";
 
-	private final EventProtocolBridge cluster;
+	private final EventProtocolBridge bridge;
 
 	private final ProtocolEnvironment environment;
 
@@ -82,7 +82,7 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 
 	private final EventRetransmissionBuffer buffer;
 
-	private final PublishedEventPacker batcher;
+	private final PublishedEventPacker packer;
 
 	private final RecentEventAdvertiser advertiser;
 
@@ -103,18 +103,18 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	/** The uptime at which the next packets may be sent. */
 	private long nextSendUptime;
 
-	public EventBroadcaster(EventProtocolBridge cluster) {
-		this.cluster = cluster;
-		this.environment = cluster.environment();
-		this.sequence = new EventSequenceGenerator(this.environment, cluster.bootId());
-		this.buffer = new EventRetransmissionBuffer(cluster.clock()::nanoTime, this.unsentLocal::contains);
-		this.batcher = new PublishedEventPacker(cluster);
-		MtuBlackHoleDetector blackHoleDetector = new MtuBlackHoleDetector(cluster);
-		this.requester = new MissedEventRequester(cluster, this.deduplicator, this.batcher, blackHoleDetector);
-		this.retransmitter = new EventRetransmitter(cluster, this.buffer, this.batcher, blackHoleDetector);
-		this.advertiser = new RecentEventAdvertiser(cluster, this.buffer, this.deduplicator, this.batcher,
+	public EventBroadcaster(EventProtocolBridge bridge) {
+		this.bridge = bridge;
+		this.environment = bridge.environment();
+		this.sequence = new EventSequenceGenerator(this.environment, bridge.bootId());
+		this.buffer = new EventRetransmissionBuffer(bridge.clock()::nanoTime, this.unsentLocal::contains);
+		this.packer = new PublishedEventPacker(bridge);
+		MtuBlackHoleDetector blackHoleDetector = new MtuBlackHoleDetector(bridge);
+		this.requester = new MissedEventRequester(bridge, this.deduplicator, this.packer, blackHoleDetector);
+		this.retransmitter = new EventRetransmitter(bridge, this.buffer, this.packer, blackHoleDetector);
+		this.advertiser = new RecentEventAdvertiser(bridge, this.buffer, this.deduplicator, this.packer,
 				this.retransmitter);
-		this.sendTimer = cluster.clock().timer();
+		this.sendTimer = bridge.clock().timer();
 	}
 
 	/**
@@ -145,18 +145,18 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * the rate limit is exceeded
 	 */
 	public void publish(Payload content) {
-		if (!this.cluster.enter()) {
+		if (!this.bridge.checkRunning()) {
 			throw new EventRejectedException("This node is not running, so it cannot publish the event");
 		}
 		try {
-			checkFits(content, this.cluster.self().uri(), this.environment.format(), this.cluster.settings());
-			admit(content);
+			checkFits(content, this.bridge.self().uri(), this.environment.format(), this.bridge.currentOptions());
+			acquirePublishPermit(content);
 		}
 		catch (InvalidPayloadException | EventRejectedException ex) {
 			this.environment.observer().eventRefused();
 			throw ex;
 		}
-		store(this.sequence.next(this.cluster.self(), content), 0, this.unsentLocal);
+		store(this.sequence.next(this.bridge.self(), content), 0, this.unsentLocal);
 		this.environment.observer().eventPublished();
 		flush();
 	}
@@ -167,20 +167,20 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * @throws InvalidPayloadException if the event is too large
 	 */
 	public static void checkFits(Payload content, MemberUri self, WireFormat format, MembershipOptions options) {
-		Publication worstCase = new Publication(self, RumorSupplement.MAX_BOOT_ID, Integer.MAX_VALUE,
+		Publication worstCase = new Publication(self, RumorExtensionFields.MAX_BOOT_ID, Integer.MAX_VALUE,
 				EventRetransmissionBuffer.MAX_AGE.toMillis(), content);
 		PacketSizeValidator.check("event " + content.toMap().keySet(),
 				new Message.Published(PacketSizeValidator.longestPeerUri(self), List.of(worstCase), List.of()), format,
 				options);
 	}
 
-	private void admit(Payload content) {
-		if (!this.cluster.settings().uses(MembershipExtension.GOSSIP)) {
+	private void acquirePublishPermit(Payload content) {
+		if (!this.bridge.currentOptions().uses(MembershipExtension.GOSSIP)) {
 			throw new EventRejectedException(
 					"This node cannot publish events, because the gossip extension is disabled. Set "
 							+ "membership.extensions.gossip to true");
 		}
-		if (!this.rateLimiter.tryAcquireLocal(this.cluster.aliveCount(),
+		if (!this.rateLimiter.tryAcquireLocal(this.bridge.aliveCount(),
 				content.toMap().containsKey(CACHE_EVICTION_EVENT))) {
 			throw new EventRejectedException(
 					"Too many events: this event was not published. All members together may publish "
@@ -189,10 +189,10 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 		}
 	}
 
-	private void store(Publication publication, long age, Collection<Long> sendQueue) {
+	private void store(Publication publication, long ageNanos, Collection<Long> sendQueue) {
 		sendQueue.add(publication.id());
 		this.deduplicator.markSeen(publication);
-		this.buffer.add(publication, age, this.environment.format(), this.cluster.settings().maxPacketSize());
+		this.buffer.add(publication, ageNanos, this.environment.format(), this.bridge.currentOptions().maxPacketSize());
 		this.advertiser.restartEagerRounds();
 	}
 
@@ -203,7 +203,7 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 			return;
 		}
 		long wait = this.nextSendUptime - uptime();
-		if (wait > 0 || this.cluster.areRumorsDue()) {
+		if (wait > 0 || this.bridge.isGossipRoundDue()) {
 			this.sendTimer.schedule((wait > 0) ? Duration.ofNanos(wait) : DELAY_FOR_RUMORS, this::flush);
 			return;
 		}
@@ -230,11 +230,11 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 */
 	@Override
 	public void leave() {
-		Set<Long> last = new LinkedHashSet<>(this.buffer.idsFrom(this.cluster.self().uri(),
-				this.cluster.replayProtection().retryInterval().multipliedBy(4)));
-		last.addAll(this.unsentLocal);
-		while (!last.isEmpty()) {
-			sendBatch(LEAVE_FANOUT, last, true);
+		Set<Long> finalEventIds = new LinkedHashSet<>(this.buffer.idsFrom(this.bridge.self().uri(),
+				this.bridge.replayProtection().retryInterval().multipliedBy(4)));
+		finalEventIds.addAll(this.unsentLocal);
+		while (!finalEventIds.isEmpty()) {
+			sendBatch(LEAVE_FANOUT, finalEventIds, true);
 		}
 	}
 
@@ -245,15 +245,15 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * event is discarded before it was ever sent, the metrics count it as refused.
 	 * @param ids the ids of the events to send. This method removes the id of each event
 	 * that it sends or discards.
-	 * @param isLast whether this node is leaving. A leaving node cannot resend a lost
+	 * @param isLeaving whether this node is leaving. A leaving node cannot resend a lost
 	 * packet, so it uses a packet size that every network delivers.
 	 */
-	private void sendBatch(int fanout, Collection<Long> ids, boolean isLast) {
+	private void sendBatch(int fanout, Collection<Long> ids, boolean isLeaving) {
 		if (ids.isEmpty()) {
 			return;
 		}
-		PublishedEventPacker.Batch batch = this.batcher
-			.newBatch(this.cluster.selectRecipients(fanout, new ArrayList<>()), isLast);
+		PublishedEventPacker.Batch batch = this.packer.newBatch(this.bridge.selectRecipients(fanout, new ArrayList<>()),
+				isLeaving);
 		for (Iterator<Long> waiting = ids.iterator(); waiting.hasNext();) {
 			long id = waiting.next();
 			Publication publication = this.buffer.get(id);
@@ -278,7 +278,7 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	@Override
 	public boolean receive(MemberUri sender, Message message) {
 		if (message instanceof Message.Published events) {
-			if (this.cluster.isMember(sender)) {
+			if (this.bridge.isMember(sender)) {
 				receiveEvents(sender, events.published());
 			}
 		}
@@ -286,7 +286,7 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 			receiveOffer(sender, offer.recent());
 		}
 		else if (message instanceof Message.EventRequest request) {
-			if (this.cluster.isMember(sender)) {
+			if (this.bridge.isMember(sender)) {
 				receiveRequest(sender, request.missed());
 			}
 		}
@@ -299,14 +299,14 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	private void receiveEvents(MemberUri sender, List<Publication> publications) {
 		int accepted = 0;
 		for (Publication publication : publications) {
-			long age = age(publication.ageMillis());
-			if (!isNew(publication, age, sender)) {
+			long ageNanos = ageNanos(publication.ageMillis());
+			if (!isNew(publication, ageNanos, sender)) {
 				continue;
 			}
-			MemberUri origin = this.cluster.isMember(publication.origin()) ? publication.origin() : null;
-			if (accepted < EventRateLimiter.MAX_BURST && this.rateLimiter.tryAcquireRemote(origin, age)) {
+			MemberUri origin = this.bridge.isMember(publication.origin()) ? publication.origin() : null;
+			if (accepted < EventRateLimiter.MAX_BURST && this.rateLimiter.tryAcquireRemote(origin, ageNanos)) {
 				accepted++;
-				deliver(publication, Duration.ofNanos(age));
+				deliver(publication, Duration.ofNanos(ageNanos));
 			}
 			else {
 				this.environment.observer().eventRefused();
@@ -316,16 +316,16 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/** Stores a new event for forwarding, and passes it to the listeners. */
-	private void deliver(Publication publication, Duration age) {
+	private void deliver(Publication publication, Duration ageNanos) {
 		if (this.unforwarded.size() >= EventRetransmissionBuffer.MAX_EVENTS) {
 			this.unforwarded.remove();
 		}
-		store(publication, age.toNanos(), this.unforwarded);
-		this.environment.observer().eventHeard(age);
+		store(publication, ageNanos.toNanos(), this.unforwarded);
+		this.environment.observer().eventHeard(ageNanos);
 		publication.content()
 			.toMap()
 			.forEach((name, value) -> this.environment
-				.deliver(new PublishedEvent(name, value, publication.origin(), age)));
+				.deliver(new PublishedEvent(name, value, publication.origin(), ageNanos)));
 	}
 
 	/**
@@ -336,9 +336,9 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * The reported age is capped at one millisecond above the maximum event age. The cap
 	 * prevents an overflow, and a capped event still counts as expired.
 	 */
-	private long age(long reportedMillis) {
+	private long ageNanos(long reportedMillis) {
 		return TimeUnit.MILLISECONDS.toNanos(Math.min(reportedMillis, EventRetransmissionBuffer.MAX_AGE.toMillis() + 1))
-				+ this.cluster.clock().maxQueueDelayNanos();
+				+ this.bridge.clock().maxQueueDelayNanos();
 	}
 
 	/**
@@ -354,29 +354,29 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * The method returns {@code false} in both cases. This node decides when the event
 	 * arrives again.
 	 */
-	private boolean isNew(Publication publication, long age, MemberUri sender) {
+	private boolean isNew(Publication publication, long ageNanos, MemberUri sender) {
 		long id = publication.id();
 		MemberUri origin = publication.origin();
 		boolean isOriginResponse = this.requester.onReceived(sender, id) && sender.equals(origin);
-		if (!this.deduplicator.recordOffer(id, age)) {
+		if (!this.deduplicator.recordOffer(id, ageNanos)) {
 			if (isOriginResponse && publication.ageMillis() > TimeUnit.NANOSECONDS.toMillis(uptime())) {
 				this.deduplicator.markSeen(publication);
 			}
 			return false;
 		}
-		boolean isLocal = origin.equals(this.cluster.self().uri());
+		boolean isLocal = origin.equals(this.bridge.self().uri());
 		if (isLocal) {
 			this.sequence.onOwnEventReceived(publication);
 		}
-		if (isLocal || !this.cluster.isAllowed(origin) || this.deduplicator.isExpired(publication)) {
+		if (isLocal || !this.bridge.isAllowed(origin) || this.deduplicator.isExpired(publication)) {
 			this.deduplicator.markSeen(publication);
 			return false;
 		}
-		Verdict verdict = this.cluster.replayProtection().check(sender, age, uptime() - age);
+		Verdict verdict = this.bridge.replayProtection().check(sender, ageNanos, uptime() - ageNanos);
 		if (verdict == Verdict.UNPROVEN) {
 			this.requester.addMissing(sender, id);
 		}
-		return verdict == Verdict.FRESH && isPublishedAfterStartup(publication, age, sender, isOriginResponse);
+		return verdict == Verdict.FRESH && isPublishedAfterStartup(publication, ageNanos, sender, isOriginResponse);
 	}
 
 	/**
@@ -401,18 +401,18 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	 * </ul>
 	 * @param isOriginResponse whether the origin sent the event in response to a request
 	 */
-	private boolean isPublishedAfterStartup(Publication publication, long age, MemberUri sender,
+	private boolean isPublishedAfterStartup(Publication publication, long ageNanos, MemberUri sender,
 			boolean isOriginResponse) {
 		MemberUri origin = publication.origin();
-		boolean younger = age + this.cluster.replayProtection().transitTimeNanos() <= uptime();
-		if (isOriginResponse && !younger) {
+		boolean isWithinUptime = ageNanos + this.bridge.replayProtection().transitTimeNanos() <= uptime();
+		if (isOriginResponse && !isWithinUptime) {
 			this.deduplicator.markSeen(publication);
 			return false;
 		}
 		boolean isCertain = sender.equals(origin)
-				|| (younger && this.deduplicator.isPublishedAfterStartup(publication.id(), age,
-						this.cluster.clock().maxUndetectedPauseNanos(), this.cluster.isMember(origin)));
-		if (!isCertain && this.cluster.supportsEvents(origin)) {
+				|| (isWithinUptime && this.deduplicator.isPublishedAfterStartup(publication.id(), ageNanos,
+						this.bridge.clock().maxUndetectedPauseNanos(), this.bridge.isMember(origin)));
+		if (!isCertain && this.bridge.supportsEvents(origin)) {
 			this.requester.addMissing(origin, publication.id());
 		}
 		return isCertain;
@@ -430,9 +430,10 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	private void receiveOffer(MemberUri sender, List<Long> idsAndAges) {
 		for (int i = 0; i + 1 < idsAndAges.size(); i += 2) {
 			long id = idsAndAges.get(i);
-			long age = age(idsAndAges.get(i + 1));
-			if (idsAndAges.get(i + 1) >= 0 && this.deduplicator.recordOffer(id, age) && this.cluster.isMember(sender)
-					&& this.cluster.replayProtection().check(sender, age, uptime() - age) != Verdict.STALE) {
+			long ageNanos = ageNanos(idsAndAges.get(i + 1));
+			if (idsAndAges.get(i + 1) >= 0 && this.deduplicator.recordOffer(id, ageNanos)
+					&& this.bridge.isMember(sender)
+					&& this.bridge.replayProtection().check(sender, ageNanos, uptime() - ageNanos) != Verdict.STALE) {
 				this.requester.addMissing(sender, id);
 			}
 		}

@@ -110,7 +110,7 @@ final class EventRetransmissionBuffer {
 	 * Returns the ids and ages of stored events as a flat list (id, age, id, age ...),
 	 * newest first. Local events that have not been sent yet are omitted.
 	 */
-	List<Long> recent(int skipped, int limit) {
+	List<Long> recentIdsAndAges(int skipped, int limit) {
 		List<Entry> all = new ArrayList<>(this.entries.values());
 		Collections.reverse(all);
 		return all.stream()

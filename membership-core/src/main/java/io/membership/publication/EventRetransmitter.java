@@ -24,21 +24,21 @@ final class EventRetransmitter {
 
 	private static final int MAX_TRANSFERS = 4096;
 
-	private final EventProtocolBridge cluster;
+	private final EventProtocolBridge bridge;
 
 	private final EventRetransmissionBuffer buffer;
 
-	private final PublishedEventPacker batcher;
+	private final PublishedEventPacker packer;
 
 	private final MtuBlackHoleDetector blackHoleDetector;
 
 	private final Map<Transfer, EventTransferBackoff> transfers = new BoundedMap<>(MAX_TRANSFERS);
 
-	EventRetransmitter(EventProtocolBridge cluster, EventRetransmissionBuffer buffer, PublishedEventPacker batcher,
+	EventRetransmitter(EventProtocolBridge bridge, EventRetransmissionBuffer buffer, PublishedEventPacker packer,
 			MtuBlackHoleDetector blackHoleDetector) {
-		this.cluster = cluster;
+		this.bridge = bridge;
 		this.buffer = buffer;
-		this.batcher = batcher;
+		this.packer = packer;
 		this.blackHoleDetector = blackHoleDetector;
 	}
 
@@ -50,42 +50,42 @@ final class EventRetransmitter {
 	 * retransmitted to this member before
 	 */
 	boolean retransmit(MemberUri member, List<Long> ids) {
-		long now = this.cluster.environment().nanoTime();
-		List<Publication> sent = send(member, due(member, ids, now));
+		long now = this.bridge.environment().nanoTime();
+		List<Publication> sent = send(member, dueEvents(member, ids, now));
 		boolean isFirst = false;
 		for (Publication event : sent) {
 			EventTransferBackoff attempts = this.transfers.computeIfAbsent(new Transfer(member, event.id()),
 					(key) -> new EventTransferBackoff());
 			isFirst |= attempts.count() == 0;
-			attempts.recordAttempt(now, this.cluster.replayProtection().retryInterval());
-			if (this.batcher.isLarge(event)) {
+			attempts.recordAttempt(now, this.bridge.replayProtection().retryInterval());
+			if (this.packer.isLarge(event)) {
 				this.blackHoleDetector.onResent(member, attempts);
 			}
 		}
 		if (!sent.isEmpty()) {
-			this.cluster.environment().observer().eventsRepaired(sent.size());
+			this.bridge.environment().observer().eventsRepaired(sent.size());
 		}
 		return isFirst;
 	}
 
 	/** Returns the requested events that may be sent now, smallest first. */
-	private List<Candidate> due(MemberUri member, List<Long> ids, long now) {
-		List<Candidate> due = new ArrayList<>();
+	private List<Candidate> dueEvents(MemberUri member, List<Long> ids, long now) {
+		List<Candidate> dueEvents = new ArrayList<>();
 		for (long id : ids.stream().distinct().toList()) {
 			Publication event = this.buffer.get(id);
 			EventTransferBackoff attempts = this.transfers.get(new Transfer(member, id));
-			if (event != null && (attempts == null || attempts.isAnswerDue(now))) {
-				due.add(new Candidate(event, this.batcher.sizeOf(event)));
+			if (event != null && (attempts == null || attempts.isResponseDue(now))) {
+				dueEvents.add(new Candidate(event, this.packer.sizeOf(event)));
 			}
 		}
-		due.sort(Comparator.comparingInt(Candidate::bytes));
-		return due;
+		dueEvents.sort(Comparator.comparingInt(Candidate::bytes));
+		return dueEvents;
 	}
 
 	private List<Publication> send(MemberUri member, List<Candidate> candidates) {
 		List<Publication> sent = new ArrayList<>();
-		PublishedEventPacker.Batch batch = this.batcher.newBatch(List.of(member), true);
-		int remainingBytes = this.cluster.settings().maxPacketSize();
+		PublishedEventPacker.Batch batch = this.packer.newBatch(List.of(member), true);
+		int remainingBytes = this.bridge.currentOptions().maxPacketSize();
 		for (Candidate candidate : candidates) {
 			remainingBytes -= candidate.bytes();
 			if (remainingBytes < 0) {
@@ -93,7 +93,7 @@ final class EventRetransmitter {
 			}
 			if (!batch.add(candidate.event())) {
 				batch.send();
-				batch = this.batcher.newBatch(List.of(member), true);
+				batch = this.packer.newBatch(List.of(member), true);
 				if (!batch.add(candidate.event())) {
 					break;
 				}

@@ -7,7 +7,7 @@ import io.membership.message.Hash64;
 import io.membership.message.Payload;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +80,8 @@ final class EventSequenceGenerator {
 	 * number generator.
 	 */
 	private void startNewSeries() {
-		this.seriesId = 1
-				+ Math.floorMod(Hash64.fold(this.seriesId, this.environment.nowMicros()), RumorSupplement.MAX_BOOT_ID);
+		this.seriesId = 1 + Math.floorMod(Hash64.fold(this.seriesId, this.environment.nowMicros()),
+				RumorExtensionFields.MAX_BOOT_ID);
 		this.number = 0;
 	}
 

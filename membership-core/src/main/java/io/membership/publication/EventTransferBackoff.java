@@ -19,7 +19,7 @@ final class EventTransferBackoff {
 
 	private long delayNanos;
 
-	private long lastNanos;
+	private long lastAttemptNanos;
 
 	int count() {
 		return this.count;
@@ -32,7 +32,7 @@ final class EventTransferBackoff {
 	/** Records an attempt and computes the delay before the next attempt. */
 	void recordAttempt(long nowNanos, Duration minDelay) {
 		this.count++;
-		this.lastNanos = nowNanos;
+		this.lastAttemptNanos = nowNanos;
 		long doubled = Math.min(2 * this.delayNanos, MAX_DELAY.toNanos());
 		this.delayNanos = Math.max(isBackingOff() ? doubled : 0, minDelay.toNanos());
 	}
@@ -44,7 +44,7 @@ final class EventTransferBackoff {
 	 * delay.
 	 */
 	boolean isRequestDue(long nowNanos) {
-		return !isBackingOff() || nowNanos - this.lastNanos >= this.delayNanos;
+		return !isBackingOff() || nowNanos - this.lastAttemptNanos >= this.delayNanos;
 	}
 
 	/**
@@ -53,13 +53,13 @@ final class EventTransferBackoff {
 	 * full delay, it would ignore a request that arrives slightly early. The responder
 	 * therefore waits only three quarters of the delay.
 	 */
-	boolean isAnswerDue(long nowNanos) {
+	boolean isResponseDue(long nowNanos) {
 		return isRequestDue(nowNanos + this.delayNanos / 4);
 	}
 
 	/** Returns whether the other member appears to have stopped retrying. */
 	boolean isAbandoned(long nowNanos) {
-		return nowNanos - this.lastNanos > 3 * MAX_DELAY.toNanos();
+		return nowNanos - this.lastAttemptNanos > 3 * MAX_DELAY.toNanos();
 	}
 
 }

@@ -54,27 +54,27 @@ final class MissedEventRequester {
 	/** How long this node keeps requesting an event after the member last offered it. */
 	private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(15);
 
-	private final EventProtocolBridge cluster;
+	private final EventProtocolBridge bridge;
 
 	private final EventDeduplicator deduplicator;
 
-	private final PublishedEventPacker batcher;
+	private final PublishedEventPacker packer;
 
 	private final MtuBlackHoleDetector blackHoleDetector;
 
-	private final PauseAwareClock.Timer nextRound;
+	private final PauseAwareClock.Timer roundTimer;
 
 	private final Map<MemberUri, Map<Long, MissingEvent>> missingByMember = new BoundedMap<>(MAX_MEMBERS);
 
 	private long budgetState;
 
-	MissedEventRequester(EventProtocolBridge cluster, EventDeduplicator deduplicator, PublishedEventPacker batcher,
+	MissedEventRequester(EventProtocolBridge bridge, EventDeduplicator deduplicator, PublishedEventPacker packer,
 			MtuBlackHoleDetector blackHoleDetector) {
-		this.cluster = cluster;
+		this.bridge = bridge;
 		this.deduplicator = deduplicator;
-		this.batcher = batcher;
+		this.packer = packer;
 		this.blackHoleDetector = blackHoleDetector;
-		this.nextRound = cluster.clock().timer();
+		this.roundTimer = bridge.clock().timer();
 		this.budgetState = now();
 	}
 
@@ -112,16 +112,16 @@ final class MissedEventRequester {
 			.stream()
 			.filter((event) -> !event.isRequested && !this.deduplicator.isSeen(event.id))
 			.toList();
-		if (events.isEmpty() || awaitsChallenge(member)) {
+		if (events.isEmpty() || repeatChallengeIfPending(member)) {
 			return;
 		}
 		request(member,
-				shuffled(events, this.batcher.idsPerSmallPacket(List.of(member), this::requestMessage, ID_BYTES)));
+				shuffled(events, this.packer.idsPerSmallPacket(List.of(member), this::requestMessage, ID_BYTES)));
 	}
 
 	private void scheduleRound() {
-		if (!this.missingByMember.isEmpty() && !this.nextRound.isScheduled()) {
-			this.nextRound.schedule(this.cluster.replayProtection().retryInterval(), this::runRound);
+		if (!this.missingByMember.isEmpty() && !this.roundTimer.isScheduled()) {
+			this.roundTimer.schedule(this.bridge.replayProtection().retryInterval(), this::runRound);
 		}
 	}
 
@@ -188,8 +188,8 @@ final class MissedEventRequester {
 	}
 
 	private void retry(MissingEvent event) {
-		if (!event.isRequested && awaitsChallenge(event.member)) {
-			event.attempts.recordAttempt(now(), this.cluster.replayProtection().retryInterval());
+		if (!event.isRequested && repeatChallengeIfPending(event.member)) {
+			event.attempts.recordAttempt(now(), this.bridge.replayProtection().retryInterval());
 			return;
 		}
 		request(event.member, List.of(event));
@@ -205,11 +205,11 @@ final class MissedEventRequester {
 	 * {@link MtuBlackHoleDetector} also sends challenges, but only to test the network
 	 * path to a member. A request does not wait while such a test is running.
 	 */
-	private boolean awaitsChallenge(MemberUri member) {
-		boolean isAwaited = this.cluster.replayProtection().isChallengePending(member)
+	private boolean repeatChallengeIfPending(MemberUri member) {
+		boolean isAwaited = this.bridge.replayProtection().isChallengePending(member)
 				&& !this.blackHoleDetector.isChecking(member);
 		if (isAwaited) {
-			this.cluster.replayProtection().challenge(member);
+			this.bridge.replayProtection().challenge(member);
 		}
 		return isAwaited;
 	}
@@ -217,9 +217,9 @@ final class MissedEventRequester {
 	private void request(MemberUri member, List<MissingEvent> events) {
 		for (MissingEvent event : events) {
 			event.isRequested = true;
-			event.attempts.recordAttempt(now(), this.cluster.replayProtection().retryInterval());
+			event.attempts.recordAttempt(now(), this.bridge.replayProtection().retryInterval());
 		}
-		this.cluster.send(List.of(member), requestMessage(events.stream().map((event) -> event.id).toList()));
+		this.bridge.send(List.of(member), requestMessage(events.stream().map((event) -> event.id).toList()));
 	}
 
 	/**
@@ -227,17 +227,17 @@ final class MissedEventRequester {
 	 * events.
 	 */
 	private List<MissingEvent> shuffled(List<MissingEvent> events, int limit) {
-		RandomOrderIterator<MissingEvent> iterator = new RandomOrderIterator<>(this.cluster.environment().random(),
+		RandomOrderIterator<MissingEvent> iterator = new RandomOrderIterator<>(this.bridge.environment().random(),
 				events.size(), events::get);
 		return new ArrayList<>(iterator.take(limit, (event) -> true));
 	}
 
 	private Message requestMessage(List<Long> ids) {
-		return new Message.EventRequest(this.cluster.self().uri(), ids, List.of());
+		return new Message.EventRequest(this.bridge.self().uri(), ids, List.of());
 	}
 
 	private long now() {
-		return this.cluster.environment().nanoTime();
+		return this.bridge.environment().nanoTime();
 	}
 
 	/** A missing event that this node requests from one member. */

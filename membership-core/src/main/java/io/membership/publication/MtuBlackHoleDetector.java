@@ -31,12 +31,12 @@ final class MtuBlackHoleDetector {
 
 	private static final int MAX_MEMBERS = 16;
 
-	private final EventProtocolBridge cluster;
+	private final EventProtocolBridge bridge;
 
-	private final Map<MemberUri, Watch> watches = new HashMap<>(0);
+	private final Map<MemberUri, WatchedTransfer> watches = new HashMap<>(0);
 
-	MtuBlackHoleDetector(EventProtocolBridge cluster) {
-		this.cluster = cluster;
+	MtuBlackHoleDetector(EventProtocolBridge bridge) {
+		this.bridge = bridge;
 	}
 
 	/**
@@ -45,7 +45,7 @@ final class MtuBlackHoleDetector {
 	 */
 	void onResent(MemberUri member, EventTransferBackoff attempts) {
 		if (recordAttempt(member, attempts, true)) {
-			this.cluster.environment().largePacketsLost(member);
+			this.bridge.environment().largePacketsLost(member);
 		}
 	}
 
@@ -66,16 +66,16 @@ final class MtuBlackHoleDetector {
 	 * event.
 	 */
 	void onOffered(MemberUri member, EventTransferBackoff attempts) {
-		Watch watch = this.watches.get(member);
+		WatchedTransfer watch = this.watches.get(member);
 		if (watch != null && watch.attempts.equals(attempts) && watch.failures >= FAILURE_THRESHOLD) {
-			this.cluster.environment().largePacketsLost(member);
+			this.bridge.environment().largePacketsLost(member);
 		}
 	}
 
 	/** Returns whether this class is sending challenges to a member. */
 	boolean isChecking(MemberUri member) {
-		Watch watch = this.watches.get(member);
-		return watch != null && !watch.attempts.isAbandoned(this.cluster.environment().nanoTime());
+		WatchedTransfer watch = this.watches.get(member);
+		return watch != null && !watch.attempts.isAbandoned(this.bridge.environment().nanoTime());
 	}
 
 	/**
@@ -86,18 +86,18 @@ final class MtuBlackHoleDetector {
 		if (!attempts.isBackingOff()) {
 			return false;
 		}
-		Watch watch = this.watches.get(member);
+		WatchedTransfer watch = this.watches.get(member);
 		if (watch != null && watch.attempts.equals(attempts)) {
-			watch.failures = this.cluster.replayProtection().answeredFirstAttempt(member) ? watch.failures + 1 : 0;
+			watch.failures = this.bridge.replayProtection().answeredFirstAttempt(member) ? watch.failures + 1 : 0;
 		}
-		else if ((watch != null) ? replaces(watch, attempts, isSender) : hasRoom()) {
-			watch = new Watch(attempts, isSender);
+		else if ((watch != null) ? shouldReplace(watch, attempts, isSender) : hasRoom()) {
+			watch = new WatchedTransfer(attempts, isSender);
 			this.watches.put(member, watch);
 		}
 		else {
 			return false;
 		}
-		this.cluster.replayProtection().challenge(member);
+		this.bridge.replayProtection().challenge(member);
 		return watch.failures >= FAILURE_THRESHOLD;
 	}
 
@@ -109,7 +109,7 @@ final class MtuBlackHoleDetector {
 	 * would otherwise evict each watched transfer before its check could finish.
 	 */
 	private boolean hasRoom() {
-		long now = this.cluster.environment().nanoTime();
+		long now = this.bridge.environment().nanoTime();
 		this.watches.values().removeIf((watch) -> watch.attempts.isAbandoned(now));
 		return this.watches.size() < MAX_MEMBERS;
 	}
@@ -125,13 +125,13 @@ final class MtuBlackHoleDetector {
 	 * If both transfers have the same direction, the new transfer must have at least two
 	 * more attempts.
 	 */
-	private boolean replaces(Watch watch, EventTransferBackoff attempts, boolean isSender) {
-		return watch.attempts.isAbandoned(this.cluster.environment().nanoTime())
+	private boolean shouldReplace(WatchedTransfer watch, EventTransferBackoff attempts, boolean isSender) {
+		return watch.attempts.isAbandoned(this.bridge.environment().nanoTime())
 				|| ((isSender == watch.isSender) ? attempts.count() > watch.attempts.count() + 1 : isSender);
 	}
 
 	/** The transfer that is watched on the path to one member. */
-	private static final class Watch {
+	private static final class WatchedTransfer {
 
 		private final EventTransferBackoff attempts;
 
@@ -139,7 +139,7 @@ final class MtuBlackHoleDetector {
 
 		private int failures;
 
-		Watch(EventTransferBackoff attempts, boolean isSender) {
+		WatchedTransfer(EventTransferBackoff attempts, boolean isSender) {
 			this.attempts = attempts;
 			this.isSender = isSender;
 		}

@@ -28,10 +28,10 @@ final class PublishedEventPacker {
 	/** The maximum size of a MessagePack array header in a small packet. */
 	private static final int ARRAY_HEADER = 3;
 
-	private final EventProtocolBridge cluster;
+	private final EventProtocolBridge bridge;
 
-	PublishedEventPacker(EventProtocolBridge cluster) {
-		this.cluster = cluster;
+	PublishedEventPacker(EventProtocolBridge bridge) {
+		this.bridge = bridge;
 	}
 
 	/**
@@ -42,7 +42,7 @@ final class PublishedEventPacker {
 	int idsPerSmallPacket(List<MemberUri> recipients, Function<List<Long>, Message> envelope, int bytesPerId) {
 		int free = smallCapacity() - format().sizeOf(envelope.apply(List.of())) - ARRAY_HEADER;
 		return Math.max(1,
-				Math.min(free / bytesPerId, this.cluster.newPacketBuilder(recipients, envelope).roomFor(bytesPerId)));
+				Math.min(free / bytesPerId, this.bridge.newPacketBuilder(recipients, envelope).roomFor(bytesPerId)));
 	}
 
 	boolean isLarge(Publication event) {
@@ -56,15 +56,16 @@ final class PublishedEventPacker {
 
 	/**
 	 * Starts an empty packet of events.
-	 * @param staysSmall whether to limit the packet to the size of a small packet. The
-	 * limit does not apply to the first event, so that a large event can be sent alone.
+	 * @param limitToSmallPacket whether to limit the packet to the size of a small
+	 * packet. The limit does not apply to the first event, so that a large event can be
+	 * sent alone.
 	 */
-	Batch newBatch(List<MemberUri> recipients, boolean staysSmall) {
-		return new Batch(recipients, staysSmall);
+	Batch newBatch(List<MemberUri> recipients, boolean limitToSmallPacket) {
+		return new Batch(recipients, limitToSmallPacket);
 	}
 
 	private Message message(List<Publication> events) {
-		return new Message.Published(this.cluster.self().uri(), events, List.of());
+		return new Message.Published(this.bridge.self().uri(), events, List.of());
 	}
 
 	private int smallCapacity() {
@@ -72,7 +73,7 @@ final class PublishedEventPacker {
 	}
 
 	private WireFormat format() {
-		return this.cluster.environment().format();
+		return this.bridge.environment().format();
 	}
 
 	/**
@@ -82,7 +83,7 @@ final class PublishedEventPacker {
 
 		private final List<MemberUri> recipients;
 
-		private final boolean staysSmall;
+		private final boolean limitToSmallPacket;
 
 		private final PacketBuilder<Publication> packet;
 
@@ -92,10 +93,10 @@ final class PublishedEventPacker {
 
 		private boolean hasLargeEvents;
 
-		private Batch(List<MemberUri> recipients, boolean staysSmall) {
+		private Batch(List<MemberUri> recipients, boolean limitToSmallPacket) {
 			this.recipients = recipients;
-			this.staysSmall = staysSmall;
-			this.packet = PublishedEventPacker.this.cluster.newPacketBuilder(recipients,
+			this.limitToSmallPacket = limitToSmallPacket;
+			this.packet = PublishedEventPacker.this.bridge.newPacketBuilder(recipients,
 					PublishedEventPacker.this::message);
 		}
 
@@ -103,7 +104,8 @@ final class PublishedEventPacker {
 		boolean add(Publication event) {
 			int size = sizeOf(event);
 			boolean isLarge = size > smallCapacity();
-			boolean exceedsSmallPacket = this.staysSmall && this.eventBytes + size + ARRAY_HEADER > smallCapacity();
+			boolean exceedsSmallPacket = this.limitToSmallPacket
+					&& this.eventBytes + size + ARRAY_HEADER > smallCapacity();
 			if ((!isEmpty() && (exceedsSmallPacket || isLarge != this.hasLargeEvents)) || !this.packet.add(event)) {
 				return false;
 			}
@@ -119,7 +121,7 @@ final class PublishedEventPacker {
 		/** Sends the packet unless it is empty. */
 		void send() {
 			if (!isEmpty()) {
-				PublishedEventPacker.this.cluster.send(this.recipients, message(this.packet.items()));
+				PublishedEventPacker.this.bridge.send(this.recipients, message(this.packet.items()));
 			}
 		}
 

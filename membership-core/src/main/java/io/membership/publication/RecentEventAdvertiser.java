@@ -39,28 +39,28 @@ final class RecentEventAdvertiser {
 	/** The maximum number of events in one offer. */
 	private static final int MAX_EVENTS_PER_OFFER = 128;
 
-	private final EventProtocolBridge cluster;
+	private final EventProtocolBridge bridge;
 
 	private final EventRetransmissionBuffer buffer;
 
 	private final EventDeduplicator deduplicator;
 
-	private final PublishedEventPacker batcher;
+	private final PublishedEventPacker packer;
 
 	private final EventRetransmitter retransmitter;
 
-	private final PauseAwareClock.Timer nextRound;
+	private final PauseAwareClock.Timer roundTimer;
 
 	private int rounds;
 
-	RecentEventAdvertiser(EventProtocolBridge cluster, EventRetransmissionBuffer buffer, EventDeduplicator deduplicator,
-			PublishedEventPacker batcher, EventRetransmitter retransmitter) {
-		this.cluster = cluster;
+	RecentEventAdvertiser(EventProtocolBridge bridge, EventRetransmissionBuffer buffer, EventDeduplicator deduplicator,
+			PublishedEventPacker packer, EventRetransmitter retransmitter) {
+		this.bridge = bridge;
 		this.buffer = buffer;
 		this.deduplicator = deduplicator;
-		this.batcher = batcher;
+		this.packer = packer;
 		this.retransmitter = retransmitter;
-		this.nextRound = cluster.clock().timer();
+		this.roundTimer = bridge.clock().timer();
 	}
 
 	/**
@@ -68,8 +68,8 @@ final class RecentEventAdvertiser {
 	 * event.
 	 */
 	void restartEagerRounds() {
-		if (this.rounds >= EAGER_ROUNDS || !this.nextRound.isScheduled()) {
-			this.nextRound.schedule(this.cluster.settings().gossipPeriod(), this::runRound);
+		if (this.rounds >= EAGER_ROUNDS || !this.roundTimer.isScheduled()) {
+			this.roundTimer.schedule(this.bridge.currentOptions().gossipPeriod(), this::runRound);
 		}
 		this.rounds = 0;
 	}
@@ -83,35 +83,35 @@ final class RecentEventAdvertiser {
 		}
 		this.rounds++;
 		if (!this.deduplicator.isEmpty()) {
-			Duration eagerDelay = this.cluster.settings().gossipPeriod();
-			Duration normalDelay = Collections.max(List.of(eagerDelay, this.cluster.settings().protocolPeriod()));
-			this.nextRound.schedule((this.rounds < EAGER_ROUNDS) ? eagerDelay : normalDelay, this::runRound);
+			Duration eagerDelay = this.bridge.currentOptions().gossipPeriod();
+			Duration normalDelay = Collections.max(List.of(eagerDelay, this.bridge.currentOptions().protocolPeriod()));
+			this.roundTimer.schedule((this.rounds < EAGER_ROUNDS) ? eagerDelay : normalDelay, this::runRound);
 		}
 	}
 
 	private void offer(int count) {
 		List<MemberUri> unknown = new ArrayList<>();
-		List<MemberUri> recipients = this.cluster.selectRecipients(count, unknown);
+		List<MemberUri> recipients = this.bridge.selectRecipients(count, unknown);
 		// The selection skips a member if this node does not know whether the member
 		// supports events. This information is missing if a Tarantool node relayed the
 		// gossip about the member, because Tarantool drops the information. Ping the
 		// skipped members, so that their ACKs provide the information before the next
 		// round.
-		unknown.stream().limit(count).forEach(this.cluster.replayProtection()::challenge);
+		unknown.stream().limit(count).forEach(this.bridge.replayProtection()::challenge);
 		int limit = Math.min(MAX_EVENTS_PER_OFFER,
-				this.cluster.newPacketBuilder(recipients, this::offerMessage).roomFor(ENTRY_BYTES));
-		RandomGenerator random = this.cluster.environment().random();
+				this.bridge.newPacketBuilder(recipients, this::offerMessage).roomFor(ENTRY_BYTES));
+		RandomGenerator random = this.bridge.environment().random();
 		int skipped = (this.buffer.size() > limit && random.nextBoolean()) ? random.nextInt(this.buffer.size()) : 0;
-		List<Long> idsAndAges = this.buffer.recent(skipped, limit);
-		int valuesPerPacket = 2 * this.batcher.idsPerSmallPacket(recipients, this::offerMessage, ENTRY_BYTES);
+		List<Long> idsAndAges = this.buffer.recentIdsAndAges(skipped, limit);
+		int valuesPerPacket = 2 * this.packer.idsPerSmallPacket(recipients, this::offerMessage, ENTRY_BYTES);
 		for (int from = 0; from < idsAndAges.size(); from += valuesPerPacket) {
-			this.cluster.send(recipients,
+			this.bridge.send(recipients,
 					offerMessage(idsAndAges.subList(from, Math.min(from + valuesPerPacket, idsAndAges.size()))));
 		}
 	}
 
 	private Message offerMessage(List<Long> idsAndAges) {
-		return new Message.EventOffer(this.cluster.self().uri(), idsAndAges, List.of());
+		return new Message.EventOffer(this.bridge.self().uri(), idsAndAges, List.of());
 	}
 
 }

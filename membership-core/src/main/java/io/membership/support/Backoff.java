@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 /**
  * Computes delays for exponential backoff. Each delay is twice the previous delay,
  * between a minimum and a maximum. A caller that has a timer gets the timer's next delay
- * from {@link #next()}. A caller that reacts to external events calls {@link #isDue()} on
- * each event instead.
+ * from {@link #next()}. A caller that reacts to external events calls
+ * {@link #tryAcquire()} on each event instead.
  */
 public final class Backoff {
 
@@ -70,13 +70,13 @@ public final class Backoff {
 	 * the next delay. After a long quiet period (more than twice the maximum delay), the
 	 * backoff starts again from the minimum.
 	 */
-	public boolean isDue() {
+	public boolean tryAcquire() {
 		long elapsed = this.nanoTime.getAsLong() - this.startedNanos;
-		boolean isDue = this.delayNanos == 0 || elapsed >= this.delayNanos;
-		if (isDue) {
+		boolean tryAcquire = this.delayNanos == 0 || elapsed >= this.delayNanos;
+		if (tryAcquire) {
 			next((elapsed > 2 * this.maxDelay.get().toNanos()) ? 0 : 2);
 		}
-		return isDue;
+		return tryAcquire;
 	}
 
 }

@@ -71,7 +71,7 @@ public final class UriIndex {
 		int hole = slotOf(uri);
 		int slot = next(hole);
 		while (this.slots.get(slot) != 0) {
-			if (distance(homeOf(uriIn(slot)), slot) >= distance(hole, slot)) {
+			if (distance(homeSlotOf(uriIn(slot)), slot) >= distance(hole, slot)) {
 				this.slots.set(hole, this.slots.get(slot));
 				hole = slot;
 			}
@@ -94,7 +94,7 @@ public final class UriIndex {
 
 	/** Returns the slot that contains the URI, or the empty slot for inserting it. */
 	private int slotOf(MemberUri uri) {
-		int slot = homeOf(uri);
+		int slot = homeSlotOf(uri);
 		while (this.slots.get(slot) != 0 && !uriIn(slot).equals(uri)) {
 			slot = next(slot);
 		}
@@ -105,7 +105,7 @@ public final class UriIndex {
 		return this.uriAt.apply(this.slots.get(slot) - 1);
 	}
 
-	private int homeOf(MemberUri uri) {
+	private int homeSlotOf(MemberUri uri) {
 		return uri.hashCode(SEED) >>> (Integer.numberOfLeadingZeros(this.slots.length()) + 1);
 	}
 

@@ -12,7 +12,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.message.WireFormat;
 import io.membership.support.RandomOrderIterator;
 import io.membership.swim.gossip.AmplificationLimiter;
@@ -43,25 +43,25 @@ public final class EventProtocolBridge {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final ProtocolRunState runState;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
 	private final EventReplayProtection replayProtection;
 
 	EventProtocolBridge(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
-			ProtocolRunState runState, RumorDisseminator dissemination, EventReplayProtection replayProtection) {
+			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
+			ProtocolRunState runState, RumorDisseminator disseminator, EventReplayProtection replayProtection) {
 		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.runState = runState;
-		this.dissemination = dissemination;
+		this.disseminator = disseminator;
 		this.replayProtection = replayProtection;
 	}
 
@@ -73,15 +73,15 @@ public final class EventProtocolBridge {
 	 * such a pause and starts the recovery, so that the caller does not act on outdated
 	 * state.
 	 */
-	public boolean enter() {
-		return this.runState.enter();
+	public boolean checkRunning() {
+		return this.runState.tickIfRunning();
 	}
 
 	public ProtocolEnvironment environment() {
 		return this.environment;
 	}
 
-	public MembershipOptions settings() {
+	public MembershipOptions currentOptions() {
 		return this.options.get();
 	}
 
@@ -135,7 +135,8 @@ public final class EventProtocolBridge {
 			if (isOther && !member.isGone() && supportsEvents(member.uri())) {
 				selected.add(member.uri());
 			}
-			else if (isOther && member.isAlive() && this.table.capabilities(member.uri()) == RumorSupplement.UNKNOWN) {
+			else if (isOther && member.isAlive()
+					&& this.table.capabilities(member.uri()) == RumorExtensionFields.UNKNOWN) {
 				unknown.add(member.uri());
 			}
 		}
@@ -146,27 +147,27 @@ public final class EventProtocolBridge {
 	 * Returns whether a round of membership gossip is overdue. Membership gossip takes
 	 * priority over published events.
 	 */
-	public boolean areRumorsDue() {
-		return this.dissemination.isRoundDue();
+	public boolean isGossipRoundDue() {
+		return this.disseminator.isRoundDue();
 	}
 
 	/**
 	 * Returns a builder for a packet that is small enough for every recipient.
 	 */
 	public <T> PacketBuilder<T> newPacketBuilder(List<MemberUri> recipients, Function<List<T>, Message> envelope) {
-		MemberUri narrowest = recipients.stream()
+		MemberUri smallestMtuRecipient = recipients.stream()
 			.min(Comparator
 				.comparingInt((to) -> this.environment.maxUnfragmentedSize(to, this.options.get().maxPacketSize())))
 			.orElse(this.table.selfUri());
 		WireFormat format = this.environment.format();
 		Message empty = envelope.apply(List.of());
 		int size = format.sizeOf(empty);
-		return new PacketBuilder<>(this.environment, this.options.get().maxPacketSize(), narrowest, empty,
+		return new PacketBuilder<>(this.environment, this.options.get().maxPacketSize(), smallestMtuRecipient, empty,
 				(item) -> format.sizeOf(envelope.apply(List.of(item))) - size);
 	}
 
 	public void send(List<MemberUri> recipients, Message message) {
-		recipients.forEach((to) -> this.addresses.send(to, message));
+		recipients.forEach((to) -> this.limiter.send(to, message));
 	}
 
 	/**

@@ -9,7 +9,7 @@ import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.probe.PingHandler;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.sync.AntiEntropyScheduler;
 
 /**
@@ -17,7 +17,7 @@ import io.membership.swim.sync.AntiEntropyScheduler;
  */
 final class MessageDispatcher {
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final MemberTable table;
 
@@ -25,25 +25,25 @@ final class MessageDispatcher {
 
 	private final PingHandler pingHandler;
 
-	private final AckHandler acks;
+	private final AckHandler ackHandler;
 
 	private final AntiEntropyScheduler antiEntropy;
 
 	private final EventReplayProtection replayProtection;
 
-	private final EventProtocolBridge.EventProtocol publications;
+	private final EventProtocolBridge.EventProtocol eventProtocol;
 
-	MessageDispatcher(ProtocolEventSink events, MemberTable table, CapabilityNegotiator capabilities,
-			PingHandler pingHandler, AckHandler acks, AntiEntropyScheduler antiEntropy,
-			EventReplayProtection replayProtection, EventProtocolBridge.EventProtocol publications) {
-		this.events = events;
+	MessageDispatcher(ProtocolOutput output, MemberTable table, CapabilityNegotiator capabilities,
+			PingHandler pingHandler, AckHandler ackHandler, AntiEntropyScheduler antiEntropy,
+			EventReplayProtection replayProtection, EventProtocolBridge.EventProtocol eventProtocol) {
+		this.output = output;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.pingHandler = pingHandler;
-		this.acks = acks;
+		this.ackHandler = ackHandler;
 		this.antiEntropy = antiEntropy;
 		this.replayProtection = replayProtection;
-		this.publications = publications;
+		this.eventProtocol = eventProtocol;
 	}
 
 	/**
@@ -52,7 +52,7 @@ final class MessageDispatcher {
 	void dispatch(Message message) {
 		Capability needed = Capability.requiredFor(message);
 		if ((needed != null && !this.capabilities.has(needed)) || !route(message)) {
-			this.events.observer().dropped(DropReason.UNKNOWN_TYPE);
+			this.output.observer().dropped(DropReason.UNKNOWN_TYPE);
 		}
 	}
 
@@ -72,7 +72,7 @@ final class MessageDispatcher {
 			receive(ack);
 		}
 		else if (message instanceof Message.ShortAck ack) {
-			this.acks.receive(ack);
+			this.ackHandler.receive(ack);
 		}
 		else if (message instanceof Message.SyncRequest request) {
 			this.antiEntropy.receive(request);
@@ -81,7 +81,7 @@ final class MessageDispatcher {
 			this.antiEntropy.receive(answer);
 		}
 		else if (message instanceof Message.Nack nack) {
-			this.acks.receive(nack);
+			this.ackHandler.receive(nack);
 		}
 		else if (message instanceof Message.ShortPing ping) {
 			this.pingHandler.answer(ping);
@@ -94,7 +94,7 @@ final class MessageDispatcher {
 		}
 		else if (!(message instanceof Message.Leave || message instanceof Message.Gossip
 				|| message instanceof Message.Lifeline)) {
-			return message.sender() != null && this.publications.receive(message.sender(), message);
+			return message.sender() != null && this.eventProtocol.receive(message.sender(), message);
 		}
 		return true;
 	}
@@ -110,14 +110,14 @@ final class MessageDispatcher {
 	 */
 	private void receive(Message.Ack ack) {
 		if (ack.sender() != null && this.replayProtection.completeChallenge(ack.sender(), ack.data())) {
-			this.publications.requestMissed(ack.sender());
+			this.eventProtocol.requestMissed(ack.sender());
 		}
 		MemberUri source = ack.data().source();
 		if (source == null) {
-			this.events.observer().dropped(DropReason.INCOMPLETE);
+			this.output.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (this.table.isSelf(source)) {
-			this.acks.receive(ack);
+			this.ackHandler.receive(ack);
 		}
 		else {
 			this.pingHandler.forwardToSource(ack, source);

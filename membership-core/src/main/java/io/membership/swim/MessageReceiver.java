@@ -42,7 +42,7 @@ public final class MessageReceiver {
 
 	private final MemberTable table;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final ProtocolRunState runState;
 
@@ -50,26 +50,26 @@ public final class MessageReceiver {
 
 	private final ForeignClusterFilter clusterFilter;
 
-	private final DuplicateUriDetector duplicates;
+	private final DuplicateUriDetector duplicateDetector;
 
 	private final GossipHandler gossip;
 
 	private final MessageDispatcher dispatcher;
 
 	MessageReceiver(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, LocalHealth health,
-			MemberTable table, AmplificationLimiter addresses, ProtocolRunState runState, PauseRecovery pauseRecovery,
-			ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicates, GossipHandler gossip,
+			MemberTable table, AmplificationLimiter limiter, ProtocolRunState runState, PauseRecovery pauseRecovery,
+			ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicateDetector, GossipHandler gossip,
 			MessageDispatcher dispatcher) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.options = options;
 		this.health = health;
 		this.table = table;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.runState = runState;
 		this.pauseRecovery = pauseRecovery;
 		this.clusterFilter = clusterFilter;
-		this.duplicates = duplicates;
+		this.duplicateDetector = duplicateDetector;
 		this.gossip = gossip;
 		this.dispatcher = dispatcher;
 	}
@@ -100,9 +100,9 @@ public final class MessageReceiver {
 	 * @param sender the URI in the packet's sender field, or {@code null}
 	 * @param length the packet size in bytes
 	 */
-	public void credit(@Nullable MemberUri sender, int length) {
+	public void recordReceivedBytes(@Nullable MemberUri sender, int length) {
 		if (sender != null) {
-			this.addresses.onPacketReceived(sender, length);
+			this.limiter.onPacketReceived(sender, length);
 		}
 	}
 
@@ -130,14 +130,14 @@ public final class MessageReceiver {
 
 	/** Processes a received message. Does nothing unless the protocol is running. */
 	public void receive(Message message) {
-		if (!this.runState.enter() || this.pauseRecovery.isDraining()
+		if (!this.runState.tickIfRunning() || this.pauseRecovery.isDraining()
 				|| this.clusterFilter.isFromAnotherCluster(message)) {
 			return;
 		}
 		if (!this.table.isSelf(message.sender())) {
 			this.health.onPacketReceived();
 		}
-		this.duplicates.inspect(message);
+		this.duplicateDetector.inspect(message);
 		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
 		for (Rumor rumor : message.rumors()) {
 			this.gossip.receive(rumor,

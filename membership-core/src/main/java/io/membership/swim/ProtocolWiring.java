@@ -29,7 +29,6 @@ import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.probe.FailureDetector;
 import io.membership.swim.probe.FailureReporter;
 import io.membership.swim.probe.FinalPingSender;
-import io.membership.swim.probe.HostFailureDetector;
 import io.membership.swim.probe.IcmpRefusalFilter;
 import io.membership.swim.probe.InflightProbes;
 import io.membership.swim.probe.LifelineMonitor;
@@ -38,6 +37,7 @@ import io.membership.swim.probe.PingHandler;
 import io.membership.swim.probe.Probe;
 import io.membership.swim.probe.ProbeRouting;
 import io.membership.swim.probe.ProbeSchedule;
+import io.membership.swim.probe.SameHostCrashProber;
 import io.membership.swim.probe.SelfReachabilityCheck;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.CompactMemberStorage;
@@ -76,19 +76,19 @@ final class ProtocolWiring {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
 	private final PiggybackSender piggyback;
 
-	private final DuplicateUriDetector duplicates;
+	private final DuplicateUriDetector duplicateDetector;
 
-	private final LocalMemberAnnouncer localMember;
+	private final LocalMemberAnnouncer announcer;
 
 	private final LifelineMonitor lifelines;
 
-	private final IcmpRefusalFilter refusals;
+	private final IcmpRefusalFilter refusalFilter;
 
 	private final DeathVerifier verifier;
 
@@ -120,15 +120,15 @@ final class ProtocolWiring {
 
 	private final FailureReporter reporter;
 
-	private final HostFailureDetector hostFailures;
+	private final SameHostCrashProber sameHostProber;
 
 	private final FailureDetector detector;
 
-	private final FinalPingSender finalPings;
+	private final FinalPingSender finalPingSender;
 
 	private final PingHandler pingHandler;
 
-	private final EventProtocolBridge.EventProtocol publications;
+	private final EventProtocolBridge.EventProtocol eventProtocol;
 
 	private final MessageReceiver receiver;
 
@@ -136,12 +136,13 @@ final class ProtocolWiring {
 	 * Constructs all components.
 	 * @param options supplies the current options, which may change while the node runs
 	 * @param selfUri this node's advertised URI
-	 * @param overlay creates the protocol for published events
+	 * @param eventProtocolFactory creates the protocol for published events
 	 * @param onCapabilitiesChanged runs when this node starts or stops sending the digest
 	 * (hash) of its member list
 	 */
 	ProtocolWiring(ProtocolEnvironment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
-			Function<EventProtocolBridge, EventProtocolBridge.EventProtocol> overlay, Runnable onCapabilitiesChanged) {
+			Function<EventProtocolBridge, EventProtocolBridge.EventProtocol> eventProtocolFactory,
+			Runnable onCapabilitiesChanged) {
 		this.environment = environment;
 		this.options = options;
 		this.health = new LocalHealth(environment, environment, options);
@@ -154,28 +155,29 @@ final class ProtocolWiring {
 
 		TarantoolSuspicionVerifier suspicionVerifier = new TarantoolSuspicionVerifier(options, this.clock,
 				this::pingDirectly);
-		this.addresses = new AmplificationLimiter(environment, environment, options, this.clock, this.health,
-				this.table, this.capabilities, members, suspicionVerifier, this::validate);
-		this.dissemination = new RumorDisseminator(environment, environment, environment, options, this.clock,
-				this.health, this.table, this.capabilities, this.addresses);
-		this.piggyback = new PiggybackSender(this.health, this.table, this.capabilities, this.addresses,
-				this.dissemination);
-		this.duplicates = new DuplicateUriDetector(environment, environment, options, this.table, this.capabilities);
-		this.localMember = new LocalMemberAnnouncer(environment, environment, environment, options, this.health,
-				this.table, this.capabilities, this.dissemination, this.duplicates);
+		this.limiter = new AmplificationLimiter(environment, environment, options, this.clock, this.health, this.table,
+				this.capabilities, members, suspicionVerifier, this::validate);
+		this.disseminator = new RumorDisseminator(environment, environment, environment, options, this.clock,
+				this.health, this.table, this.capabilities, this.limiter);
+		this.piggyback = new PiggybackSender(this.health, this.table, this.capabilities, this.limiter,
+				this.disseminator);
+		this.duplicateDetector = new DuplicateUriDetector(environment, environment, options, this.table,
+				this.capabilities);
+		this.announcer = new LocalMemberAnnouncer(environment, environment, environment, options, this.health,
+				this.table, this.capabilities, this.disseminator, this.duplicateDetector);
 		this.lifelines = new LifelineMonitor(environment, options, this.clock, this.table, this.capabilities,
-				this.addresses, this::lifelineBroke);
-		this.refusals = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
+				this.limiter, this::onLifelineBroken);
+		this.refusalFilter = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
 				this.capabilities, this.lifelines);
-		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusals, this.dissemination,
+		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusalFilter, this.disseminator,
 				new VerifierRequests());
 		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
-				this.clock, this.table, this.capabilities, this.dissemination, this::contact);
+				this.clock, this.table, this.capabilities, this.disseminator, this::contact);
 		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
 				this::broadcast);
 		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
-				this.capabilities, this.addresses, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
-		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.dissemination, this.localMember,
+				this.capabilities, this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
+		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.disseminator, this.announcer,
 				this.verifier, clusterFilter, this.admission);
 
 		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner);
@@ -185,49 +187,50 @@ final class ProtocolWiring {
 				this.joiner);
 
 		this.pushPull = new PushPullExchange(environment, environment, environment, options, this.clock, this.health,
-				this.table, this.capabilities, this.addresses);
+				this.table, this.capabilities, this.limiter);
 		this.divergence = new MemberListDivergenceTracker(environment, options, this.clock, this.table,
 				this.capabilities, this.pushPull);
 		this.antiEntropy = new AntiEntropyScheduler(environment, environment, environment, options, this.clock,
-				this.health, this.table, this.capabilities, this.dissemination, this.pushPull, this.divergence,
+				this.health, this.table, this.capabilities, this.disseminator, this.pushPull, this.divergence,
 				this.gossip::receive);
 		this.pauseRecovery = new PauseRecovery(environment, options, this.clock, this.health, this.table,
-				this.dissemination, this.antiEntropy, this::contact);
+				this.disseminator, this.antiEntropy, this::contact);
 
 		this.routing = new ProbeRouting(environment, environment, options, this.health, this.table, this.capabilities,
-				this.piggyback, this.refusals);
-		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.addresses, this::newProbe);
-		this.pinger = new OneShotPinger(environment, this.table, this.addresses, this.runState, this.probes,
+				this.piggyback, this.refusalFilter);
+		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.limiter, this::newProbe);
+		this.pinger = new OneShotPinger(environment, this.table, this.limiter, this.runState, this.probes,
 				this.piggyback);
 		SelfReachabilityCheck selfCheck = new SelfReachabilityCheck(this.table);
 		this.reporter = new FailureReporter(environment, options, this.health, this.table, this.capabilities,
-				this.gossip, this.piggyback, this.refusals, selfCheck);
-		this.hostFailures = new HostFailureDetector(environment, options, this.clock, this.table, this.capabilities,
+				this.gossip, this.piggyback, this.refusalFilter, selfCheck);
+		this.sameHostProber = new SameHostCrashProber(environment, options, this.clock, this.table, this.capabilities,
 				this.probes, this::probeOnSameHost);
-		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.addresses);
+		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.limiter);
 		this.detector = new FailureDetector(environment, options, this.clock, this.health, this.table, this.probes,
-				this.verifier, this.refusals, this.joiner, this.isolation, schedule, selfCheck, this.hostFailures,
-				this.reporter);
-		this.finalPings = new FinalPingSender(this.health, this.table, this.probes, this.routing,
+				this.verifier, this.refusalFilter, this.joiner, this.isolation, schedule, selfCheck,
+				this.sameHostProber, this.reporter);
+		this.finalPingSender = new FinalPingSender(this.health, this.table, this.probes, this.routing,
 				this.verifier::onFinalPingUnanswered);
 		this.pingHandler = new PingHandler(environment, environment, options, this.clock, this.table, this.capabilities,
 				this.piggyback, this.routing, this.antiEntropy, this.probes);
-		AckHandler acks = new AckHandler(environment, environment, environment, this.clock, this.health, this.table,
-				this.capabilities, this.addresses, this.probes, this.routing, this.isolation, this.antiEntropy);
+		AckHandler ackHandler = new AckHandler(environment, environment, environment, this.clock, this.health,
+				this.table, this.capabilities, this.limiter, this.probes, this.routing, this.isolation,
+				this.antiEntropy);
 		EventReplayProtection replayProtection = new EventReplayProtection(environment, environment, options,
-				this.clock, this.table, this.capabilities, this.addresses, acks::roundTripNanos);
+				this.clock, this.table, this.capabilities, this.limiter, ackHandler::roundTripNanos);
 
-		this.publications = overlay.apply(new EventProtocolBridge(environment, options, this.clock, this.table,
-				this.capabilities, this.addresses, this.runState, this.dissemination, replayProtection));
+		this.eventProtocol = eventProtocolFactory.apply(new EventProtocolBridge(environment, options, this.clock,
+				this.table, this.capabilities, this.limiter, this.runState, this.disseminator, replayProtection));
 		MessageDispatcher dispatcher = new MessageDispatcher(environment, this.table, this.capabilities,
-				this.pingHandler, acks, this.antiEntropy, replayProtection, this.publications);
-		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, this.addresses,
-				this.runState, this.pauseRecovery, clusterFilter, this.duplicates, this.gossip, dispatcher);
+				this.pingHandler, ackHandler, this.antiEntropy, replayProtection, this.eventProtocol);
+		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, this.limiter,
+				this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip, dispatcher);
 	}
 
 	private Probe newProbe(Probe.Reason reason, ProbeData data, Probe.Listener listener) {
 		return new Probe(this.environment, this.environment, this.environment, this.options, this.clock, this.health,
-				this.table, this.capabilities, this.addresses, this.piggyback, this.routing, this.antiEntropy,
+				this.table, this.capabilities, this.limiter, this.piggyback, this.routing, this.antiEntropy,
 				this.probes, reason, data, listener);
 	}
 
@@ -257,8 +260,8 @@ final class ProtocolWiring {
 		this.pinger.broadcast(port);
 	}
 
-	private void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
-		this.detector.lifelineBroke(member, otherWatcher);
+	private void onLifelineBroken(MemberUri member, @Nullable MemberUri otherWatcher) {
+		this.detector.onLifelineBroken(member, otherWatcher);
 	}
 
 	private void probeOnSameHost(MemberUri member) {
@@ -287,20 +290,20 @@ final class ProtocolWiring {
 		return this.capabilities;
 	}
 
-	AmplificationLimiter addresses() {
-		return this.addresses;
+	AmplificationLimiter limiter() {
+		return this.limiter;
 	}
 
-	RumorDisseminator dissemination() {
-		return this.dissemination;
+	RumorDisseminator disseminator() {
+		return this.disseminator;
 	}
 
-	DuplicateUriDetector duplicates() {
-		return this.duplicates;
+	DuplicateUriDetector duplicateDetector() {
+		return this.duplicateDetector;
 	}
 
-	LocalMemberAnnouncer localMember() {
-		return this.localMember;
+	LocalMemberAnnouncer announcer() {
+		return this.announcer;
 	}
 
 	LifelineMonitor lifelines() {
@@ -359,16 +362,16 @@ final class ProtocolWiring {
 		return this.detector;
 	}
 
-	FinalPingSender finalPings() {
-		return this.finalPings;
+	FinalPingSender finalPingSender() {
+		return this.finalPingSender;
 	}
 
 	PingHandler pingHandler() {
 		return this.pingHandler;
 	}
 
-	EventProtocolBridge.EventProtocol publications() {
-		return this.publications;
+	EventProtocolBridge.EventProtocol eventProtocol() {
+		return this.eventProtocol;
 	}
 
 	MessageReceiver receiver() {
@@ -398,7 +401,7 @@ final class ProtocolWiring {
 
 		@Override
 		public void onRumorApplied(Rumor known) {
-			ProtocolWiring.this.addresses.onMemberUpdated(known);
+			ProtocolWiring.this.limiter.onMemberUpdated(known);
 			ProtocolWiring.this.pushPull.recordUpdate(known.uri());
 		}
 
@@ -410,7 +413,7 @@ final class ProtocolWiring {
 
 		@Override
 		public void onAck(MemberUri target) {
-			ProtocolWiring.this.refusals.onAck(target);
+			ProtocolWiring.this.refusalFilter.onAck(target);
 			ProtocolWiring.this.verifier.onAck(target);
 		}
 
@@ -420,17 +423,17 @@ final class ProtocolWiring {
 
 		@Override
 		public void onConfirmed(Suspicion suspicion) {
-			ProtocolWiring.this.hostFailures.onSuspicionConfirmed(suspicion);
+			ProtocolWiring.this.sameHostProber.onSuspicionConfirmed(suspicion);
 		}
 
 		@Override
 		public boolean mayShortenSuspicion(MemberUri suspect) {
-			return ProtocolWiring.this.refusals.mayShortenSuspicion(suspect);
+			return ProtocolWiring.this.refusalFilter.mayShortenSuspicion(suspect);
 		}
 
 		@Override
 		public void onExpiring(MemberUri suspect) {
-			ProtocolWiring.this.finalPings.sendToSuspect(suspect);
+			ProtocolWiring.this.finalPingSender.sendToSuspect(suspect);
 		}
 
 		@Override
@@ -440,7 +443,7 @@ final class ProtocolWiring {
 
 	}
 
-	private final class VerifierRequests implements DeathVerifier.Requests {
+	private final class VerifierRequests implements DeathVerifier.VerificationPinger {
 
 		@Override
 		public void probe(Rumor rumor) {
@@ -449,7 +452,7 @@ final class ProtocolWiring {
 
 		@Override
 		public void finalPing(Rumor rumor, boolean isShort) {
-			ProtocolWiring.this.finalPings.send(rumor, isShort);
+			ProtocolWiring.this.finalPingSender.send(rumor, isShort);
 		}
 
 	}

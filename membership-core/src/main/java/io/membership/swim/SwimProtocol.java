@@ -19,7 +19,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.probe.OneShotPinger;
 import io.membership.swim.probe.Probe;
 import io.membership.swim.state.ProtocolEnvironment;
@@ -71,7 +71,7 @@ public final class SwimProtocol {
 	public void remember(Collection<Rumor> members) {
 		for (Rumor member : members) {
 			this.wiring.table().apply(member, Evidence.own(Cause.STARTED));
-			this.wiring.addresses().trust(member.uri());
+			this.wiring.limiter().markValidated(member.uri());
 		}
 	}
 
@@ -83,8 +83,8 @@ public final class SwimProtocol {
 	 */
 	public void appear(long incarnation, Payload payload) {
 		this.wiring.lifelines().applyOptions();
-		this.wiring.publications().start();
-		this.wiring.localMember().announceAlive(incarnation, payload);
+		this.wiring.eventProtocol().start();
+		this.wiring.announcer().announceAlive(incarnation, payload);
 		this.wiring.runState().start();
 	}
 
@@ -94,7 +94,7 @@ public final class SwimProtocol {
 	public void begin() {
 		this.wiring.detector().start();
 		this.wiring.antiEntropy().start();
-		this.wiring.dissemination().start();
+		this.wiring.disseminator().start();
 		this.wiring.reaper().start();
 	}
 
@@ -130,9 +130,9 @@ public final class SwimProtocol {
 	 * instance cannot be used afterward.
 	 */
 	public void leave() {
-		this.wiring.runState().enter();
-		this.wiring.addresses().trustAll();
-		this.wiring.publications().leave();
+		this.wiring.runState().tickIfRunning();
+		this.wiring.limiter().disableValidation();
+		this.wiring.eventProtocol().leave();
 		this.wiring.leaveAnnouncer().leave();
 		this.wiring.lifelines().leave();
 		stop();
@@ -144,9 +144,9 @@ public final class SwimProtocol {
 		this.wiring.clock().stop();
 		this.wiring.lifelines().stop();
 		this.wiring.verifier().stop();
-		this.wiring.finalPings().stop();
+		this.wiring.finalPingSender().stop();
 		this.wiring.antiEntropy().cancelExchanges();
-		this.wiring.addresses().stop();
+		this.wiring.limiter().stop();
 		this.wiring.pingHandler().stop();
 		this.wiring.probes().cancelAll();
 	}
@@ -161,14 +161,14 @@ public final class SwimProtocol {
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
-		if (!this.wiring.runState().enter() || this.wiring.table().isSelf(uri)) {
+		if (!this.wiring.runState().tickIfRunning() || this.wiring.table().isSelf(uri)) {
 			return;
 		}
 		MemberUri before = this.wiring.table().selfUri();
-		Payload payload = this.wiring.localMember().payload();
+		Payload payload = this.wiring.announcer().payload();
 		Rumor known = this.wiring.table().stateToReportTo(uri);
 		this.wiring.table().renameSelf(uri);
-		this.wiring.localMember().announceAlive((known != null) ? known.incarnation() + 1 : 1, payload);
+		this.wiring.announcer().announceAlive((known != null) ? known.incarnation() + 1 : 1, payload);
 		this.wiring.lifelines().applyOptions();
 		begin();
 		if (!this.wiring.table().isTarantoolMode()) {
@@ -241,9 +241,9 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void addMember(MemberUri uri) {
-		this.wiring.runState().enter();
+		this.wiring.runState().tickIfRunning();
 		this.wiring.gossip().addMember(uri);
-		this.wiring.addresses().trust(uri);
+		this.wiring.limiter().markValidated(uri);
 	}
 
 	/**
@@ -279,7 +279,7 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void doubt(MemberUri uri) {
-		if (this.wiring.runState().enter()) {
+		if (this.wiring.runState().tickIfRunning()) {
 			this.wiring.detector().probeAfterFailedCall(uri);
 		}
 	}
@@ -291,7 +291,7 @@ public final class SwimProtocol {
 	 * if the member does not answer or does not support the comparison
 	 */
 	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> callback) {
-		if (!this.wiring.runState().enter()) {
+		if (!this.wiring.runState().tickIfRunning()) {
 			callback.accept(Optional.empty());
 		}
 		else if (this.wiring.divergence().requestDifferences(uri, callback)) {
@@ -329,7 +329,7 @@ public final class SwimProtocol {
 	 * be too large, in which case nothing is changed
 	 */
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
-		this.wiring.localMember().updatePayload(changes);
+		this.wiring.announcer().updatePayload(changes);
 	}
 
 	/**
@@ -337,7 +337,7 @@ public final class SwimProtocol {
 	 * @throws InvalidPayloadException if this node's payload no longer fits in a packet
 	 */
 	public void encryptionChanged() {
-		this.wiring.localMember().checkFits(payload());
+		this.wiring.announcer().checkFits(payload());
 		updateCapabilities();
 	}
 
@@ -346,7 +346,7 @@ public final class SwimProtocol {
 	 * @return the instance that the constructor's {@code overlay} function created
 	 */
 	public EventProtocolBridge.EventProtocol overlay() {
-		return this.wiring.publications();
+		return this.wiring.eventProtocol();
 	}
 
 	/**
@@ -374,7 +374,7 @@ public final class SwimProtocol {
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.wiring.gossip().setAllowedMembers(uris);
-		this.wiring.detector().allowedMembersChanged();
+		this.wiring.detector().onAllowedMembersChanged();
 		updateCapabilities();
 	}
 
@@ -388,7 +388,7 @@ public final class SwimProtocol {
 			if (!this.wiring.capabilities().has(Capability.VIEW_DIGEST)) {
 				this.wiring.antiEntropy().cancelExchanges();
 			}
-			this.wiring.localMember().announceIfChanged();
+			this.wiring.announcer().announceIfChanged();
 		}
 	}
 
@@ -402,7 +402,7 @@ public final class SwimProtocol {
 		MembershipOptions before = this.options;
 		this.options = options;
 		try {
-			this.wiring.localMember().checkFits(payload());
+			this.wiring.announcer().checkFits(payload());
 		}
 		catch (InvalidPayloadException ex) {
 			this.options = before;
@@ -411,8 +411,8 @@ public final class SwimProtocol {
 							+ ex.getMessage());
 		}
 		if (this.wiring.table().isTarantoolMode()) {
-			this.wiring.table().clearSupplements();
-			this.wiring.dissemination().clearSupplements();
+			this.wiring.table().clearExtensionFields();
+			this.wiring.disseminator().clearExtensionFields();
 		}
 		this.wiring.table().suspicions().forEach(Suspicion::setTimer);
 		if (this.wiring.runState().isRunning()) {
@@ -420,7 +420,7 @@ public final class SwimProtocol {
 		}
 		this.wiring.admission().scheduleCapacityCheck();
 		updateCapabilities();
-		this.wiring.dissemination().scheduleRound();
+		this.wiring.disseminator().scheduleRound();
 		this.wiring.reaper().start();
 	}
 
@@ -437,7 +437,7 @@ public final class SwimProtocol {
 	 * @return the payload
 	 */
 	public Payload payload() {
-		return this.wiring.localMember().payload();
+		return this.wiring.announcer().payload();
 	}
 
 	/**
@@ -446,8 +446,8 @@ public final class SwimProtocol {
 	 * that identifies this process.
 	 * @return the extension fields
 	 */
-	public RumorSupplement supplement() {
-		return this.wiring.capabilities().ownSupplement();
+	public RumorExtensionFields supplement() {
+		return this.wiring.capabilities().ownExtensionFields();
 	}
 
 	/**
@@ -456,8 +456,8 @@ public final class SwimProtocol {
 	 */
 	public ProtocolState state() {
 		return new ProtocolState(this.wiring.detector().periodStartNanos(), this.wiring.detector().periodNanos(),
-				this.wiring.dissemination().size(), this.wiring.table().departed().tombstones(),
-				this.wiring.duplicates().hasDuplicate(), this.wiring.isolation().isIsolated(),
+				this.wiring.disseminator().size(), this.wiring.table().departed().tombstones(),
+				this.wiring.duplicateDetector().hasDuplicate(), this.wiring.isolation().isIsolated(),
 				this.wiring.isolation().lastResponseNanos());
 	}
 

@@ -55,7 +55,7 @@
  * <li>{@code FinalPingSender} pings the member once more before the timeout expires.</li>
  * <li>Without an answer, {@code FailureReporter} declares the member dead, and
  * {@code GossipHandler} applies and gossips the death.</li>
- * <li>{@code MemberTable} passes the change to the {@code ProtocolEventSink}, and
+ * <li>{@code MemberTable} passes the change to the {@code ProtocolOutput}, and
  * {@code EventDispatcher} delivers it to the application's listeners on another
  * thread.</li>
  * </ol>

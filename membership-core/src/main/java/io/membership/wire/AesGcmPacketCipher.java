@@ -241,7 +241,7 @@ final class AesGcmPacketCipher implements PacketCipher {
 	}
 
 	@Override
-	public boolean isAuthentic() {
+	public boolean authenticatesPackets() {
 		return true;
 	}
 

@@ -123,7 +123,7 @@ final class EncodedPayload implements Payload {
 	}
 
 	/** Encodes an event as a payload with one entry, whose value may be {@code null}. */
-	static EncodedPayload ofPublication(String name, @Nullable Object value) {
+	static EncodedPayload ofEvent(String name, @Nullable Object value) {
 		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
 		MessagePackValueWriter writer = new MessagePackValueWriter(out, ENCLOSING_DEPTH);
 		out.mapHeader(1);

@@ -53,11 +53,11 @@ final class MessagePackInput {
 
 	/** Returns the type of the next value, without consuming it. */
 	ValueType nextType() {
-		MessageFormat format = nextFormat();
-		if (format == MessageFormat.NEVER_USED) {
+		MessageFormat readFormat = nextFormat();
+		if (readFormat == MessageFormat.NEVER_USED) {
 			throw new MessageNeverUsedFormatException("The byte 0xc1 is not a valid MessagePack format");
 		}
-		return format.getValueType();
+		return readFormat.getValueType();
 	}
 
 	/** Returns the number of bytes consumed so far. */
@@ -114,7 +114,7 @@ final class MessagePackInput {
 	}
 
 	boolean bool() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case BOOLEAN -> this.encoded[this.position - 1] == (byte) 0xc3;
 			default -> throw unexpected();
 		};
@@ -142,10 +142,10 @@ final class MessagePackInput {
 
 	/** Reads an integer. A value above {@link Long#MAX_VALUE} becomes negative. */
 	long integerBits() {
-		MessageFormat format = format();
+		MessageFormat readFormat = readFormat();
 		byte first = this.encoded[this.position - 1];
-		return switch (format) {
-			case POSFIXINT, NEGFIXINT, INT8 -> (format == MessageFormat.INT8) ? int8() : first;
+		return switch (readFormat) {
+			case POSFIXINT, NEGFIXINT, INT8 -> (readFormat == MessageFormat.INT8) ? int8() : first;
 			case UINT8 -> Byte.toUnsignedInt(int8());
 			case INT16 -> int16();
 			case UINT16 -> Short.toUnsignedInt(int16());
@@ -157,7 +157,7 @@ final class MessagePackInput {
 	}
 
 	float float32() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case FLOAT32 -> Float.intBitsToFloat(int32());
 			default -> throw unexpected();
 		};
@@ -165,7 +165,7 @@ final class MessagePackInput {
 
 	/** Reads a 32-bit or 64-bit float. */
 	double float64() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case FLOAT32 -> Float.intBitsToFloat(int32());
 			case FLOAT64 -> Double.longBitsToDouble(int64());
 			default -> throw unexpected();
@@ -173,19 +173,19 @@ final class MessagePackInput {
 	}
 
 	int arrayHeader() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case FIXARRAY -> this.encoded[this.position - 1] & FIX_COUNT_MASK;
 			case ARRAY16 -> Short.toUnsignedInt(int16());
-			case ARRAY32 -> size();
+			case ARRAY32 -> readSize32();
 			default -> throw unexpected();
 		};
 	}
 
 	int mapHeader() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case FIXMAP -> this.encoded[this.position - 1] & FIX_COUNT_MASK;
 			case MAP16 -> Short.toUnsignedInt(int16());
-			case MAP32 -> size();
+			case MAP32 -> readSize32();
 			default -> throw unexpected();
 		};
 	}
@@ -198,11 +198,11 @@ final class MessagePackInput {
 
 	/** Reads the header of a str or a bin, and returns its length in bytes. */
 	int stringHeader() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case FIXSTR -> this.encoded[this.position - 1] & FIX_LENGTH_MASK;
 			case STR8, BIN8 -> Byte.toUnsignedInt(int8());
 			case STR16, BIN16 -> Short.toUnsignedInt(int16());
-			case STR32, BIN32 -> size();
+			case STR32, BIN32 -> readSize32();
 			default -> throw unexpected();
 		};
 	}
@@ -253,7 +253,7 @@ final class MessagePackInput {
 	}
 
 	private int extensionLength() {
-		return switch (format()) {
+		return switch (readFormat()) {
 			case FIXEXT1 -> 1;
 			case FIXEXT2 -> 2;
 			case FIXEXT4 -> 4;
@@ -261,7 +261,7 @@ final class MessagePackInput {
 			case FIXEXT16 -> 16;
 			case EXT8 -> Byte.toUnsignedInt(int8());
 			case EXT16 -> Short.toUnsignedInt(int16());
-			case EXT32 -> size();
+			case EXT32 -> readSize32();
 			default -> throw unexpected();
 		};
 	}
@@ -277,10 +277,10 @@ final class MessagePackInput {
 		return start;
 	}
 
-	private MessageFormat format() {
-		MessageFormat format = nextFormat();
+	private MessageFormat readFormat() {
+		MessageFormat readFormat = nextFormat();
 		this.position++;
-		return format;
+		return readFormat;
 	}
 
 	private byte int8() {
@@ -299,12 +299,12 @@ final class MessagePackInput {
 		return (long) LONG.get(this.encoded, consume(Long.BYTES));
 	}
 
-	private int size() {
-		int size = int32();
-		if (size < 0) {
-			throw new MessageSizeException(Integer.toUnsignedLong(size));
+	private int readSize32() {
+		int readSize32 = int32();
+		if (readSize32 < 0) {
+			throw new MessageSizeException(Integer.toUnsignedLong(readSize32));
 		}
-		return size;
+		return readSize32;
 	}
 
 	private void require(int length) {

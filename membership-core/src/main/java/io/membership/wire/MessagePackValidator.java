@@ -54,8 +54,8 @@ final class MessagePackValidator {
 
 	private boolean value(int level) {
 		return switch (this.in.nextType()) {
-			case ARRAY -> enter(level) && values(this.in.arrayHeader(), level + 1);
-			case MAP -> enter(level) && values(2L * this.in.mapHeader(), level + 1);
+			case ARRAY -> recordAndCheckDepth(level) && values(this.in.arrayHeader(), level + 1);
+			case MAP -> recordAndCheckDepth(level) && values(2L * this.in.mapHeader(), level + 1);
 			default -> {
 				this.in.skip();
 				yield true;
@@ -63,7 +63,7 @@ final class MessagePackValidator {
 		};
 	}
 
-	private boolean enter(int level) {
+	private boolean recordAndCheckDepth(int level) {
 		this.maxDepth = Math.max(this.maxDepth, level);
 		return level <= MAX_DEPTH;
 	}

@@ -87,8 +87,8 @@ final class MessagePackValueWriter {
 			reserve(bytes.length, path);
 			this.out.binary(bytes);
 		}
-		else if (value instanceof RawMessagePackValue verbatim) {
-			verbatim.writeTo(this.out);
+		else if (value instanceof RawMessagePackValue raw) {
+			raw.writeTo(this.out);
 		}
 		else {
 			throw path.invalid("is of type " + value.getClass().getName() + ", which cannot be sent");

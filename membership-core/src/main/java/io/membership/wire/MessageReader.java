@@ -12,7 +12,7 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
@@ -139,15 +139,15 @@ final class MessageReader {
 	}
 
 	List<Rumor> rumors() {
-		return table(this.rumorReader::rumor);
+		return readLuaTable(this.rumorReader::rumor);
 	}
 
 	List<Rumor> entries() {
-		return table(this.rumorReader::entry);
+		return readLuaTable(this.rumorReader::entry);
 	}
 
 	List<Publication> publications() {
-		return table(this::publicationOrNull);
+		return readLuaTable(this::publicationOrNull);
 	}
 
 	/**
@@ -174,7 +174,7 @@ final class MessageReader {
 		long number = number();
 		long age = number();
 		int content = this.in.position();
-		require(bootId > 0 && bootId <= RumorSupplement.MAX_BOOT_ID && number > 0 && age >= 0);
+		require(bootId > 0 && bootId <= RumorExtensionFields.MAX_BOOT_ID && number > 0 && age >= 0);
 		if (origin == null || !isNext(ValueType.MAP) || this.in.mapHeader() != 1 || !this.in.nextIsString()) {
 			return null;
 		}
@@ -185,7 +185,7 @@ final class MessageReader {
 	/**
 	 * Reads an array. A map is read as an empty array, because both are tables in Lua.
 	 */
-	private <T> List<T> table(Supplier<@Nullable T> element) {
+	private <T> List<T> readLuaTable(Supplier<@Nullable T> element) {
 		if (this.valid && this.in.nextType() == ValueType.MAP) {
 			this.in.skip();
 			return List.of();

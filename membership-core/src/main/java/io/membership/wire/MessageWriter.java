@@ -10,7 +10,7 @@ import io.membership.message.Payload;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,12 +97,12 @@ final class MessageWriter {
 	}
 
 	void rumor(Rumor rumor) {
-		boolean supplemented = !rumor.hasSupplement(RumorSupplement.NONE);
+		boolean supplemented = !rumor.hasExtensionFields(RumorExtensionFields.NONE);
 		this.out.arrayHeader(supplemented ? 6 : 5);
 		memberState(rumor);
 		timeToLive(rumor.timeToLive());
 		if (supplemented) {
-			RumorSupplementCodec.write(rumor, this.out);
+			RumorExtensionFieldsCodec.write(rumor, this.out);
 		}
 	}
 

@@ -51,7 +51,7 @@ public interface PacketCipher {
 	 * Returns whether only a holder of the key can create a valid packet.
 	 * @return {@code true} if packets are authenticated
 	 */
-	default boolean isAuthentic() {
+	default boolean authenticatesPackets() {
 		return false;
 	}
 

@@ -126,7 +126,7 @@ public final class PacketCodec implements WireFormat {
 	 * a packet
 	 */
 	public static Payload encodeEvent(String name, @Nullable Object value) {
-		return EncodedPayload.ofPublication(name, value);
+		return EncodedPayload.ofEvent(name, value);
 	}
 
 	/**
@@ -257,14 +257,14 @@ public final class PacketCodec implements WireFormat {
 
 	@Override
 	public boolean isAuthenticated() {
-		return this.packetCipher.isAuthentic()
-				&& this.otherAcceptedCiphers.stream().allMatch(PacketCipher::isAuthentic);
+		return this.packetCipher.authenticatesPackets()
+				&& this.otherAcceptedCiphers.stream().allMatch(PacketCipher::authenticatesPackets);
 	}
 
 	@Override
-	public void markSenderFresh(long askedNanos) {
+	public void markSenderFresh(long challengedNanos) {
 		if (this.lastWindow != null) {
-			this.lastWindow.onChallengeResponse(askedNanos);
+			this.lastWindow.onChallengeResponse(challengedNanos);
 		}
 	}
 

@@ -25,7 +25,7 @@ final class RawMessagePackValue {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof RawMessagePackValue verbatim && Arrays.equals(this.encoded, verbatim.encoded);
+		return other instanceof RawMessagePackValue raw && Arrays.equals(this.encoded, raw.encoded);
 	}
 
 	@Override

@@ -26,7 +26,7 @@ final class ReplayWindow {
 
 	private final long[] received = new long[SIZE / Long.SIZE];
 
-	private long newest = -1;
+	private long highestSequence = -1;
 
 	/** The most recently accepted sequence number. */
 	private long lastAccepted;
@@ -46,21 +46,21 @@ final class ReplayWindow {
 	 * window.
 	 */
 	boolean isNew(long sequence) {
-		if (sequence > this.newest) {
+		if (sequence > this.highestSequence) {
 			return true;
 		}
-		return this.newest - sequence < SIZE && (this.received[word(sequence)] & bit(sequence)) == 0;
+		return this.highestSequence - sequence < SIZE && (this.received[word(sequence)] & bit(sequence)) == 0;
 	}
 
 	/** Marks a {@linkplain #isNew new} sequence number as received. */
 	void accept(long sequence) {
-		if (sequence - this.newest >= SIZE) {
+		if (sequence - this.highestSequence >= SIZE) {
 			Arrays.fill(this.received, 0);
-			this.newest = sequence;
+			this.highestSequence = sequence;
 		}
-		while (this.newest < sequence) {
-			this.newest++;
-			this.received[word(this.newest)] &= ~bit(this.newest);
+		while (this.highestSequence < sequence) {
+			this.highestSequence++;
+			this.received[word(this.highestSequence)] &= ~bit(this.highestSequence);
 		}
 		this.received[word(sequence)] |= bit(sequence);
 		this.lastAccepted = sequence;
@@ -80,10 +80,10 @@ final class ReplayWindow {
 	 * the given time.
 	 */
 	boolean wasSentSince(long nanos) {
-		return follows(this.response, nanos) || follows(this.previousResponse, nanos);
+		return provesSentSince(this.response, nanos) || provesSentSince(this.previousResponse, nanos);
 	}
 
-	private boolean follows(@Nullable ChallengeResponse response, long nanos) {
+	private boolean provesSentSince(@Nullable ChallengeResponse response, long nanos) {
 		return response != null && this.lastAccepted >= response.sequence && response.challengedNanos - nanos >= 0;
 	}
 

@@ -3,7 +3,7 @@ package io.membership.wire;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
@@ -59,8 +59,8 @@ final class RumorReader {
 		double incarnation = number(length > 2, DEFAULT_INCARNATION);
 		EncodedPayload payload = payload(length > 3);
 		double timeToLive = number(length > 4, 0);
-		RumorSupplement supplement = (length > 5) ? RumorSupplementCodec.read(this.in, this.uris)
-				: RumorSupplement.NONE;
+		RumorExtensionFields supplement = (length > 5) ? RumorExtensionFieldsCodec.read(this.in, this.uris)
+				: RumorExtensionFields.NONE;
 		this.in.skip(length - 6);
 		return rumor(uri, status, incarnation, payload, timeToLive, supplement);
 	}
@@ -75,7 +75,7 @@ final class RumorReader {
 		double incarnation = number(length > 2, Double.NaN);
 		EncodedPayload payload = payload(length > 3);
 		this.in.skip(length - 4);
-		return rumor(uri, status, incarnation, payload, 0, RumorSupplement.NONE);
+		return rumor(uri, status, incarnation, payload, 0, RumorExtensionFields.NONE);
 	}
 
 	/**
@@ -121,7 +121,7 @@ final class RumorReader {
 	}
 
 	private static @Nullable Rumor rumor(@Nullable MemberUri uri, double status, double incarnation,
-			@Nullable EncodedPayload payload, double timeToLive, RumorSupplement supplement) {
+			@Nullable EncodedPayload payload, double timeToLive, RumorExtensionFields supplement) {
 		if (uri == null || !isIntegerWithin(status, STATUSES.length)
 				|| !isIntegerWithin(incarnation, Rumor.MAX_INCARNATION)) {
 			return null;

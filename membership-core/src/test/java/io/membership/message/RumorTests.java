@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RumorTests {
 
-	private final SupplementInterner interner = new SupplementInterner();
+	private final ExtensionFieldsInterner interner = new ExtensionFieldsInterner();
 
 	@ParameterizedTest
 	@MethodSource("allPairsOfStatuses")
@@ -57,41 +57,42 @@ class RumorTests {
 
 	@Test
 	void tableEntriesShareASupplementButKeepTheirBootIds() {
-		Rumor one = alive(1).with(RumorSupplement.ofSelf(3, 4));
-		Rumor other = alive(2).with(RumorSupplement.ofSelf(3, RumorSupplement.MAX_BOOT_ID));
+		Rumor one = alive(1).with(RumorExtensionFields.ofSelf(3, 4));
+		Rumor other = alive(2).with(RumorExtensionFields.ofSelf(3, RumorExtensionFields.MAX_BOOT_ID));
 		Rumor knownOne = one.mergeInto(null, this.interner);
 		Rumor knownOther = other.mergeInto(null, this.interner);
 		assertThat(knownOther.supplement()).isSameAs(knownOne.supplement());
 		assertThat(knownOne.bootId()).isEqualTo(4);
-		assertThat(knownOther.bootId()).isEqualTo(RumorSupplement.MAX_BOOT_ID);
+		assertThat(knownOther.bootId()).isEqualTo(RumorExtensionFields.MAX_BOOT_ID);
 	}
 
 	@Test
 	void tableEntryEqualsTheOriginalRumor() {
-		Rumor received = alive(1).with(RumorSupplement.ofSelf(3, 4));
+		Rumor received = alive(1).with(RumorExtensionFields.ofSelf(3, 4));
 		Rumor known = received.mergeInto(null, this.interner);
 		assertThat(known).isEqualTo(received).hasSameHashCodeAs(received).isNotEqualTo(alive(1));
-		assertThat(known).isNotEqualTo(alive(1).with(RumorSupplement.ofSelf(3, 5)))
-			.isNotEqualTo(alive(1).with(RumorSupplement.ofSelf(2, 4)));
-		assertThat(known.hasSupplement(RumorSupplement.ofSelf(3, 4))).isTrue();
-		assertThat(known.hasSupplement(RumorSupplement.ofSelf(3, RumorSupplement.UNKNOWN))).isFalse();
-		assertThat(known.with(RumorSupplement.NONE)).isEqualTo(alive(1));
+		assertThat(known).isNotEqualTo(alive(1).with(RumorExtensionFields.ofSelf(3, 5)))
+			.isNotEqualTo(alive(1).with(RumorExtensionFields.ofSelf(2, 4)));
+		assertThat(known.hasExtensionFields(RumorExtensionFields.ofSelf(3, 4))).isTrue();
+		assertThat(known.hasExtensionFields(RumorExtensionFields.ofSelf(3, RumorExtensionFields.UNKNOWN))).isFalse();
+		assertThat(known.with(RumorExtensionFields.NONE)).isEqualTo(alive(1));
 		assertThat(known.withTimeToLive(7).withoutPayload().bootId()).isEqualTo(4);
 	}
 
 	@Test
 	void mergeKeepsFieldsThatTheRumorOmits() {
-		Rumor known = alive(1).with(RumorSupplement.ofSelf(3, 4).withKeys(List.of(5))).mergeInto(null, this.interner);
-		Rumor suspect = rumor(uri(1), SUSPECT, 1).with(RumorSupplement.ofSuspicion(List.of(uri(2)), List.of()));
+		Rumor known = alive(1).with(RumorExtensionFields.ofSelf(3, 4).withKeys(List.of(5)))
+			.mergeInto(null, this.interner);
+		Rumor suspect = rumor(uri(1), SUSPECT, 1).with(RumorExtensionFields.ofSuspicion(List.of(uri(2)), List.of()));
 		Rumor after = suspect.mergeInto(known, this.interner);
 		assertThat(after.status()).isEqualTo(SUSPECT);
-		assertThat(after.hasSupplement(RumorSupplement.ofSelf(3, 4).withKeys(List.of(5)))).isTrue();
+		assertThat(after.hasExtensionFields(RumorExtensionFields.ofSelf(3, 4).withKeys(List.of(5)))).isTrue();
 		assertThat(after.supplement()).isSameAs(known.supplement());
 	}
 
 	@Test
 	void mergingATableEntryReturnsTheSameInstance() {
-		Rumor known = alive(1).with(RumorSupplement.ofSelf(3, 4)).mergeInto(null, this.interner);
+		Rumor known = alive(1).with(RumorExtensionFields.ofSelf(3, 4)).mergeInto(null, this.interner);
 		assertThat(known.mergeInto(null, this.interner)).isSameAs(known);
 	}
 

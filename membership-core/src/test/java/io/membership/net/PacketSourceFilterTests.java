@@ -206,7 +206,7 @@ class PacketSourceFilterTests {
 				limits.onInvalidPacket(source(2 + i, 2), PacketSourceFilterTests.this.now);
 				if (i % 1000 == 0) {
 					advance(Duration.ofSeconds(1));
-					assertThat(limits.admits(MEMBER, PacketSourceFilterTests.this.now)).isTrue();
+					assertThat(limits.tryAdmit(MEMBER, PacketSourceFilterTests.this.now)).isTrue();
 				}
 			}
 		}

@@ -42,9 +42,9 @@ class PeerAddressesTests {
 		this.addresses.onGossipedAddress(at(2));
 		resolveTo(1);
 		assertThat(destinations()).containsExactly(1, 2);
-		assertThat(this.addresses.primaryIfTestDue()).isNull();
+		assertThat(this.addresses.startPrimaryTestIfDue()).isNull();
 		receiveAck(3);
-		assertThat(this.addresses.primaryIfTestDue()).isEqualTo(at(1));
+		assertThat(this.addresses.startPrimaryTestIfDue()).isEqualTo(at(1));
 		receiveAck(3);
 		this.addresses.onPacket(at(3));
 		assertThat(destinations()).containsExactly(1);
@@ -58,7 +58,7 @@ class PeerAddressesTests {
 		for (int ack = 1; ack <= 100; ack++) {
 			assertThat(destinations()).containsExactly(1, 2);
 			receiveAck(2);
-			if (this.addresses.primaryIfTestDue() != null) {
+			if (this.addresses.startPrimaryTestIfDue() != null) {
 				tests.add(ack);
 			}
 		}

@@ -29,7 +29,7 @@ import io.membership.Seed;
 import io.membership.ServiceSeed;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.net.AddressBook;
 import io.membership.node.transport.NodeEncryption;
 import io.membership.wire.PacketCodec;
@@ -186,7 +186,7 @@ class SeedMemberListClientTests {
 				request = receive(seed);
 			}
 			while (!mapsToSource.test(decode(request).sender(), request.getPort()));
-			Rumor entry = new Rumor(uri(seed), MemberStatus.ALIVE, 1, null, 0, RumorSupplement.NONE);
+			Rumor entry = new Rumor(uri(seed), MemberStatus.ALIVE, 1, null, 0, RumorExtensionFields.NONE);
 			send(seed, new Message.SyncAck(uri(seed), List.of(entry), List.of()), request.getSocketAddress());
 			assertThat(found.join()).extracting(Member::uri).containsExactly(uri(seed));
 		}

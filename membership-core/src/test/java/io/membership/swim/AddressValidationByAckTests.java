@@ -98,7 +98,7 @@ class AddressValidationByAckTests {
 	}
 
 	private boolean isValid() {
-		return this.node.parts().addresses().isValid(this.target.uri());
+		return this.node.parts().limiter().isValidated(this.target.uri());
 	}
 
 }

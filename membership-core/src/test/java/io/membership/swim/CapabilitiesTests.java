@@ -15,7 +15,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.MembershipExtension.GOSSIP;
@@ -40,9 +40,8 @@ class CapabilitiesTests {
 	void nodeAnnouncesItsEnabledExtensions() {
 		VirtualNode node = node(1, GOSSIP, NEGATIVE_ACKS, LOCAL_HEALTH);
 		FakePeer peer = pingedPeer(node);
-		assertThat(
-				aboutSender(peer.last(Message.Ping.class)).hasSupplement(RumorSupplement.ofSelf(GOSSIP_AND_NACK, -1)))
-			.isTrue();
+		assertThat(aboutSender(peer.last(Message.Ping.class))
+			.hasExtensionFields(RumorExtensionFields.ofSelf(GOSSIP_AND_NACK, -1))).isTrue();
 		assertThat(introduction(peer.last(Message.Ping.class).data(), "x"))
 			.isEqualTo(new CapabilityAnnouncement(GOSSIP_AND_NACK, null, 0));
 	}
@@ -51,8 +50,8 @@ class CapabilitiesTests {
 	void nodeWithIdentityAnnouncesItsBootId() {
 		VirtualNode node = node(1, IDENTITY);
 		Rumor myself = aboutSender(pingedPeer(node).last(Message.Ping.class));
-		assertThat(myself.bootId()).isBetween(1L, RumorSupplement.MAX_BOOT_ID);
-		assertThat(myself.supplement().capabilities()).isEqualTo(RumorSupplement.UNKNOWN);
+		assertThat(myself.bootId()).isBetween(1L, RumorExtensionFields.MAX_BOOT_ID);
+		assertThat(myself.supplement().capabilities()).isEqualTo(RumorExtensionFields.UNKNOWN);
 	}
 
 	@Test
@@ -60,7 +59,7 @@ class CapabilitiesTests {
 		FakePeer peer = pingedPeer(node(1));
 		Message.Ping ping = peer.last(Message.Ping.class);
 		assertThat(ping.data().extra()).isEmpty();
-		assertThat(ping.rumors()).allMatch((event) -> event.hasSupplement(RumorSupplement.NONE));
+		assertThat(ping.rumors()).allMatch((event) -> event.hasExtensionFields(RumorExtensionFields.NONE));
 	}
 
 	@Test
@@ -114,7 +113,7 @@ class CapabilitiesTests {
 		FakePeer peer = pingedPeer(node);
 		peer.gossip(node.uri(), capable(peer, 2));
 		run(1);
-		peer.ack(node.uri(), node.parts().capabilities().withIntroduction(lastPing(node, peer)));
+		peer.ack(node.uri(), node.parts().capabilities().withAnnouncement(lastPing(node, peer)));
 		run(1);
 		assertThat(node.parts().capabilities().isSupportedBy(peer.uri(), Capability.GOSSIP)).isFalse();
 	}
@@ -182,7 +181,8 @@ class CapabilitiesTests {
 		FakePeer peer = pingedPeer(other);
 		Message.Ping ping = peer.last(Message.Ping.class);
 		assertThat(ping.data().extra()).isEmpty();
-		assertThat(ping.rumors()).hasSizeGreaterThan(1).allMatch((event) -> event.hasSupplement(RumorSupplement.NONE));
+		assertThat(ping.rumors()).hasSizeGreaterThan(1)
+			.allMatch((event) -> event.hasExtensionFields(RumorExtensionFields.NONE));
 		run(5000);
 		assertThat(one.parts().capabilities().isSupportedBy(other.uri(), Capability.GOSSIP)).isFalse();
 	}
@@ -233,7 +233,7 @@ class CapabilitiesTests {
 	}
 
 	private static Rumor identified(FakePeer peer, long incarnation) {
-		return capable(peer, incarnation).with(RumorSupplement.ofSelf(Capability.GOSSIP.bit(), 7));
+		return capable(peer, incarnation).with(RumorExtensionFields.ofSelf(Capability.GOSSIP.bit(), 7));
 	}
 
 	private ProbeData lastPing(VirtualNode node, FakePeer peer) {
@@ -248,7 +248,7 @@ class CapabilitiesTests {
 
 	private static Rumor capable(FakePeer peer, long incarnation) {
 		return new Rumor(peer.uri(), MemberStatus.ALIVE, incarnation, null, 0,
-				RumorSupplement.ofSelf(Capability.GOSSIP.bit(), RumorSupplement.UNKNOWN));
+				RumorExtensionFields.ofSelf(Capability.GOSSIP.bit(), RumorExtensionFields.UNKNOWN));
 	}
 
 	private static Rumor aboutSender(Message message) {

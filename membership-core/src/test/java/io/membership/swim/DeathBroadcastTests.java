@@ -12,7 +12,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.gossip.DeathBroadcast;
 import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
@@ -98,7 +98,7 @@ class DeathBroadcastTests {
 		dead.forEach((member) -> spread(witnessed(member)));
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
 		assertThat(gossipedOf(dead)).isEqualTo(dead);
-		assertThat(this.parts.dissemination().matching(DeathBroadcast::isCrashReport)).isEmpty();
+		assertThat(this.parts.disseminator().matching(DeathBroadcast::isCrashReport)).isEmpty();
 		assertThat(next().received(Message.Leave.class)).isEmpty();
 	}
 
@@ -153,9 +153,10 @@ class DeathBroadcastTests {
 		this.parts.detector().probeAfterLifelineBreak(target.uri(), null);
 		this.cluster.advance(ROUND);
 		spread(SwimTestData.rumor(target.uri(), MemberStatus.SUSPECT, 2)
-			.with(RumorSupplement.ofSuspicion(List.of(this.peers.get(2).uri()), List.of(this.peers.get(1).uri()))));
+			.with(RumorExtensionFields.ofSuspicion(List.of(this.peers.get(2).uri()),
+					List.of(this.peers.get(1).uri()))));
 		this.parts.reporter().declareDead(target.uri());
-		return this.parts.dissemination().isBroadcastingDeaths();
+		return this.parts.disseminator().isBroadcastingDeaths();
 	}
 
 	private void begin(int abilities) {
@@ -176,7 +177,7 @@ class DeathBroadcastTests {
 
 	private Rumor witnessed(MemberUri member) {
 		return SwimTestData.rumor(member, MemberStatus.DEAD, 2)
-			.with(RumorSupplement.ofSuspicion(List.of(), List.of(this.node.uri(), this.peers.get(1).uri())));
+			.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(this.node.uri(), this.peers.get(1).uri())));
 	}
 
 	private void spread(Rumor rumor) {
@@ -185,9 +186,9 @@ class DeathBroadcastTests {
 
 	private List<MemberUri> gossipedOf(List<MemberUri> dead) {
 		this.cluster.until("the end of the broadcast", Duration.ofSeconds(2),
-				() -> !this.parts.dissemination().isBroadcastingDeaths());
+				() -> !this.parts.disseminator().isBroadcastingDeaths());
 		return dead.stream().filter((member) -> {
-			RumorDisseminator.QueuedRumor pending = this.parts.dissemination().pendingAbout(member);
+			RumorDisseminator.QueuedRumor pending = this.parts.disseminator().queuedRumorAbout(member);
 			return pending != null && pending.rumor().isGone();
 		}).toList();
 	}

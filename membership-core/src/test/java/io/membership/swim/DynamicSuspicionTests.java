@@ -12,7 +12,7 @@ import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.Suspicion;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -184,14 +184,14 @@ class DynamicSuspicionTests {
 			cluster().advance(Duration.ofSeconds(2));
 			assertThat(others())
 				.allSatisfy((other) -> assertThat(other.received()).allSatisfy((message) -> assertThat(message.rumors())
-					.allMatch((event) -> event.hasSupplement(RumorSupplement.NONE))));
+					.allMatch((event) -> event.hasExtensionFields(RumorExtensionFields.NONE))));
 		}
 
 		@Test
 		void ofThisNodeItselfNamesNoMember() {
 			begin(DYNAMIC);
 			node().declareSelf(MemberStatus.SUSPECT);
-			assertThat(node().parts().capabilities().ownSupplement().suspectedBy()).isEmpty();
+			assertThat(node().parts().capabilities().ownExtensionFields().suspectedBy()).isEmpty();
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.SUSPECT);
 		}
 
@@ -314,7 +314,7 @@ class DynamicSuspicionTests {
 
 	private Rumor suspicion(long incarnation, MemberUri... suspecters) {
 		return new Rumor(this.suspect.uri(), MemberStatus.SUSPECT, incarnation, null, 0,
-				RumorSupplement.ofSuspicion(Arrays.asList(suspecters), List.of()));
+				RumorExtensionFields.ofSuspicion(Arrays.asList(suspecters), List.of()));
 	}
 
 	private Suspicion localSuspicion() {

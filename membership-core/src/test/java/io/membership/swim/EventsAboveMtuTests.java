@@ -12,7 +12,7 @@ import io.membership.PublishedEvent;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Publication;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.publication.EventBroadcaster;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.wire.PacketCodec;
@@ -300,7 +300,7 @@ class EventsAboveMtuTests {
 	private FakePeer olderRelease(VirtualNode node) {
 		int abilities = Capability.PUBLICATIONS.bit() | Capability.GOSSIP.bit();
 		FakePeer peer = this.cluster.peer(99).answering().announcing(abilities);
-		peer.gossip(node.uri(), peer.alive(1).with(RumorSupplement.ofSelf(abilities, 77)));
+		peer.gossip(node.uri(), peer.alive(1).with(RumorExtensionFields.ofSelf(abilities, 77)));
 		this.cluster.advance(Duration.ofSeconds(10));
 		return peer;
 	}

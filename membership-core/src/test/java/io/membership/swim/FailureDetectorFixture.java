@@ -8,7 +8,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message.Capability;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.probe.IcmpRefusalFilter;
 import io.membership.swim.probe.LifelineMonitor;
 import io.membership.swim.state.MemberTable;
@@ -48,7 +48,7 @@ public final class FailureDetectorFixture {
 
 	public FailureDetectorFixture(NoOpListeners listeners) {
 		this.context = new ProtocolFixture(this.environment, () -> this.options, SELF, listeners);
-		this.context.addresses().trustAll();
+		this.context.addresses().disableValidation();
 		this.table = this.context.table();
 		this.lifelines = this.context.newLifelineMonitor();
 		this.refusals = this.context.newRefusalFilter(this.lifelines);
@@ -60,7 +60,7 @@ public final class FailureDetectorFixture {
 	public void add(MemberUri... members) {
 		for (MemberUri member : members) {
 			set(member, MemberStatus.ALIVE, 1);
-			this.table.recordPeerData(member, Capability.NEGATIVE_ACKS.bit());
+			this.table.updateMeasurements(member, Capability.NEGATIVE_ACKS.bit());
 		}
 	}
 
@@ -69,14 +69,15 @@ public final class FailureDetectorFixture {
 	}
 
 	public Suspicion suspect(MemberUri member, List<MemberUri> suspecters, List<MemberUri> refused) {
-		this.table.apply(rumor(member, MemberStatus.SUSPECT, 1).with(RumorSupplement.ofSuspicion(suspecters, refused)),
+		this.table.apply(
+				rumor(member, MemberStatus.SUSPECT, 1).with(RumorExtensionFields.ofSuspicion(suspecters, refused)),
 				EVIDENCE);
 		return this.table.suspicionOf(member);
 	}
 
 	/** Opens a lifeline to the member. A node opens no more than four lifelines. */
 	public void openLifeline(MemberUri member) {
-		this.table.recordPeerData(member, Capability.NEGATIVE_ACKS.bit() | Capability.LIFELINES.bit());
+		this.table.updateMeasurements(member, Capability.NEGATIVE_ACKS.bit() | Capability.LIFELINES.bit());
 		this.lifelines.applyOptions();
 		this.listeners.get(member).opened();
 	}

@@ -13,7 +13,7 @@ import io.membership.message.CapabilityAnnouncement;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
@@ -38,7 +38,7 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 
 	private boolean answeringShortPings;
 
-	private RumorSupplement announced = RumorSupplement.NONE;
+	private RumorExtensionFields announced = RumorExtensionFields.NONE;
 
 	FakePeer(VirtualSwimCluster cluster, MemberUri uri) {
 		this.cluster = cluster;
@@ -55,7 +55,7 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 
 	/** Makes this peer announce the given capabilities in its ACKs and ALIVE rumors. */
 	public FakePeer announcing(int capabilities) {
-		this.announced = RumorSupplement.ofSelf(capabilities, RumorSupplement.UNKNOWN);
+		this.announced = RumorExtensionFields.ofSelf(capabilities, RumorExtensionFields.UNKNOWN);
 		return this;
 	}
 
@@ -71,7 +71,7 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 	 * needs no endpoint.
 	 */
 	static void introduce(MemberUri member, VirtualNode node) {
-		node.parts().table().recordPeerData(member, Message.Capability.GOSSIP.bit());
+		node.parts().table().updateMeasurements(member, Message.Capability.GOSSIP.bit());
 	}
 
 	/**
@@ -164,7 +164,7 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 		gossip(to,
 				Stream.of(departed)
 					.map((end) -> new Rumor(end.uri(), MemberStatus.SUSPECT, end.incarnation(), null, 0,
-							RumorSupplement.ofSuspicion(List.of(to), List.of())))
+							RumorExtensionFields.ofSuspicion(List.of(to), List.of())))
 					.toArray(Rumor[]::new));
 		this.cluster.advance(MembershipOptions.DEFAULTS.ackTimeout());
 		gossip(to, departed);
@@ -182,7 +182,7 @@ public final class FakePeer implements VirtualSwimCluster.Endpoint {
 	}
 
 	private ProbeData withCapabilities(ProbeData ack) {
-		if (this.announced.equals(RumorSupplement.NONE)) {
+		if (this.announced.equals(RumorExtensionFields.NONE)) {
 			return ack;
 		}
 		Map<Object, Object> extra = new HashMap<>(ack.extra());

@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.probe.FinalPingSender;
 import io.membership.swim.probe.ProbeRouting;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class FinalPingSenderTests {
 		this.target.answering();
 		List<MemberUri> witnesses = List.of(this.reporter.uri(), this.witness.uri());
 		this.reporter.gossip(this.cluster.node.uri(),
-				this.target.rumor(MemberStatus.DEAD, 99).with(RumorSupplement.ofSuspicion(witnesses, witnesses)));
+				this.target.rumor(MemberStatus.DEAD, 99).with(RumorExtensionFields.ofSuspicion(witnesses, witnesses)));
 		this.cluster.advance(Duration.ofMinutes(1));
 		assertThat(this.cluster.history(this.target)).containsExactly(MemberStatus.ALIVE);
 	}
@@ -170,7 +170,7 @@ class FinalPingSenderTests {
 
 	private void reportCrash() {
 		this.reporter.gossip(this.cluster.node.uri(), this.target.rumor(MemberStatus.DEAD, 1)
-			.with(RumorSupplement.ofSuspicion(List.of(), List.of(this.reporter.uri(), this.witness.uri()))));
+			.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(this.reporter.uri(), this.witness.uri()))));
 	}
 
 	private List<FakePeer> pingOneMoreThanTheLimit() {
@@ -184,7 +184,7 @@ class FinalPingSenderTests {
 	}
 
 	private void send(FakePeer member) {
-		this.cluster.parts.finalPings().send(member.rumor(MemberStatus.DEAD, 1), false);
+		this.cluster.parts.finalPingSender().send(member.rumor(MemberStatus.DEAD, 1), false);
 	}
 
 }

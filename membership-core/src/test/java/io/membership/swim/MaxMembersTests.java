@@ -355,7 +355,7 @@ class MaxMembersTests {
 			table.apply(rumor(uri(1), MemberStatus.DEAD, 1), SwimTestData.EVIDENCE);
 			for (int number = 2; number <= MAX_MEMBERS + 1; number++) {
 				Evidence evidence = Evidence.reported(Cause.RUMOR, uri(2));
-				if (admission.admits(alive(number), evidence)) {
+				if (admission.tryAdmit(alive(number), evidence)) {
 					table.apply(alive(number), evidence);
 				}
 			}

@@ -14,7 +14,7 @@ import io.membership.message.MemberListDigest;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.CompactMemberStorage;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
@@ -80,7 +80,7 @@ class MemberListDigestTests {
 
 	@Test
 	void supplementAndTimeToLiveDoNotAffectTheDigest() {
-		Rumor supplemented = alive(1).with(RumorSupplement.ofSelf(7, 4711)).withTimeToLive(3);
+		Rumor supplemented = alive(1).with(RumorExtensionFields.ofSelf(7, 4711)).withTimeToLive(3);
 		assertThat(MemberListDigest.contribution(supplemented)).isEqualTo(MemberListDigest.contribution(alive(1)));
 	}
 

@@ -13,7 +13,7 @@ import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -181,7 +181,7 @@ class MissingPayloadAndBootIdTests {
 			begin(rumorWithBootId(1, FIRST_BOOT_ID));
 			gossip(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			run(Duration.ofSeconds(20));
-			assertThat(gossipedRumorOfOwner().bootId()).isEqualTo(RumorSupplement.UNKNOWN);
+			assertThat(gossipedRumorOfOwner().bootId()).isEqualTo(RumorExtensionFields.UNKNOWN);
 		}
 
 		/**
@@ -244,7 +244,7 @@ class MissingPayloadAndBootIdTests {
 	}
 
 	private Rumor rumorWithBootId(long incarnation, long bootId) {
-		return rumorOfOwner(MemberStatus.ALIVE, incarnation, null).with(RumorSupplement.ofSelf(0, bootId));
+		return rumorOfOwner(MemberStatus.ALIVE, incarnation, null).with(RumorExtensionFields.ofSelf(0, bootId));
 	}
 
 	private @Nullable Long bootIdOfOwner() {

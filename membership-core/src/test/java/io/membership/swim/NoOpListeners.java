@@ -25,7 +25,7 @@ public class NoOpListeners
 	public static ProtocolFixture fixture(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
 			MemberUri self) {
 		ProtocolFixture fixture = new ProtocolFixture(environment, options, self, new NoOpListeners());
-		fixture.addresses().trustAll();
+		fixture.addresses().disableValidation();
 		return fixture;
 	}
 
@@ -35,7 +35,7 @@ public class NoOpListeners
 
 	/** Returns a verifier whose pings and probes are never sent. */
 	public static DeathVerifier verifier(ProtocolFixture fixture, RumorDisseminator dissemination) {
-		return fixture.newDeathVerifier(refusals(fixture), dissemination, new DeathVerifier.Requests() {
+		return fixture.newDeathVerifier(refusals(fixture), dissemination, new DeathVerifier.VerificationPinger() {
 
 			@Override
 			public void probe(Rumor rumor) {

@@ -10,9 +10,9 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
-import io.membership.swim.probe.HostFailureDetector;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.probe.Probe;
+import io.membership.swim.probe.SameHostCrashProber;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,11 +42,11 @@ class OverloadTests {
 			.mapToObj((port) -> SwimTestData.rumor(MemberUri.of(this.node.uri().host(), port), MemberStatus.ALIVE, 1))
 			.toList();
 		sameHostMembers.forEach((known) -> this.parts.table().apply(known, RUMOR_EVIDENCE));
-		RumorSupplement accusation = RumorSupplement.ofSuspicion(List.of(suspectingMember), List.of());
+		RumorExtensionFields accusation = RumorExtensionFields.ofSuspicion(List.of(suspectingMember), List.of());
 		sameHostMembers.forEach(
 				(known) -> this.parts.table().apply(known.as(MemberStatus.SUSPECT).with(accusation), RUMOR_EVIDENCE));
 		this.cluster.advance(Duration.ofMillis(1));
-		assertThat(this.parts.probes().count(Probe.Reason.SAME_HOST)).isEqualTo(HostFailureDetector.MAX_REFUSAL_PROBES);
+		assertThat(this.parts.probes().count(Probe.Reason.SAME_HOST)).isEqualTo(SameHostCrashProber.MAX_REFUSAL_PROBES);
 	}
 
 	@Test

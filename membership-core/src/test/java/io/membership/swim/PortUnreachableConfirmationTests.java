@@ -16,7 +16,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.Suspicion;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -192,8 +192,8 @@ class PortUnreachableConfirmationTests {
 			cluster().advance(PERIOD.multipliedBy(3));
 			assertThat(this.indirectProbers).flatMap((indirectProber) -> rumorsOfTarget(indirectProber))
 				.extracting(Rumor::status, Rumor::supplement)
-				.contains(tuple(MemberStatus.SUSPECT,
-						RumorSupplement.ofSuspicion(List.of(node().uri(), uri(11)), List.of(node().uri(), uri(11)))));
+				.contains(tuple(MemberStatus.SUSPECT, RumorExtensionFields.ofSuspicion(List.of(node().uri(), uri(11)),
+						List.of(node().uri(), uri(11)))));
 		}
 
 		@Test
@@ -235,7 +235,7 @@ class PortUnreachableConfirmationTests {
 			cluster().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 			cluster().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
-			assertThat(suspicion().isRefused()).isFalse();
+			assertThat(suspicion().isPortClosed()).isFalse();
 			assertThat(untilDead()).isEqualTo(OPTIONS.suspectTimeout());
 		}
 
@@ -269,7 +269,7 @@ class PortUnreachableConfirmationTests {
 			target().ack(node().uri(), requests(this.indirectProbers.get(0)).get(0).data());
 			cluster().advance(PERIOD);
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.SUSPECT);
-			assertThat(suspicion().isRefused()).isFalse();
+			assertThat(suspicion().isPortClosed()).isFalse();
 		}
 
 		@Test
@@ -278,7 +278,7 @@ class PortUnreachableConfirmationTests {
 			node().protocol().setOptions(OPTIONS.toBuilder().suspectTimeout(PERIOD.multipliedBy(10)).build());
 			cluster().refuse(target());
 			gossipRefusal(uri(11));
-			assertThat(suspicion().isRefused()).isFalse();
+			assertThat(suspicion().isPortClosed()).isFalse();
 			awaitIndirectProbes();
 			assertThat(suspicion().refused()).containsExactly(uri(11), node().uri());
 			assertThat(untilDead()).isCloseTo(OPTIONS.refusedTimeout(), MOMENT);
@@ -289,7 +289,7 @@ class PortUnreachableConfirmationTests {
 			begin(this.indirectProbers);
 			gossipRefusal(uri(11));
 			gossipRefusal(uri(11));
-			assertThat(suspicion().isRefused()).isFalse();
+			assertThat(suspicion().isPortClosed()).isFalse();
 		}
 
 		@Test
@@ -327,7 +327,7 @@ class PortUnreachableConfirmationTests {
 		}
 
 		private void gossipRefusal(MemberUri... accusers) {
-			RumorSupplement accusation = RumorSupplement.ofSuspicion(List.of(accusers), List.of(accusers));
+			RumorExtensionFields accusation = RumorExtensionFields.ofSuspicion(List.of(accusers), List.of(accusers));
 			this.indirectProbers.get(0).gossip(node().uri(), target().rumor(MemberStatus.SUSPECT, 1).with(accusation));
 			cluster().advance(MOMENT);
 		}

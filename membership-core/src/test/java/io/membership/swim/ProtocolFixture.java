@@ -18,8 +18,8 @@ import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.LocalMemberAnnouncer;
 import io.membership.swim.gossip.MemberAdmission;
+import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.PiggybackSender;
-import io.membership.swim.gossip.PingQueue;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.gossip.TarantoolSuspicionVerifier;
 import io.membership.swim.probe.EventReplayProtection;
@@ -115,8 +115,9 @@ public final class ProtocolFixture {
 				this.capabilities, messenger, refusals);
 	}
 
-	public PingQueue newPingQueue(PingQueue.Pace pace, Predicate<MemberUri> isMissed, Consumer<MemberUri> ping) {
-		return new PingQueue(this.environment, this.options, this.clock, pace, isMissed, ping);
+	public MissingMemberPinger newPingQueue(MissingMemberPinger.Pace pace, Predicate<MemberUri> isMissed,
+			Consumer<MemberUri> ping) {
+		return new MissingMemberPinger(this.environment, this.options, this.clock, pace, isMissed, ping);
 	}
 
 	public PushPullExchange newPushPullExchange() {
@@ -149,7 +150,7 @@ public final class ProtocolFixture {
 	}
 
 	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
-			DeathVerifier.Requests requests) {
+			DeathVerifier.VerificationPinger requests) {
 		return new DeathVerifier(this.options, this.table, this.capabilities, refusals, dissemination, requests);
 	}
 

@@ -15,7 +15,7 @@ import io.membership.PublishedEvent;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Publication;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.publication.EventBroadcaster;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
@@ -628,7 +628,7 @@ class PublishedEventsTests {
 	private FakePeer capable(int number, VirtualNode node) {
 		int abilities = Capability.PUBLICATIONS.bit() | Capability.GOSSIP.bit();
 		FakePeer peer = this.cluster.peer(number).answering().announcing(abilities);
-		peer.gossip(node.uri(), peer.alive(1).with(RumorSupplement.ofSelf(abilities, BOOT_ID)));
+		peer.gossip(node.uri(), peer.alive(1).with(RumorExtensionFields.ofSelf(abilities, BOOT_ID)));
 		this.cluster.advance(Duration.ofMillis(1));
 		return peer;
 	}

@@ -18,7 +18,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.MemberTable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,7 @@ class RangePushPullTests {
 			begin();
 			assertThat(ask(List.of(0L)).get(0).entries()).filteredOn((entry) -> entry.uri().equals(peer().uri()))
 				.extracting(Rumor::supplement)
-				.containsExactly(RumorSupplement.ofSelf(Capability.VIEW_DIGEST.bit(), -1));
+				.containsExactly(RumorExtensionFields.ofSelf(Capability.VIEW_DIGEST.bit(), -1));
 		}
 
 		@Test
@@ -432,7 +432,7 @@ class RangePushPullTests {
 	private void begin() {
 		this.node.begin();
 		this.peer.gossip(this.node.uri(),
-				this.peer.alive(1).with(RumorSupplement.ofSelf(Capability.VIEW_DIGEST.bit(), -1)));
+				this.peer.alive(1).with(RumorExtensionFields.ofSelf(Capability.VIEW_DIGEST.bit(), -1)));
 		run(1);
 	}
 

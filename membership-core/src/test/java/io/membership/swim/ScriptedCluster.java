@@ -50,14 +50,14 @@ public final class ScriptedCluster {
 	/** Adds a member that answers pings until the test silences it. */
 	public FakePeer add(MemberUri member) {
 		this.node.protocol().addMember(member);
-		this.parts.table().recordPeerData(member, ABILITIES);
+		this.parts.table().updateMeasurements(member, ABILITIES);
 		return this.network.peer(member).announcing(ABILITIES).answering();
 	}
 
 	/** Opens a lifeline to the peer. A node has up to four lifelines. */
 	public void openLifeline(FakePeer peer) {
 		peer.announcing(ABILITIES | Capability.LIFELINES.bit());
-		this.parts.table().recordPeerData(peer.uri(), ABILITIES | Capability.LIFELINES.bit());
+		this.parts.table().updateMeasurements(peer.uri(), ABILITIES | Capability.LIFELINES.bit());
 		this.parts.lifelines().applyOptions();
 		this.lifelines.get(peer.uri()).opened();
 	}

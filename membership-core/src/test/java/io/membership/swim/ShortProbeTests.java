@@ -14,7 +14,7 @@ import io.membership.message.CapabilityAnnouncement;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -321,7 +321,7 @@ class ShortProbeTests {
 	private void beginWithCapablePeer() {
 		this.node.begin();
 		this.peer.gossip(this.node.uri(),
-				this.peer.alive(1).with(RumorSupplement.ofSelf(Capability.VIEW_DIGEST.bit(), -1)));
+				this.peer.alive(1).with(RumorExtensionFields.ofSelf(Capability.VIEW_DIGEST.bit(), -1)));
 		run(1);
 		// Drain the startup rumors, then show the node that the digests match
 		exhaustRumors();

@@ -16,7 +16,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -145,7 +145,7 @@ class StatusEvidenceTests {
 	@Test
 	void refutingNodeRecordsTheMembersThatSuspectedIt() {
 		gossip(new Rumor(this.node.uri(), MemberStatus.SUSPECT, 1, null, 0,
-				RumorSupplement.ofSuspicion(List.of(uri(5)), List.of())));
+				RumorExtensionFields.ofSuspicion(List.of(uri(5)), List.of())));
 		assertThat(this.node.events()).last()
 			.extracting("evidence")
 			.isEqualTo(Evidence.reported(Cause.REFUTED, uri(3)).accusedBy(List.of(uri(5)), List.of()));
@@ -182,7 +182,7 @@ class StatusEvidenceTests {
 
 	private Rumor suspicion(MemberUri... suspecters) {
 		return this.subject.rumor(MemberStatus.SUSPECT, 1)
-			.with(RumorSupplement.ofSuspicion(List.of(suspecters), List.of()));
+			.with(RumorExtensionFields.ofSuspicion(List.of(suspecters), List.of()));
 	}
 
 	private Evidence evidence() {

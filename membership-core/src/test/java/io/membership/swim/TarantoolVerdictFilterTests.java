@@ -15,7 +15,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.gossip.TarantoolDeathRumorFilter;
 import io.membership.swim.gossip.TarantoolSuspicionVerifier;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ class TarantoolVerdictFilterTests {
 	 */
 	private static final MembershipOptions ANONYMOUS = with(MembershipExtension.FORGETTING);
 
-	private static final RumorSupplement JAVA = RumorSupplement.ofSelf(Capability.GOSSIP.bit(), 7);
+	private static final RumorExtensionFields JAVA = RumorExtensionFields.ofSelf(Capability.GOSSIP.bit(), 7);
 
 	private final VirtualSwimCluster cluster = new VirtualSwimCluster(40);
 
@@ -100,9 +100,9 @@ class TarantoolVerdictFilterTests {
 	void pushPullEntriesAreDowngraded() {
 		begin(ANONYMOUS);
 		List<Rumor> verdict = List.of(rumor(uri(3), DEAD, 1));
-		this.parts.addresses().send(uri(2), new Message.SyncRequest(uri(1), verdict, List.of()));
-		this.parts.addresses().send(uri(2), new Message.SyncAck(uri(1), verdict, List.of()));
-		this.parts.addresses().send(uri(2), new Message.SyncRange(uri(1), 0, 1, false, verdict, List.of()));
+		this.parts.limiter().send(uri(2), new Message.SyncRequest(uri(1), verdict, List.of()));
+		this.parts.limiter().send(uri(2), new Message.SyncAck(uri(1), verdict, List.of()));
+		this.parts.limiter().send(uri(2), new Message.SyncRange(uri(1), 0, 1, false, verdict, List.of()));
 		this.cluster.advance(MOMENT);
 		assertThat(received()).containsExactly(SUSPECT, SUSPECT, SUSPECT);
 	}
@@ -110,7 +110,7 @@ class TarantoolVerdictFilterTests {
 	@Test
 	void aRefusalProbeIsDowngraded() {
 		begin(ANONYMOUS);
-		this.parts.addresses().probeRefusal(uri(2), ping(uri(2), rumor(uri(3), DEAD, 1)), () -> {
+		this.parts.limiter().probeRefusal(uri(2), ping(uri(2), rumor(uri(3), DEAD, 1)), () -> {
 		});
 		this.cluster.advance(MOMENT);
 		assertThat(received()).containsExactly(SUSPECT);
@@ -123,8 +123,8 @@ class TarantoolVerdictFilterTests {
 		adopt(rumor(uri(4), ALIVE, 1));
 		Rumor small = rumor(uri(3), DEAD, 1);
 		Rumor held = small.withPayload(SwimTestData.payloadOfSize(1000));
-		this.parts.addresses().send(uri(4), new Message.Leave(uri(1), List.of(small)));
-		this.parts.addresses().send(uri(4), new Message.SyncAck(uri(1), List.of(held), List.of()));
+		this.parts.limiter().send(uri(4), new Message.Leave(uri(1), List.of(small)));
+		this.parts.limiter().send(uri(4), new Message.SyncAck(uri(1), List.of(held), List.of()));
 		this.cluster.advance(MOMENT);
 		assertThat(statuses(unvalidated, uri(3))).containsExactly(SUSPECT, SUSPECT);
 	}
@@ -135,7 +135,7 @@ class TarantoolVerdictFilterTests {
 		TarantoolDeathRumorFilter filter = new TarantoolDeathRumorFilter(this.parts.table(), this.parts.capabilities(),
 				new TarantoolSuspicionVerifier(() -> IDENTIFYING, this.parts.clock(),
 						(member, onAnswered) -> this.node.protocol().call(member, member, onAnswered)),
-				this.parts.addresses()::send);
+				this.parts.limiter()::send);
 		Message message = new Message.SyncAck(uri(1), List.of(rumor(uri(3), ALIVE, 1)),
 				List.of(rumor(uri(4), LEFT, 1)));
 		assertThat(filter.apply(uri(2), message)).isSameAs(message);
@@ -169,7 +169,7 @@ class TarantoolVerdictFilterTests {
 	void theSubjectOfAnOldVerdictIsStillAskedToRefuteIt() {
 		begin(ANONYMOUS);
 		this.parts.table().apply(rumor(uri(3), DEAD, 1), SwimTestData.EVIDENCE);
-		this.parts.addresses().send(uri(3), ping(uri(3), rumor(uri(3), DEAD, 1)));
+		this.parts.limiter().send(uri(3), ping(uri(3), rumor(uri(3), DEAD, 1)));
 		this.cluster.advance(MOMENT);
 		assertThat(statuses(this.subject, uri(3))).containsExactly(SUSPECT);
 	}
@@ -218,7 +218,8 @@ class TarantoolVerdictFilterTests {
 	@Test
 	void relayedAbilitiesWithoutABootIdProveNothing() {
 		begin(IDENTIFYING);
-		adopt(rumor(uri(3), ALIVE, 1).with(RumorSupplement.ofSelf(Capability.GOSSIP.bit(), RumorSupplement.UNKNOWN)));
+		adopt(rumor(uri(3), ALIVE, 1)
+			.with(RumorExtensionFields.ofSelf(Capability.GOSSIP.bit(), RumorExtensionFields.UNKNOWN)));
 		assertThat(reported(DEAD)).containsOnly(SUSPECT);
 	}
 
@@ -234,9 +235,9 @@ class TarantoolVerdictFilterTests {
 	void aDirectExchangeThatConfirmsAnAnnouncementIdentifiesAJavaMemberToo() {
 		begin(IDENTIFYING);
 		int abilities = Capability.GOSSIP.bit();
-		adopt(rumor(uri(3), ALIVE, 1).with(RumorSupplement.ofSelf(abilities, RumorSupplement.UNKNOWN)));
+		adopt(rumor(uri(3), ALIVE, 1).with(RumorExtensionFields.ofSelf(abilities, RumorExtensionFields.UNKNOWN)));
 		this.parts.capabilities()
-			.recordSource(ProbeData.of(uri(3), uri(1), 1)
+			.recordSourceAnnouncement(ProbeData.of(uri(3), uri(1), 1)
 				.with(ProbeData.SOURCE_ANNOUNCEMENT, new CapabilityAnnouncement(abilities, null, 0).toValue()));
 		assertThat(reported(DEAD)).containsOnly(DEAD);
 	}
@@ -245,7 +246,7 @@ class TarantoolVerdictFilterTests {
 	void aTombstoneRemembersAJavaMember() {
 		begin(ANONYMOUS);
 		this.parts.table().departed().addTombstone(rumor(uri(3), DEAD, 1), true);
-		this.parts.table().departed().rejects(rumor(uri(3), ALIVE, 1));
+		this.parts.table().departed().rejectIfTombstoned(rumor(uri(3), ALIVE, 1));
 		assertThat(reported(DEAD)).containsOnly(DEAD);
 	}
 
@@ -359,7 +360,7 @@ class TarantoolVerdictFilterTests {
 	@Test
 	void aPushPullEntryAboutTheRecipientIsWithheld() {
 		begin(IDENTIFYING);
-		this.parts.addresses()
+		this.parts.limiter()
 			.send(uri(2), new Message.SyncAck(uri(1), List.of(adopt(rumor(uri(2), DEAD, 1))), List.of()));
 		this.cluster.advance(MOMENT);
 		assertThat(this.recipient.last(Message.SyncAck.class).entries()).isEmpty();
@@ -377,7 +378,7 @@ class TarantoolVerdictFilterTests {
 		this.node.protocol().setOptions(options);
 		this.cluster.advance(MOMENT);
 		adopt(rumor(uri(2), ALIVE, 1));
-		this.parts.addresses().trust(uri(2));
+		this.parts.limiter().markValidated(uri(2));
 	}
 
 	/**
@@ -400,7 +401,7 @@ class TarantoolVerdictFilterTests {
 	}
 
 	private void send(Rumor... rumors) {
-		this.parts.addresses().send(uri(2), new Message.Leave(uri(1), List.of(rumors)));
+		this.parts.limiter().send(uri(2), new Message.Leave(uri(1), List.of(rumors)));
 		this.cluster.advance(MOMENT);
 	}
 

@@ -6,7 +6,7 @@ import java.util.List;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
 
@@ -23,14 +23,14 @@ class UnverifiedDeathBroadcastTests {
 
 	private final ScriptedCluster cluster = new ScriptedCluster();
 
-	private final RumorDisseminator dissemination = this.cluster.parts.dissemination();
+	private final RumorDisseminator dissemination = this.cluster.parts.disseminator();
 
 	private final FakePeer target = this.cluster.add(uri(2));
 
 	private final FakePeer recipient = this.cluster.add(uri(3));
 
 	private final Rumor death = this.target.rumor(MemberStatus.DEAD, 1)
-		.with(RumorSupplement.ofSuspicion(List.of(), List.of(uri(1), uri(3))));
+		.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(1), uri(3))));
 
 	@Test
 	void aDeathIsBroadcastOnceBeforeItIsAccepted() {

@@ -79,7 +79,7 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 				? new PacketDecodeResult.Dropped(DropReason.OVERSIZED)
 				: this.environment.codec().decode(packet, packet.length);
 		if (decoded instanceof PacketDecodeResult.Success understood) {
-			this.protocol.inbox().credit(understood.message().sender(), packet.length);
+			this.protocol.inbox().recordReceivedBytes(understood.message().sender(), packet.length);
 			this.protocol.inbox().receive(understood.message());
 		}
 		else {

@@ -11,7 +11,7 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -34,7 +34,7 @@ class ExtensionMessageTests {
 	private static final MemberUri B = MemberUri.of("b", 3302);
 
 	private static final Rumor RUMOR = new Rumor(B, MemberStatus.SUSPECT, 7, null, 0,
-			RumorSupplement.ofSuspicion(List.of(A, B), List.of(A)));
+			RumorExtensionFields.ofSuspicion(List.of(A, B), List.of(A)));
 
 	private static final ProbeData DATA = new ProbeData(A, B, 1_700_000_000_000_000L, ProbeData.UNKNOWN, Map.of());
 
@@ -51,7 +51,7 @@ class ExtensionMessageTests {
 				new Message.Published(A, List.of(), rumors),
 				new Message.Published(A,
 						List.of(new Publication(A, 1, 1, 0, PacketCodec.encodeEvent("a", null)),
-								new Publication(B, RumorSupplement.MAX_BOOT_ID, Long.MAX_VALUE, 30_000,
+								new Publication(B, RumorExtensionFields.MAX_BOOT_ID, Long.MAX_VALUE, 30_000,
 										PacketCodec.encodeEvent("", Map.of("b", List.of(1, 2.5))))),
 						List.of()),
 				new Message.EventOffer(A, List.of(-1L, 0L, 1L << 40, 30_000L), rumors),
@@ -80,18 +80,20 @@ class ExtensionMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("supplements")
-	void aSupplementIsTheSixthElement(RumorSupplement supplement) {
+	void aSupplementIsTheSixthElement(RumorExtensionFields supplement) {
 		Message message = new Message.Leave(A, List.of(new Rumor(B, MemberStatus.ALIVE, 1, null, 2, supplement)));
 		assertThat(roundTrip(message)).isEqualTo(message);
 	}
 
-	static Stream<RumorSupplement> supplements() {
-		return Stream.of(RumorSupplement.NONE, RumorSupplement.ofSelf(0, RumorSupplement.UNKNOWN),
-				RumorSupplement.ofSelf(7, 1), RumorSupplement.ofSelf(Integer.MAX_VALUE, RumorSupplement.MAX_BOOT_ID),
-				RumorSupplement.ofSuspicion(List.of(A), List.of()),
-				RumorSupplement.ofSuspicion(List.of(A, B), List.of(B)),
-				RumorSupplement.ofSelf(3, 4).withKeys(List.of(-1, 0, 7)), RumorSupplement.NONE.withKeys(List.of(1)),
-				RumorSupplement.ofSelf(3, 4).withAddress(-1), RumorSupplement.NONE.withKeys(List.of(1)).withAddress(1));
+	static Stream<RumorExtensionFields> supplements() {
+		return Stream.of(RumorExtensionFields.NONE, RumorExtensionFields.ofSelf(0, RumorExtensionFields.UNKNOWN),
+				RumorExtensionFields.ofSelf(7, 1),
+				RumorExtensionFields.ofSelf(Integer.MAX_VALUE, RumorExtensionFields.MAX_BOOT_ID),
+				RumorExtensionFields.ofSuspicion(List.of(A), List.of()),
+				RumorExtensionFields.ofSuspicion(List.of(A, B), List.of(B)),
+				RumorExtensionFields.ofSelf(3, 4).withKeys(List.of(-1, 0, 7)),
+				RumorExtensionFields.NONE.withKeys(List.of(1)), RumorExtensionFields.ofSelf(3, 4).withAddress(-1),
+				RumorExtensionFields.NONE.withKeys(List.of(1)).withAddress(1));
 	}
 
 	@ParameterizedTest
@@ -113,7 +115,7 @@ class ExtensionMessageTests {
 	void knownSupplementKeysAreReadAlongsideUnknownKeys() {
 		assertThat(rumor(array("b:3302", 1, 1, null, 0, Map.of(1, 3, 77, List.of(1), 3, List.of("a:3301", 5)))))
 			.extracting(Rumor::supplement)
-			.isEqualTo(new RumorSupplement(3, RumorSupplement.UNKNOWN, List.of(A), List.of(), List.of()));
+			.isEqualTo(new RumorExtensionFields(3, RumorExtensionFields.UNKNOWN, List.of(A), List.of(), List.of()));
 	}
 
 	@Test

@@ -116,7 +116,7 @@ class ReplayProtectionTests {
 	@Test
 	void packetNumbersUseAllFortyEightBits() throws GeneralSecurityException {
 		PacketCipher recipient = packetCipher();
-		assertThat(recipient.isAuthentic()).isTrue();
+		assertThat(recipient.authenticatesPackets()).isTrue();
 		byte[] early = packetCipher().encrypt(PLAINTEXT, null);
 		byte[] late = renumbered(early, 1L << 32);
 		assertThat(recipient.decrypt(late, late.length).plaintext()).isEqualTo(PLAINTEXT);

@@ -98,10 +98,10 @@ final class FalseDeathChecker implements GuaranteeChecker {
 			return;
 		}
 		FaultScenarioNode subject = subjects.get(0);
-		Duration accusedAt = (last.suspectedAt() != null) ? last.suspectedAt() : this.cluster.now();
-		Duration since = accusedAt.minus(observer.options().protocolPeriod());
-		if (isCovered(observer, since) && isCovered(subject, since) && last.mayBeOf(subject)
-				&& this.cluster.reachability().isMutual(observer, subject, since)) {
+		Duration suspicionStart = (last.suspectedAt() != null) ? last.suspectedAt() : this.cluster.now();
+		Duration since = suspicionStart.minus(observer.options().protocolPeriod());
+		if (isCovered(observer, since) && isCovered(subject, since) && last.mayReferTo(subject)
+				&& this.cluster.reachability().wereMutuallyReachable(observer, subject, since)) {
 			this.violation = "Accuracy: %s sees %s dead at %s, although they have reached each other since %s: %s"
 				.formatted(observer, subject, this.cluster.now(), since, death.evidence());
 		}
@@ -129,7 +129,7 @@ final class FalseDeathChecker implements GuaranteeChecker {
 	 */
 	private record Observation(@Nullable Long bootId, @Nullable Duration suspectedAt) {
 
-		boolean mayBeOf(FaultScenarioNode process) {
+		boolean mayReferTo(FaultScenarioNode process) {
 			return this.bootId == null || this.bootId.equals(process.membership().myself().bootId());
 		}
 

@@ -86,7 +86,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	private Encryption encryption;
 
-	private int keys;
+	private int keysCreated;
 
 	/**
 	 * The number of abrupt changes of the encryption key. A key rotation does not count,
@@ -94,7 +94,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 	 */
 	private int keyGeneration;
 
-	private int hosts;
+	private int hostsAllocated;
 
 	FaultScenarioCluster(NodeFaultScenario scenario, Consumer<String> log) {
 		this.scenario = scenario;
@@ -116,7 +116,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		if (scenario.has(FaultScenarioSetting.OWNERS)) {
 			this.checkers.add(new KeyOwnershipChecker(this));
 		}
-		this.hosts = scenario.size();
+		this.hostsAllocated = scenario.size();
 		IntStream.range(0, scenario.size()).forEach((number) -> start(addressOf(number), name(number), portOf(number)));
 		publishSeedRecords(new SplittableRandom(scenario.seed()));
 		run(Duration.ofSeconds(10));
@@ -132,12 +132,12 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	private EncryptionKey nextKey() {
 		byte[] key = new byte[EncryptionKey.LENGTH];
-		key[0] = (byte) ++this.keys;
+		key[0] = (byte) ++this.keysCreated;
 		return EncryptionKey.ofBytes(key);
 	}
 
 	private String nextHost() {
-		return address(this.hosts++);
+		return address(this.hostsAllocated++);
 	}
 
 	private static String address(int host) {
@@ -196,7 +196,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 			.encryption(this.encryption)
 			.options(isTarantool ? this.scenario.tarantoolOptions(number) : this.scenario.options(number))
 			.observer(this.recovery);
-		builder.allowedMembers(allowedBy(number));
+		builder.allowedMembers(allowlistOf(number));
 		if (name != null && !this.stopped.stream().anyMatch((node) -> name.equals(node.name()))) {
 			this.network.name(name, host);
 		}
@@ -222,7 +222,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		this.checkers.forEach((checker) -> checker.onStarted(node));
 	}
 
-	private List<MemberUri> allowedBy(int number) {
+	private List<MemberUri> allowlistOf(int number) {
 		if (!this.scenario.has(FaultScenarioSetting.RESTRICTED) || number % 3 != 0) {
 			return List.of();
 		}
@@ -233,7 +233,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 	}
 
 	boolean allows(FaultScenarioNode node, FaultScenarioNode other) {
-		List<MemberUri> allowed = allowedBy(this.started.indexOf(node.membership()));
+		List<MemberUri> allowed = allowlistOf(this.started.indexOf(node.membership()));
 		return allowed.isEmpty() || allowed.contains(other.uri());
 	}
 
@@ -582,9 +582,9 @@ final class FaultScenarioCluster implements AutoCloseable {
 			String old = this.encryption.key().orElseThrow().fingerprint();
 			EncryptionKey next = nextKey();
 			Duration pause = randomDuration(300, random);
-			encrypt(this.encryption.install(next), pause);
-			encrypt(this.encryption.use(next.fingerprint()), pause);
-			encrypt(this.encryption.remove(old), pause);
+			applyEncryption(this.encryption.install(next), pause);
+			applyEncryption(this.encryption.use(next.fingerprint()), pause);
+			applyEncryption(this.encryption.remove(old), pause);
 		}
 	}
 
@@ -595,11 +595,11 @@ final class FaultScenarioCluster implements AutoCloseable {
 	void changeKey(SplittableRandom random) {
 		if (this.encryption.isOn()) {
 			this.keyGeneration++;
-			encrypt(this.encryption.withKey(nextKey()), randomDuration(60_000 / this.running.size(), random));
+			applyEncryption(this.encryption.withKey(nextKey()), randomDuration(60_000 / this.running.size(), random));
 		}
 	}
 
-	private void encrypt(Encryption changed, Duration pause) {
+	private void applyEncryption(Encryption changed, Duration pause) {
 		this.encryption = changed;
 		for (FaultScenarioNode node : this.running) {
 			node.membership().setEncryption(changed);

@@ -24,7 +24,7 @@ final class FaultScenarioNode {
 
 	private final boolean isTarantool;
 
-	private Duration started = Duration.ZERO;
+	private Duration startedAt = Duration.ZERO;
 
 	private int keyGeneration;
 
@@ -38,13 +38,13 @@ final class FaultScenarioNode {
 	}
 
 	void start(Duration now) {
-		this.started = now;
+		this.startedAt = now;
 		this.membership.start();
 	}
 
 	/** Returns the virtual time at which this node was last started. */
-	Duration started() {
-		return this.started;
+	Duration startedAt() {
+		return this.startedAt;
 	}
 
 	/**

@@ -14,22 +14,22 @@ final class InjectedFaultTracker {
 
 	private static final long ALWAYS_HEALTHY = Long.MIN_VALUE;
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final long graceNanos;
 
 	/** For each member, the time from which it counts as healthy. */
 	private final long[] healthyFrom;
 
-	InjectedFaultTracker(SimulationContext world, int size, Duration grace) {
-		this.world = world;
+	InjectedFaultTracker(SimulationContext simulation, int size, Duration grace) {
+		this.simulation = simulation;
 		this.graceNanos = grace.toNanos();
 		this.healthyFrom = new long[size + 1];
 		Arrays.fill(this.healthyFrom, ALWAYS_HEALTHY);
 	}
 
 	boolean isHealthy(int member) {
-		return member < this.healthyFrom.length && this.healthyFrom[member] <= this.world.time().nanos();
+		return member < this.healthyFrom.length && this.healthyFrom[member] <= this.simulation.time().nanos();
 	}
 
 	/** Reevaluates a member after one of its faults was injected or removed. */
@@ -38,14 +38,14 @@ final class InjectedFaultTracker {
 			this.healthyFrom[member] = FAULTY;
 		}
 		else if (this.healthyFrom[member] == FAULTY) {
-			this.healthyFrom[member] = this.world.time().nanos() + this.graceNanos;
+			this.healthyFrom[member] = this.simulation.time().nanos() + this.graceNanos;
 		}
 	}
 
 	private boolean isFaulty(int member) {
-		SimulatedMember running = this.world.member(member);
+		SimulatedMember running = this.simulation.member(member);
 		return running == null || running.eventLoop().isFrozen() || running.eventLoop().isSlow()
-				|| !this.world.clock(member).isSteady() || this.world.network().hasFault(member);
+				|| !this.simulation.clock(member).isSteady() || this.simulation.network().hasFault(member);
 	}
 
 }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class InvariantChecker {
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final Set<Invariant> checked = EnumSet.allOf(Invariant.class);
 
-	InvariantChecker(SimulationContext world) {
-		this.world = world;
+	InvariantChecker(SimulationContext simulation) {
+		this.simulation = simulation;
 	}
 
 	void allow(Invariant invariant) {
@@ -49,15 +49,15 @@ final class InvariantChecker {
 					+ " decrease from " + before.incarnation() + " to " + after.incarnation());
 		}
 		if (after.status() == MemberStatus.DEAD && (before == null || before.status() != MemberStatus.DEAD)
-				&& this.checked.contains(Invariant.NO_FALSE_DEATHS) && this.world.health().isHealthy(subject)
-				&& this.world.health().isHealthy(observer.number())) {
+				&& this.checked.contains(Invariant.NO_FALSE_DEATHS) && this.simulation.faultTracker().isHealthy(subject)
+				&& this.simulation.faultTracker().isHealthy(observer.number())) {
 			throw violated(Invariant.NO_FALSE_DEATHS,
 					observer + " declared member " + subject + " dead, although both are healthy");
 		}
 	}
 
 	private SimulationError violated(Invariant invariant, String details) {
-		return this.world.failure("Invariant " + invariant + " was violated: " + details, null);
+		return this.simulation.failure("Invariant " + invariant + " was violated: " + details, null);
 	}
 
 }

@@ -89,7 +89,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	 */
 	private final Map<FaultScenarioNode, Duration> deadlines = new HashMap<>();
 
-	private int minimum = 1;
+	private int quorum = 1;
 
 	/**
 	 * The longest protocol period that any member has used since the cluster last
@@ -97,7 +97,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	 * switches to a shorter period, it first finishes the long period that it has already
 	 * begun.
 	 */
-	private Duration period = Duration.ZERO;
+	private Duration longestPeriod = Duration.ZERO;
 
 	KeyOwnershipChecker(FaultScenarioCluster cluster) {
 		this.cluster = cluster;
@@ -107,7 +107,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	@Override
 	public void attach(FaultScenarioNode node) {
 		Ownership withQuorum = node.membership().ownership(WITH_QUORUM);
-		withQuorum.setMinimumMembers(this.minimum);
+		withQuorum.setMinimumMembers(this.quorum);
 		withQuorum.takePart();
 		withQuorum.addListener((job) -> this.notifiedKeys.put(node, owned(node, WITH_QUORUM)));
 		node.membership().ownership(WITHOUT_QUORUM).takePart();
@@ -121,8 +121,8 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	@Override
 	public void exercise(SplittableRandom random) {
 		int majority = this.cluster.running().size() / 2 + 1;
-		if (majority != this.minimum) {
-			this.minimum = majority;
+		if (majority != this.quorum) {
+			this.quorum = majority;
 			this.deadlines.clear();
 			this.cluster.running()
 				.forEach((node) -> node.membership().ownership(WITH_QUORUM).setMinimumMembers(majority));
@@ -144,8 +144,8 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 		}
 		Set<FaultScenarioNode> seen = new HashSet<>();
 		for (FaultScenarioNode node : this.cluster.running()) {
-			if (node.options().protocolPeriod().compareTo(this.period) > 0) {
-				this.period = node.options().protocolPeriod();
+			if (node.options().protocolPeriod().compareTo(this.longestPeriod) > 0) {
+				this.longestPeriod = node.options().protocolPeriod();
 				this.deadlines.clear();
 			}
 			if (!seen.contains(node)) {
@@ -160,17 +160,18 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	}
 
 	private void checkPartition(FaultScenarioNode node, int size) {
-		if (size >= this.minimum || node.host().isFrozen()) {
+		if (size >= this.quorum || node.host().isFrozen()) {
 			this.deadlines.remove(node);
 			return;
 		}
-		Duration timeout = this.period.multipliedBy((size == 1) ? PERIODS_ALONE : PERIODS_IN_MINORITY);
+		Duration timeout = this.longestPeriod.multipliedBy((size == 1) ? PERIODS_ALONE : PERIODS_IN_MINORITY);
 		Duration deadline = this.deadlines.computeIfAbsent(node, (added) -> this.cluster.now().plus(timeout));
-		if (this.cluster.now().compareTo(deadline) > 0 && this.cluster.now().compareTo(node.started().plus(timeout)) > 0
+		if (this.cluster.now().compareTo(deadline) > 0
+				&& this.cluster.now().compareTo(node.startedAt().plus(timeout)) > 0
 				&& !owned(node, WITH_QUORUM).isEmpty()) {
 			throw this.cluster
 				.failure("Owners: %s still owns keys in a partition of %d members, although the minimum is %d"
-					.formatted(node, size, this.minimum));
+					.formatted(node, size, this.quorum));
 		}
 	}
 
@@ -183,7 +184,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	public void awaitIdle() {
 		for (int left = PERIODS_TO_RECOVER_HEALTH; left > 0
 				&& this.cluster.running().stream().anyMatch(KeyOwnershipChecker::hasDegradedHealth); left--) {
-			this.cluster.run(this.period);
+			this.cluster.run(this.longestPeriod);
 		}
 	}
 
@@ -203,7 +204,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 				.forEach(this::restartDuplicate);
 		}
 		exercise(random);
-		this.period = this.cluster.slowestOptions().protocolPeriod();
+		this.longestPeriod = this.cluster.slowestOptions().protocolPeriod();
 		awaitOneOwnerEach();
 		if (this.cluster.running().size() > 1 && this.cluster.isStandardSetup()) {
 			stopAndRestart(owners(WITHOUT_QUORUM, KEYS.get(0)).get(0), random);
@@ -249,7 +250,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	}
 
 	private void checkHandover(Map<String, List<FaultScenarioNode>> unaffectedOwners) {
-		for (long left = this.period.multipliedBy(PERIODS_ALONE).dividedBy(TICK); left > 0; left--) {
+		for (long left = this.longestPeriod.multipliedBy(PERIODS_ALONE).dividedBy(TICK); left > 0; left--) {
 			this.cluster.run(TICK);
 			for (String key : KEYS) {
 				List<FaultScenarioNode> owners = owners(WITHOUT_QUORUM, key);
@@ -274,7 +275,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 			case 1 -> this.outages.dropInbound(owner);
 			default -> this.outages.cut(owner, this.cluster.running());
 		}
-		this.cluster.run(this.period.multipliedBy(2L * PERIODS_ALONE));
+		this.cluster.run(this.longestPeriod.multipliedBy(2L * PERIODS_ALONE));
 		this.outages.heal();
 		this.cluster.recovery().awaitRecovery();
 		awaitOneOwnerEach();
@@ -282,7 +283,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 
 	private void awaitOneOwnerEach() {
 		this.cluster.run((this.cluster.running().size() == 1) ? JOIN_TIME : Duration.ZERO);
-		this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
+		this.cluster.recovery().awaitStable(this.longestPeriod.multipliedBy(PERIODS_TO_SETTLE));
 		// Skip the checks below unless all members know each other's current payload. A
 		// member without protocol extensions may still hold an outdated payload. The key
 		// owners can change when that member receives the current payload.
@@ -292,10 +293,10 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 				.getAsBoolean()) {
 				return;
 			}
-			this.cluster.recovery().awaitStable(this.period.multipliedBy(PERIODS_TO_SETTLE));
+			this.cluster.recovery().awaitStable(this.longestPeriod.multipliedBy(PERIODS_TO_SETTLE));
 		}
 		checkOneOwnerEach(WITHOUT_QUORUM);
-		if (this.cluster.running().size() >= this.minimum) {
+		if (this.cluster.running().size() >= this.quorum) {
 			checkOneOwnerEach(WITH_QUORUM);
 		}
 		for (FaultScenarioNode node : this.cluster.running()) {

@@ -39,7 +39,7 @@ record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 		if (resetsLifelines) {
 			network().lifelines().reset(MiddleboxRules.between(inside, outside));
 		}
-		List<Runnable> removals = filter(Verdict.REJECT, inside, outside, random);
+		List<Runnable> removals = addFirewallRules(Verdict.REJECT, inside, outside, random);
 		this.cluster.run(randomDuration(random));
 		if (random.nextInt(5) > 0) {
 			removals.forEach(Runnable::run);
@@ -67,15 +67,15 @@ record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 	 * stays blocked until the network is healed.
 	 */
 	void restartProxyWithoutUdp(List<FaultScenarioNode> targets, Verdict udp, SplittableRandom random) {
-		List<FaultScenarioNode> living = this.cluster.running();
-		List<VirtualHost> all = machinesOf(living);
+		List<FaultScenarioNode> runningNodes = this.cluster.running();
+		List<VirtualHost> all = machinesOf(runningNodes);
 		if (random.nextInt(3) == 0) {
-			network().middleboxes().filter(udp, MiddleboxRules.betweenMachines(all));
+			network().middleboxes().addRule(udp, MiddleboxRules.betweenMachines(all));
 			this.cluster.log(udp + " between all machines");
 		}
 		else {
 			List<VirtualHost> behind = machinesOf(targets);
-			filter(udp, behind, without(behind, all), random);
+			addFirewallRules(udp, behind, without(behind, all), random);
 		}
 		this.cluster.run(FaultScenarioCluster.randomDuration(MAX_FALLBACK_MILLIS, random));
 		restartProxy(targets, random);
@@ -85,22 +85,22 @@ record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 	 * Adds firewall rules between two groups of hosts. The rules cover both directions
 	 * with a probability of 50%, and otherwise one random direction.
 	 */
-	private List<Runnable> filter(Verdict verdict, List<VirtualHost> inside, List<VirtualHost> outside,
+	private List<Runnable> addFirewallRules(Verdict verdict, List<VirtualHost> inside, List<VirtualHost> outside,
 			SplittableRandom random) {
 		int directions = random.nextInt(4);
 		List<Runnable> removals = new ArrayList<>();
 		if (directions != 0) {
-			removals.add(filter(verdict, inside, outside));
+			removals.add(addFirewallRules(verdict, inside, outside));
 		}
 		if (directions != 1) {
-			removals.add(filter(verdict, outside, inside));
+			removals.add(addFirewallRules(verdict, outside, inside));
 		}
 		return removals;
 	}
 
-	private Runnable filter(Verdict verdict, List<VirtualHost> from, List<VirtualHost> to) {
+	private Runnable addFirewallRules(Verdict verdict, List<VirtualHost> from, List<VirtualHost> to) {
 		this.cluster.log(verdict + " from " + from + " to " + to);
-		return network().middleboxes().filter(verdict, MiddleboxRules.from(from, to));
+		return network().middleboxes().addRule(verdict, MiddleboxRules.from(from, to));
 	}
 
 	/**

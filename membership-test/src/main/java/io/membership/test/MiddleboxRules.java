@@ -25,7 +25,7 @@ final class MiddleboxRules {
 	 * Adds a rule.
 	 * @return an action that removes the rule
 	 */
-	Runnable filter(Verdict verdict, Paths paths) {
+	Runnable addRule(Verdict verdict, Paths paths) {
 		int number = this.version++;
 		this.rules.put(number, new Rule(verdict, paths));
 		return () -> {

@@ -119,9 +119,9 @@ record OutageInjector(FaultScenarioCluster cluster) {
 
 	void stop(List<FaultScenarioNode> targets, Duration duration) {
 		pause(targets, (host) -> {
-			long ahead = host.wallMicros() - this.cluster.network().wallMicros();
+			long clockOffsetMicros = host.wallMicros() - this.cluster.network().wallMicros();
 			host.suspend();
-			host.setClock(Duration.ofNanos(1000 * ahead).minus(duration));
+			host.setClock(Duration.ofNanos(1000 * clockOffsetMicros).minus(duration));
 		}, duration);
 	}
 

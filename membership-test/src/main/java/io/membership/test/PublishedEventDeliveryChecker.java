@@ -99,24 +99,24 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 			String problem = findProblem(node, event, original);
 			if (problem != null && this.violation == null) {
 				this.violation = "Events: %s: %s, started at %s, received it at %s; %s published it at %s"
-					.formatted(problem, node, node.started(), this.cluster.now(), original.uri(), original.at());
+					.formatted(problem, node, node.startedAt(), this.cluster.now(), original.uri(), original.at());
 			}
 			this.idleFrom = this.cluster.now().plus(RETENTION);
 		});
 	}
 
 	private @Nullable String findProblem(FaultScenarioNode node, PublishedEvent event, SentEvent original) {
-		if (node.started().equals(original.receivedBy().put(node, node.started()))) {
+		if (node.startedAt().equals(original.receivedBy().put(node, node.startedAt()))) {
 			return "duplicate event";
 		}
-		if (node == original.origin() && node.started().compareTo(original.at()) < 0) {
+		if (node == original.origin() && node.startedAt().compareTo(original.at()) < 0) {
 			return "event returned to its publisher";
 		}
 		Duration tolerance = (original.at().compareTo(this.slowUntil) < 0) ? SLOW_TRANSIT_TOLERANCE : TRANSIT_TOLERANCE;
 		if (original.at()
 			.plus(tolerance)
 			.plus(this.hiddenAge.getOrDefault(event.name(), Duration.ZERO))
-			.compareTo(node.started()) < 0) {
+			.compareTo(node.startedAt()) < 0) {
 			return "event is older than the receiver";
 		}
 		return (original.uri().equals(event.origin()) && original.value().equals(event.value())) ? null

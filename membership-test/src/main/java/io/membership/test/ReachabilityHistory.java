@@ -65,7 +65,7 @@ final class ReachabilityHistory {
 	 * Returns whether two members could reach each other in both directions, over UDP or
 	 * TCP, at all times from {@code since} until now.
 	 */
-	boolean isMutual(FaultScenarioNode one, FaultScenarioNode other, Duration since) {
+	boolean wereMutuallyReachable(FaultScenarioNode one, FaultScenarioNode other, Duration since) {
 		if (isImpaired(one, since) || isImpaired(other, since) || one.keyGeneration() != other.keyGeneration()) {
 			return false;
 		}

@@ -12,13 +12,13 @@ public final class Run {
 
 	private final SimulatedMesh cluster;
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final Condition condition;
 
-	Run(SimulatedMesh cluster, SimulationContext world, Condition condition) {
+	Run(SimulatedMesh cluster, SimulationContext simulation, Condition condition) {
 		this.cluster = cluster;
-		this.world = world;
+		this.simulation = simulation;
 		this.condition = condition;
 	}
 
@@ -46,20 +46,20 @@ public final class Run {
 	}
 
 	private Outcome run(Duration limit, boolean required) {
-		VirtualTime time = this.world.time();
+		VirtualTime time = this.simulation.time();
 		Duration start = time.elapsed();
 		long end = time.nanos() + limit.toNanos();
 		Traffic before = this.cluster.traffic();
-		StatusChangeLog changes = this.world.newChanges();
+		StatusChangeLog changes = this.simulation.startChangeLog();
 		boolean reached = this.condition.holds(this.cluster);
 		while (!reached && time.step(end)) {
-			boolean changed = this.world.pollChanged();
+			boolean changed = this.simulation.pollChanged();
 			reached = (changed || !this.condition.dependsOnViewsOnly()) && this.condition.holds(this.cluster);
 		}
 		if (!reached) {
 			time.skipTo(end);
 			if (required) {
-				throw this.world.failure("Condition not met within " + limit + ": " + this.condition, null);
+				throw this.simulation.failure("Condition not met within " + limit + ": " + this.condition, null);
 			}
 		}
 		return new Outcome(start, time.elapsed().minus(start), this.cluster.traffic().since(before), changes,

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedMember implements ProtocolEnvironment {
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final int number;
 
@@ -70,18 +70,18 @@ final class SimulatedMember implements ProtocolEnvironment {
 
 	private boolean stopped;
 
-	SimulatedMember(SimulationContext world, int number, MembershipOptions options, String clusterName,
+	SimulatedMember(SimulationContext simulation, int number, MembershipOptions options, String clusterName,
 			RandomGenerator random, int bufferSize) {
-		this.world = world;
+		this.simulation = simulation;
 		this.number = number;
-		this.uri = world.directory().uri(number);
-		this.clock = world.clock(number);
+		this.uri = simulation.uriNumbering().uri(number);
+		this.clock = simulation.clock(number);
 		this.random = random;
-		this.codec = world.plainCodec();
+		this.codec = simulation.plainCodec();
 		this.cipherContext = new PacketCipherContext(clusterName, List.of(), () -> this.uri, random,
 				new SenderReplayCache(), this::nowMicros, this::nanoTime);
-		this.memberList = new SimulatedMemberList(world.size());
-		this.eventLoop = new SimulatedEventLoop(world.time(), bufferSize, this::read, this::execute);
+		this.memberList = new SimulatedMemberList(simulation.size());
+		this.eventLoop = new SimulatedEventLoop(simulation.time(), bufferSize, this::read, this::execute);
 		this.protocol = new SwimProtocol(this, options, this.uri, EventBroadcaster::new);
 	}
 
@@ -177,9 +177,9 @@ final class SimulatedMember implements ProtocolEnvironment {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			throw this.world.failure("Member " + this.number + " failed: " + ex, ex);
+			throw this.simulation.failure("Member " + this.number + " failed: " + ex, ex);
 		}
-		this.world.invariants().afterEvent(this);
+		this.simulation.invariants().afterEvent(this);
 	}
 
 	/** Stops the member without notifying other members. */
@@ -194,7 +194,7 @@ final class SimulatedMember implements ProtocolEnvironment {
 	 */
 	void setEncryption(Encryption changed) {
 		this.encryption = changed;
-		this.codec = changed.equals(Encryption.NONE) ? this.world.plainCodec()
+		this.codec = changed.equals(Encryption.NONE) ? this.simulation.plainCodec()
 				: PacketCodec.of(changed, this.cipherContext);
 		if (this.started) {
 			execute(this.protocol::encryptionChanged);
@@ -207,7 +207,7 @@ final class SimulatedMember implements ProtocolEnvironment {
 		PacketDecodeResult decoded = this.protocol.inbox().isOversized(bytes.length)
 				? new PacketDecodeResult.Dropped(DropReason.OVERSIZED) : this.codec.decode(bytes, bytes.length);
 		if (decoded instanceof PacketDecodeResult.Success success) {
-			this.protocol.inbox().credit(success.message().sender(), packet.bytes().length);
+			this.protocol.inbox().recordReceivedBytes(success.message().sender(), packet.bytes().length);
 			for (int i = 0; i < success.skipped(); i++) {
 				observer.dropped(DropReason.BAD_EVENT);
 			}
@@ -216,7 +216,7 @@ final class SimulatedMember implements ProtocolEnvironment {
 		else if (decoded instanceof PacketDecodeResult.Dropped dropped) {
 			observer.dropped(dropped.reason());
 			if (dropped.isUnreadable()) {
-				this.protocol.receiveUnreadable(this.world.directory().uri(packet.from()));
+				this.protocol.receiveUnreadable(this.simulation.uriNumbering().uri(packet.from()));
 			}
 		}
 	}
@@ -258,12 +258,12 @@ final class SimulatedMember implements ProtocolEnvironment {
 		byte[] bytes = this.codec.encode(message, this.protocol.recipient(to, message));
 		if (bytes.length > this.protocol.options().maxPacketSize()) {
 			observer().dropped(DropReason.TOO_LARGE);
-			this.world.invariants().onOversizedPacket(this, bytes.length);
+			this.simulation.invariants().onOversizedPacket(this, bytes.length);
 			return SendResult.TOO_LARGE;
 		}
-		SendResult result = this.world.router().send(this.number, to, message.type(), bytes);
+		SendResult result = this.simulation.router().send(this.number, to, message.type(), bytes);
 		if (result == SendResult.SENT) {
-			this.world.counters().countRumors(message.rumors().size());
+			this.simulation.counters().countRumors(message.rumors().size());
 		}
 		return result;
 	}
@@ -272,7 +272,7 @@ final class SimulatedMember implements ProtocolEnvironment {
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		byte[] bytes = this.codec.encode(message, this.protocol.recipient(to, message));
 		if (bytes.length <= this.protocol.options().maxPacketSize()) {
-			this.world.router().probeRefusal(this.number, to, message.type(), bytes, once(onRefused));
+			this.simulation.router().probeRefusal(this.number, to, message.type(), bytes, once(onRefused));
 		}
 	}
 
@@ -307,13 +307,13 @@ final class SimulatedMember implements ProtocolEnvironment {
 
 	@Override
 	public Rumor intern(Rumor known) {
-		return this.world.directory().intern(known);
+		return this.simulation.uriNumbering().intern(known);
 	}
 
 	@Override
 	public void publishMember(MemberSnapshot snapshot) {
 		Rumor after = snapshot.state();
-		int subject = this.world.directory().number(after.uri());
+		int subject = this.simulation.uriNumbering().number(after.uri());
 		Rumor before = this.memberList.put(subject, after);
 		// Do not record the initial member list as changes: a large cluster would have
 		// 10^8 of them
@@ -321,19 +321,19 @@ final class SimulatedMember implements ProtocolEnvironment {
 			return;
 		}
 		if (before == null || before.status() != after.status()) {
-			this.world.changed(this.number, subject, after.status());
+			this.simulation.changed(this.number, subject, after.status());
 		}
 		else {
-			this.world.changed();
+			this.simulation.changed();
 		}
-		this.world.invariants().afterChange(this, subject, before, after);
+		this.simulation.invariants().afterChange(this, subject, before, after);
 	}
 
 	@Override
 	public void unpublishMember(MemberUri removedUri) {
-		int subject = this.world.directory().number(removedUri);
+		int subject = this.simulation.uriNumbering().number(removedUri);
 		this.memberList.remove(subject);
-		this.world.changed(this.number, subject, null);
+		this.simulation.changed(this.number, subject, null);
 	}
 
 	@Override
@@ -341,17 +341,17 @@ final class SimulatedMember implements ProtocolEnvironment {
 		if (this.started) {
 			this.log.log(event);
 		}
-		this.world.publish(this.number, event);
+		this.simulation.publish(this.number, event);
 	}
 
 	@Override
 	public void deliver(PublishedEvent event) {
-		this.world.publishedListeners().forEach((listener) -> listener.onPublished(this.number, event));
+		this.simulation.publishedListeners().forEach((listener) -> listener.onPublished(this.number, event));
 	}
 
 	@Override
 	public MembershipObserver observer() {
-		return this.world.counters();
+		return this.simulation.counters();
 	}
 
 	@Override

@@ -33,8 +33,8 @@ final class SimulatedMemberList {
 	}
 
 	@Nullable MemberStatus status(int member) {
-		Rumor subject = known(member);
-		return (subject != null) ? subject.status() : null;
+		Rumor rumor = known(member);
+		return (rumor != null) ? rumor.status() : null;
 	}
 
 	/** Returns the number of known members. */
@@ -55,13 +55,13 @@ final class SimulatedMemberList {
 	 * Updates the entry of a member and returns its previous state, or {@code null} if
 	 * the member was unknown.
 	 */
-	@Nullable Rumor put(int member, Rumor subject) {
+	@Nullable Rumor put(int member, Rumor rumor) {
 		if (member >= this.known.length) {
 			this.known = Arrays.copyOf(this.known, Math.max(member + 1, this.known.length * 3 / 2));
 		}
 		Rumor before = remove(member);
-		this.known[member] = subject;
-		count(member, subject, 1);
+		this.known[member] = rumor;
+		count(member, rumor, 1);
 		return before;
 	}
 
@@ -78,25 +78,25 @@ final class SimulatedMemberList {
 		return before;
 	}
 
-	private void count(int member, Rumor subject, int sign) {
+	private void count(int member, Rumor rumor, int sign) {
 		this.size += sign;
-		if (subject.status() == MemberStatus.ALIVE) {
+		if (rumor.status() == MemberStatus.ALIVE) {
 			this.alive += sign;
 		}
-		if (subject.status() == MemberStatus.ALIVE || subject.status() == MemberStatus.SUSPECT) {
-			this.digest += sign * hash(member, subject);
+		if (rumor.status() == MemberStatus.ALIVE || rumor.status() == MemberStatus.SUSPECT) {
+			this.digest += sign * hash(member, rumor);
 		}
 	}
 
 	/** Hashes the payload. A missing payload and an empty payload have the same hash. */
-	private static int payloadHash(Rumor subject) {
-		return subject.content().isEmpty() ? 0 : Objects.hashCode(subject.payload());
+	private static int payloadHash(Rumor rumor) {
+		return rumor.content().isEmpty() ? 0 : Objects.hashCode(rumor.payload());
 	}
 
-	private static long hash(int member, Rumor subject) {
-		long mixed = TrafficFingerprint.mix(member * 8L + subject.status().code());
-		mixed = TrafficFingerprint.mix(mixed ^ subject.incarnation());
-		return TrafficFingerprint.mix(mixed + payloadHash(subject));
+	private static long hash(int member, Rumor rumor) {
+		long mixed = TrafficFingerprint.mix(member * 8L + rumor.status().code());
+		mixed = TrafficFingerprint.mix(mixed ^ rumor.incarnation());
+		return TrafficFingerprint.mix(mixed + payloadHash(rumor));
 	}
 
 }

@@ -18,17 +18,17 @@ import io.membership.message.Rumor;
  */
 final class SimulatedMemberStarter {
 
-	private final SimulatedMeshBuilder setup;
+	private final SimulatedMeshBuilder builder;
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final SplittableRandom random;
 
 	private final Map<Integer, Map<String, Object>> payloads = new HashMap<>();
 
-	SimulatedMemberStarter(SimulatedMeshBuilder setup, SimulationContext world, SplittableRandom random) {
-		this.setup = setup;
-		this.world = world;
+	SimulatedMemberStarter(SimulatedMeshBuilder builder, SimulationContext simulation, SplittableRandom random) {
+		this.builder = builder;
+		this.simulation = simulation;
 		this.random = random;
 	}
 
@@ -48,34 +48,35 @@ final class SimulatedMemberStarter {
 
 	/** Starts all members within one protocol period, with member 1 as the seed node. */
 	void startAll() {
-		for (int member = 1; member <= this.setup.size; member++) {
+		for (int member = 1; member <= this.builder.size; member++) {
 			SimulatedMember starting = create(member);
-			long at = this.world.time().elapsed().plus(randomPhase()).toNanos();
-			this.world.time().at(at, () -> startWithSeeds(starting, 1));
+			long at = this.simulation.time().elapsed().plus(randomPhase()).toNanos();
+			this.simulation.time().at(at, () -> startWithSeeds(starting, 1));
 		}
 	}
 
 	private void startWithSeeds(SimulatedMember member, int... seeds) {
-		member.start(payload(member.number()), IntStream.of(seeds).mapToObj(this.world.directory()::uri).toList());
+		member.start(payload(member.number()),
+				IntStream.of(seeds).mapToObj(this.simulation.uriNumbering()::uri).toList());
 	}
 
 	/** Starts all members at once, each with a complete member list. */
 	void startAllJoined() {
-		List<SimulatedMember> members = IntStream.rangeClosed(1, this.setup.size).mapToObj(this::create).toList();
+		List<SimulatedMember> members = IntStream.rangeClosed(1, this.builder.size).mapToObj(this::create).toList();
 		List<Rumor> all = new ArrayList<>();
 		members.forEach((member) -> all.add(member.initialRumor(payload(member.number()))));
 		members.forEach((member) -> member.start(all.get(member.number() - 1), all, randomPhase()));
 	}
 
 	private Duration randomPhase() {
-		return Duration.ofNanos(this.random.nextLong(this.setup.options.protocolPeriod().toNanos()));
+		return Duration.ofNanos(this.random.nextLong(this.builder.options.protocolPeriod().toNanos()));
 	}
 
 	private SimulatedMember create(int member) {
-		SimulatedMember created = new SimulatedMember(this.world, member, this.setup.options(member),
-				this.setup.clusterName(member), this.random.split(), this.setup.receiveBuffer);
-		created.setEncryption(this.setup.encryption);
-		this.world.put(created);
+		SimulatedMember created = new SimulatedMember(this.simulation, member, this.builder.options(member),
+				this.builder.clusterName(member), this.random.split(), this.builder.receiveBuffer);
+		created.setEncryption(this.builder.encryption);
+		this.simulation.put(created);
 		return created;
 	}
 

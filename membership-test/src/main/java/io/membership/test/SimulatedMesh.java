@@ -44,20 +44,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedMesh {
 
-	private final SimulatedMeshBuilder setup;
+	private final SimulatedMeshBuilder settings;
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final Views views;
 
 	private final SimulatedMemberStarter starter;
 
-	SimulatedMesh(SimulatedMeshBuilder setup) {
-		this.setup = setup;
-		SplittableRandom random = new SplittableRandom(setup.seed);
-		this.world = new SimulationContext(setup, random.split());
-		this.views = new Views(this.world);
-		this.starter = new SimulatedMemberStarter(setup, this.world, random);
+	SimulatedMesh(SimulatedMeshBuilder settings) {
+		this.settings = settings;
+		SplittableRandom random = new SplittableRandom(settings.seed);
+		this.simulation = new SimulationContext(settings, random.split());
+		this.views = new Views(this.simulation);
+		this.starter = new SimulatedMemberStarter(settings, this.simulation, random);
 	}
 
 	/**
@@ -100,7 +100,7 @@ public final class SimulatedMesh {
 	 */
 	public SimulatedMesh startJoined() {
 		this.starter.startAllJoined();
-		run(this.setup.options.protocolPeriod());
+		run(this.settings.options.protocolPeriod());
 		return this;
 	}
 
@@ -111,9 +111,9 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh crash(int member) {
-		SimulatedMember crashing = this.world.requireMember(member);
+		SimulatedMember crashing = this.simulation.requireMember(member);
 		crashing.stop();
-		this.world.remove(crashing);
+		this.simulation.remove(crashing);
 		return this;
 	}
 
@@ -125,7 +125,7 @@ public final class SimulatedMesh {
 	 */
 	public SimulatedMesh crashHost(int member) {
 		crash(member);
-		this.world.crashHost(member);
+		this.simulation.crashHost(member);
 		return this;
 	}
 
@@ -160,8 +160,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh freeze(int member) {
-		this.world.requireMember(member).eventLoop().freeze();
-		this.world.onFaultChanged(member);
+		this.simulation.requireMember(member).eventLoop().freeze();
+		this.simulation.onFaultChanged(member);
 		return this;
 	}
 
@@ -172,10 +172,10 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh freeze(int member, Duration duration) {
-		SimulatedMember frozen = this.world.requireMember(member);
+		SimulatedMember frozen = this.simulation.requireMember(member);
 		freeze(member);
 		return after(duration, (cluster) -> {
-			if (this.world.member(member) == frozen) {
+			if (this.simulation.member(member) == frozen) {
 				thaw(member);
 			}
 		});
@@ -188,8 +188,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh thaw(int member) {
-		this.world.requireMember(member).eventLoop().thaw();
-		this.world.onFaultChanged(member);
+		this.simulation.requireMember(member).eventLoop().thaw();
+		this.simulation.onFaultChanged(member);
 		return this;
 	}
 
@@ -201,8 +201,8 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh slow(int member, Duration cost) {
-		this.world.requireMember(member).eventLoop().setCost(cost);
-		this.world.onFaultChanged(member);
+		this.simulation.requireMember(member).eventLoop().setCost(cost);
+		this.simulation.onFaultChanged(member);
 		return this;
 	}
 
@@ -213,7 +213,7 @@ public final class SimulatedMesh {
 	 * @return the clock
 	 */
 	public MemberClock clock(int member) {
-		return this.world.clock(member);
+		return this.simulation.clock(member);
 	}
 
 	/**
@@ -226,7 +226,7 @@ public final class SimulatedMesh {
 	 */
 	public SimulatedMesh setPayload(int member, String key, Object value) {
 		this.starter.setPayload(member, key, value);
-		SimulatedMember running = this.world.member(member);
+		SimulatedMember running = this.simulation.member(member);
 		if (running != null) {
 			running.setPayload(key, value);
 		}
@@ -242,7 +242,7 @@ public final class SimulatedMesh {
 	 * @see io.membership.Membership#publish
 	 */
 	public SimulatedMesh publish(int member, String name, @Nullable Object value) {
-		this.world.requireMember(member).publish(name, value);
+		this.simulation.requireMember(member).publish(name, value);
 		return this;
 	}
 
@@ -253,7 +253,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh setEncryption(int member, Encryption encryption) {
-		this.world.requireMember(member).setEncryption(encryption);
+		this.simulation.requireMember(member).setEncryption(encryption);
 		return this;
 	}
 
@@ -264,7 +264,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh call(int member, Consumer<SwimProtocol> task) {
-		SimulatedMember running = this.world.requireMember(member);
+		SimulatedMember running = this.simulation.requireMember(member);
 		running.execute(() -> task.accept(running.protocol()));
 		return this;
 	}
@@ -278,7 +278,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh inject(int from, int to, byte[] packet) {
-		this.world.requireMember(to).eventLoop().receive(new InboundPacket(from, packet.clone()));
+		this.simulation.requireMember(to).eventLoop().receive(new InboundPacket(from, packet.clone()));
 		return this;
 	}
 
@@ -287,7 +287,7 @@ public final class SimulatedMesh {
 	 * @return the network
 	 */
 	public Network network() {
-		return this.world.network();
+		return this.simulation.network();
 	}
 
 	/**
@@ -296,7 +296,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh allow(Invariant invariant) {
-		this.world.invariants().allow(invariant);
+		this.simulation.invariants().allow(invariant);
 		return this;
 	}
 
@@ -306,7 +306,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh listen(EventListener listener) {
-		this.world.listeners().add(listener);
+		this.simulation.listeners().add(listener);
 		return this;
 	}
 
@@ -317,7 +317,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh hear(PublishedListener listener) {
-		this.world.publishedListeners().add(listener);
+		this.simulation.publishedListeners().add(listener);
 		return this;
 	}
 
@@ -327,7 +327,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh wiretap(Wiretap wiretap) {
-		this.world.wiretaps().add(wiretap);
+		this.simulation.wiretaps().add(wiretap);
 		return this;
 	}
 
@@ -347,7 +347,7 @@ public final class SimulatedMesh {
 	 * @return the number of members
 	 */
 	public int size() {
-		return this.world.size();
+		return this.simulation.size();
 	}
 
 	/**
@@ -356,7 +356,7 @@ public final class SimulatedMesh {
 	 * @return whether the member is running
 	 */
 	public boolean isRunning(int member) {
-		return this.world.member(member) != null;
+		return this.simulation.member(member) != null;
 	}
 
 	/**
@@ -364,7 +364,7 @@ public final class SimulatedMesh {
 	 * @return the traffic statistics
 	 */
 	public Traffic traffic() {
-		return this.world.counters().snapshot();
+		return this.simulation.counters().snapshot();
 	}
 
 	/**
@@ -373,7 +373,7 @@ public final class SimulatedMesh {
 	 * @return the hash
 	 */
 	public long fingerprint() {
-		return this.world.router().fingerprint();
+		return this.simulation.router().fingerprint();
 	}
 
 	/**
@@ -381,7 +381,7 @@ public final class SimulatedMesh {
 	 * @return the elapsed time
 	 */
 	public Duration elapsed() {
-		return this.world.time().elapsed();
+		return this.simulation.time().elapsed();
 	}
 
 	/**
@@ -390,11 +390,11 @@ public final class SimulatedMesh {
 	 * @return the URI
 	 */
 	public MemberUri uri(int member) {
-		return this.world.directory().uri(member);
+		return this.simulation.uriNumbering().uri(member);
 	}
 
-	SimulationContext world() {
-		return this.world;
+	SimulationContext simulation() {
+		return this.simulation;
 	}
 
 	// Time
@@ -407,7 +407,7 @@ public final class SimulatedMesh {
 	 * @return this cluster
 	 */
 	public SimulatedMesh after(Duration delay, Consumer<SimulatedMesh> action) {
-		this.world.time().at(elapsed().plus(delay).toNanos(), () -> action.accept(this));
+		this.simulation.time().at(elapsed().plus(delay).toNanos(), () -> action.accept(this));
 		return this;
 	}
 
@@ -418,7 +418,7 @@ public final class SimulatedMesh {
 	 * @throws SimulationError if an invariant was violated
 	 */
 	public Outcome run(Duration duration) {
-		return new Run(this, this.world, (cluster) -> false).orAtMost(duration);
+		return new Run(this, this.simulation, (cluster) -> false).orAtMost(duration);
 	}
 
 	/**
@@ -428,12 +428,12 @@ public final class SimulatedMesh {
 	 * @return the pending run
 	 */
 	public Run runUntil(Condition condition) {
-		return new Run(this, this.world, condition);
+		return new Run(this, this.simulation, condition);
 	}
 
 	@Override
 	public String toString() {
-		return this.world.toString();
+		return this.simulation.toString();
 	}
 
 }

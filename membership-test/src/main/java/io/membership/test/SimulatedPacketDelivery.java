@@ -49,9 +49,9 @@ final class SimulatedPacketDelivery {
 		else if (packet.length + Link.HEADERS > link.mtu()) {
 			this.faultListener.accept(Fate.TOO_LARGE);
 		}
-		else if (!injects(link.loss(), Fate.LOST)) {
+		else if (!maybeInject(link.loss(), Fate.LOST)) {
 			deliver(link, packet, onArrival);
-			if (injects(link.duplication(), Fate.DUPLICATED)) {
+			if (maybeInject(link.duplication(), Fate.DUPLICATED)) {
 				deliver(link, packet, onArrival);
 			}
 		}
@@ -79,7 +79,7 @@ final class SimulatedPacketDelivery {
 	}
 
 	private void deliver(Link link, byte[] packet, Consumer<byte[]> onArrival) {
-		byte[] arriving = injects(link.corruption(), Fate.CORRUPTED) ? corrupt(packet) : packet;
+		byte[] arriving = maybeInject(link.corruption(), Fate.CORRUPTED) ? corrupt(packet) : packet;
 		scheduleArrival(link, () -> onArrival.accept(arriving));
 	}
 
@@ -87,7 +87,7 @@ final class SimulatedPacketDelivery {
 		this.time.at(this.time.nanos() + link.sampleDelay(this.random), onArrival);
 	}
 
-	private boolean injects(double probability, Fate fate) {
+	private boolean maybeInject(double probability, Fate fate) {
 		boolean occurs = Link.occurs(probability, this.random);
 		if (occurs) {
 			this.faultListener.accept(fate);

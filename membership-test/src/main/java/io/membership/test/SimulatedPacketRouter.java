@@ -16,15 +16,15 @@ import io.membership.test.Traffic.Fate;
  */
 final class SimulatedPacketRouter {
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
 	private final SimulatedPacketDelivery delivery;
 
 	private final TrafficFingerprint fingerprint = new TrafficFingerprint();
 
-	SimulatedPacketRouter(SimulationContext world, SplittableRandom random) {
-		this.world = world;
-		this.delivery = new SimulatedPacketDelivery(world.time(), world.network(), random, this::countFate);
+	SimulatedPacketRouter(SimulationContext simulation, SplittableRandom random) {
+		this.simulation = simulation;
+		this.delivery = new SimulatedPacketDelivery(simulation.time(), simulation.network(), random, this::countFate);
 	}
 
 	/** Returns a hash of all packets that have been sent. */
@@ -42,8 +42,8 @@ final class SimulatedPacketRouter {
 	 * lost or delayed like any other packet.
 	 */
 	void probeRefusal(int from, MemberUri uri, MessageType type, byte[] bytes, Runnable onRefused) {
-		long deadline = this.world.time().nanos() + IcmpRefusalDetector.PATIENCE.toNanos();
-		int to = this.world.directory().member(uri);
+		long deadline = this.simulation.time().nanos() + IcmpRefusalDetector.PATIENCE.toNanos();
+		int to = this.simulation.uriNumbering().member(uri);
 		send(from, uri, type, bytes, () -> sendRefusal(to, from, deadline, onRefused));
 	}
 
@@ -51,9 +51,9 @@ final class SimulatedPacketRouter {
 	}
 
 	private void sendRefusal(int refusing, int sender, long deadline, Runnable onRefused) {
-		if (this.world.isHostUp(refusing)) {
+		if (this.simulation.isHostUp(refusing)) {
 			this.delivery.sendRefusal(refusing, sender, () -> {
-				if (this.world.time().nanos() <= deadline) {
+				if (this.simulation.time().nanos() <= deadline) {
 					onRefused.run();
 				}
 			});
@@ -61,13 +61,13 @@ final class SimulatedPacketRouter {
 	}
 
 	private SendResult send(int from, MemberUri uri, MessageType type, byte[] bytes, Runnable onPortClosed) {
-		int to = this.world.directory().member(uri);
-		if (!this.world.network().isResolvable(to)) {
+		int to = this.simulation.uriNumbering().member(uri);
+		if (!this.simulation.network().isResolvable(to)) {
 			return SendResult.UNRESOLVABLE;
 		}
-		this.world.counters().sent(type, bytes.length);
-		this.fingerprint.add(this.world.time().nanos(), from, to, bytes);
-		this.world.wiretaps().forEach((wiretap) -> wiretap.onDatagram(from, to, bytes));
+		this.simulation.counters().sent(type, bytes.length);
+		this.fingerprint.add(this.simulation.time().nanos(), from, to, bytes);
+		this.simulation.wiretaps().forEach((wiretap) -> wiretap.onDatagram(from, to, bytes));
 		if (to == 0) {
 			countFate(Fate.UNHEARD);
 		}
@@ -79,7 +79,7 @@ final class SimulatedPacketRouter {
 	}
 
 	private void arrive(int to, InboundPacket packet, Runnable onPortClosed) {
-		SimulatedMember recipient = this.world.member(to);
+		SimulatedMember recipient = this.simulation.member(to);
 		if (recipient == null) {
 			countFate(Fate.UNHEARD);
 			onPortClosed.run();
@@ -90,7 +90,7 @@ final class SimulatedPacketRouter {
 	}
 
 	private void countFate(Fate fate) {
-		this.world.counters().countFate(fate);
+		this.simulation.counters().countFate(fate);
 	}
 
 }

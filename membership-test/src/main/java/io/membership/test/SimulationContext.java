@@ -26,7 +26,7 @@ final class SimulationContext {
 
 	private final VirtualTime time = new VirtualTime();
 
-	private final MemberUriNumbering directory;
+	private final MemberUriNumbering uriNumbering;
 
 	private final Network network;
 
@@ -38,7 +38,7 @@ final class SimulationContext {
 
 	private final InvariantChecker invariants;
 
-	private final InjectedFaultTracker health;
+	private final InjectedFaultTracker faultTracker;
 
 	private final MemberClock[] clocks;
 
@@ -58,12 +58,12 @@ final class SimulationContext {
 
 	private int running;
 
-	SimulationContext(SimulatedMeshBuilder setup, SplittableRandom random) {
-		this.seed = setup.seed;
-		this.replay = setup.replay.apply(setup.seed);
-		this.size = setup.size + setup.newcomers;
-		this.directory = new MemberUriNumbering(this.size, setup.uriLength);
-		this.network = new Network(setup.link, this::onFaultChanged);
+	SimulationContext(SimulatedMeshBuilder builder, SplittableRandom random) {
+		this.seed = builder.seed;
+		this.replay = builder.replay.apply(builder.seed);
+		this.size = builder.size + builder.newcomers;
+		this.uriNumbering = new MemberUriNumbering(this.size, builder.uriLength);
+		this.network = new Network(builder.link, this::onFaultChanged);
 		this.router = new SimulatedPacketRouter(this, random);
 		this.invariants = new InvariantChecker(this);
 		this.members = new SimulatedMember[this.size + 1];
@@ -72,7 +72,7 @@ final class SimulationContext {
 			int number = member;
 			this.clocks[member] = new MemberClock(this.time, member, () -> onFaultChanged(number));
 		}
-		this.health = new InjectedFaultTracker(this, this.size, setup.grace);
+		this.faultTracker = new InjectedFaultTracker(this, this.size, builder.grace);
 	}
 
 	int size() {
@@ -88,8 +88,8 @@ final class SimulationContext {
 		return this.time;
 	}
 
-	MemberUriNumbering directory() {
-		return this.directory;
+	MemberUriNumbering uriNumbering() {
+		return this.uriNumbering;
 	}
 
 	Network network() {
@@ -108,8 +108,8 @@ final class SimulationContext {
 		return this.invariants;
 	}
 
-	InjectedFaultTracker health() {
-		return this.health;
+	InjectedFaultTracker faultTracker() {
+		return this.faultTracker;
 	}
 
 	List<EventListener> listeners() {
@@ -189,11 +189,11 @@ final class SimulationContext {
 	void onFaultChanged(int member) {
 		this.dirty = true;
 		if (member != Network.ALL_MEMBERS) {
-			this.health.reevaluate(member);
+			this.faultTracker.reevaluate(member);
 			return;
 		}
 		for (int each = 1; each <= this.size; each++) {
-			this.health.reevaluate(each);
+			this.faultTracker.reevaluate(each);
 		}
 	}
 
@@ -221,7 +221,7 @@ final class SimulationContext {
 	}
 
 	/** Starts and returns a new log of status changes. */
-	StatusChangeLog newChanges() {
+	StatusChangeLog startChangeLog() {
 		this.changes = new StatusChangeLog();
 		return this.changes;
 	}

@@ -43,7 +43,7 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 
 	private final Set<MemberUri> javaUris = new HashSet<>();
 
-	private final Set<Verdict> verdicts = new HashSet<>();
+	private final Set<DeathDeclaration> justifiedDeaths = new HashSet<>();
 
 	/**
 	 * The description of the first violation. A listener detects the violation but cannot
@@ -89,12 +89,12 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 		if (change.status() != MemberStatus.DEAD || this.javaUris.contains(subject)) {
 			return;
 		}
-		Verdict verdict = new Verdict(subject, change.member().incarnation());
+		DeathDeclaration death = new DeathDeclaration(subject, change.member().incarnation());
 		if (change.evidence().cause() == Evidence.Cause.SUSPICION_TIMED_OUT && since != null
 				&& now.minus(since).compareTo(SUSPECT_TIMEOUT) >= 0) {
-			this.verdicts.add(verdict);
+			this.justifiedDeaths.add(death);
 		}
-		if (!this.verdicts.contains(verdict) && this.violation == null) {
+		if (!this.justifiedDeaths.contains(death) && this.violation == null) {
 			this.violation = "Tarantool: %s sees %s dead at %s, although no Tarantool member has suspected it for %s: %s"
 				.formatted(observer, subject, now, SUSPECT_TIMEOUT, change.evidence());
 		}
@@ -107,7 +107,7 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 		}
 	}
 
-	private record Verdict(MemberUri subject, long incarnation) {
+	private record DeathDeclaration(MemberUri subject, long incarnation) {
 	}
 
 }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Views {
 
-	private final SimulationContext world;
+	private final SimulationContext simulation;
 
-	Views(SimulationContext world) {
-		this.world = world;
+	Views(SimulationContext simulation) {
+		this.simulation = simulation;
 	}
 
 	/**
@@ -86,11 +86,11 @@ public final class Views {
 	/** Returns whether the observer sees exactly the running members as alive. */
 	boolean isCorrect(int observer) {
 		SimulatedMemberList members = memberList(observer);
-		if (members.alive() != this.world.running()) {
+		if (members.alive() != this.simulation.running()) {
 			return false;
 		}
-		for (int subject = 1; subject <= this.world.size(); subject++) {
-			if (this.world.member(subject) != null && members.status(subject) != MemberStatus.ALIVE) {
+		for (int subject = 1; subject <= this.simulation.size(); subject++) {
+			if (this.simulation.member(subject) != null && members.status(subject) != MemberStatus.ALIVE) {
 				return false;
 			}
 		}
@@ -102,7 +102,7 @@ public final class Views {
 	}
 
 	private SimulatedMemberList memberList(int observer) {
-		SimulatedMember member = this.world.member(observer);
+		SimulatedMember member = this.simulation.member(observer);
 		if (member == null) {
 			throw new IllegalArgumentException(
 					"Member " + observer + " is not running in the simulated cluster, so it has no member list");

@@ -75,7 +75,7 @@ public final class VirtualHost implements Platform {
 
 	private long suspendedNanos;
 
-	private long clockMicros;
+	private long clockOffsetMicros;
 
 	VirtualHost(VirtualNetwork network, int number, String name, SplittableRandom random) {
 		this.network = network;
@@ -158,7 +158,7 @@ public final class VirtualHost implements Platform {
 	 * behind
 	 */
 	public void setClock(Duration ahead) {
-		this.network.locked(() -> this.clockMicros = ahead.toNanos() / 1000);
+		this.network.locked(() -> this.clockOffsetMicros = ahead.toNanos() / 1000);
 	}
 
 	/**
@@ -224,7 +224,7 @@ public final class VirtualHost implements Platform {
 
 	@Override
 	public long wallMicros() {
-		return this.network.locked(() -> this.network.wallMicros() + this.clockMicros);
+		return this.network.locked(() -> this.network.wallMicros() + this.clockOffsetMicros);
 	}
 
 	@Override

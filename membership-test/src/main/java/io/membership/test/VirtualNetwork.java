@@ -89,7 +89,7 @@ public final class VirtualNetwork {
 	 * time three seconds ago means that the bucket holds three tokens. Taking a token
 	 * moves that time one second forward.
 	 */
-	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
+	private final Map<List<InetAddress>, Long> refusalBuckets = new HashMap<>();
 
 	/**
 	 * A separate random source for TCP, so that connections do not change the random
@@ -199,7 +199,7 @@ public final class VirtualNetwork {
 	 * @param to the recipients
 	 */
 	public void blockUdp(Collection<VirtualHost> from, Collection<VirtualHost> to) {
-		locked(() -> this.middleboxes.filter(Verdict.DROP_UDP, MiddleboxRules.from(from, to)));
+		locked(() -> this.middleboxes.addRule(Verdict.DROP_UDP, MiddleboxRules.from(from, to)));
 	}
 
 	/**
@@ -213,7 +213,7 @@ public final class VirtualNetwork {
 	 * @param to the recipients
 	 */
 	public void reject(Collection<VirtualHost> from, Collection<VirtualHost> to) {
-		locked(() -> this.middleboxes.filter(Verdict.REJECT, MiddleboxRules.from(from, to)));
+		locked(() -> this.middleboxes.addRule(Verdict.REJECT, MiddleboxRules.from(from, to)));
 	}
 
 	/**
@@ -234,7 +234,7 @@ public final class VirtualNetwork {
 		locked(() -> {
 			this.lifelines.reset(proxied);
 			this.dialers.forEach((dialer) -> dialer.reset(proxied));
-			after(downtime.toNanos(), this.middleboxes.filter(Verdict.REJECT_TCP, proxied));
+			after(downtime.toNanos(), this.middleboxes.addRule(Verdict.REJECT_TCP, proxied));
 			return true;
 		});
 	}
@@ -505,7 +505,7 @@ public final class VirtualNetwork {
 			return;
 		}
 		VirtualUdpPort sender = port(from);
-		if (mayRefuse(to.getAddress(), from.getAddress()) && sender != null) {
+		if (tryAcquireRefusal(to.getAddress(), from.getAddress()) && sender != null) {
 			this.delivery.sendRefusal(recipient.host(), sender.host(), onRefused);
 		}
 	}
@@ -517,7 +517,7 @@ public final class VirtualNetwork {
 	 */
 	boolean hasRefusalsLeft(InetAddress host) {
 		long fullBucketTime = nanos() - (REFUSAL_BURST - 1) * NANOS_PER_REFUSAL;
-		return this.refusedUntil.entrySet()
+		return this.refusalBuckets.entrySet()
 			.stream()
 			.noneMatch((path) -> path.getKey().get(0).equals(host) && path.getValue() > fullBucketTime);
 	}
@@ -527,17 +527,18 @@ public final class VirtualNetwork {
 	 * the peer. If so, this method also counts the message against the limit. The message
 	 * counts even if the peer ignores ICMP messages.
 	 */
-	private boolean mayRefuse(InetAddress host, InetAddress peer) {
+	private boolean tryAcquireRefusal(InetAddress host, InetAddress peer) {
 		if (!this.limitsRefusals || host.equals(peer)) {
 			return true;
 		}
 		List<InetAddress> path = List.of(host, peer);
 		long fullBucketTime = this.time.nanos() - REFUSAL_BURST * NANOS_PER_REFUSAL;
-		long until = Math.max(this.refusedUntil.getOrDefault(path, fullBucketTime), fullBucketTime) + NANOS_PER_REFUSAL;
+		long until = Math.max(this.refusalBuckets.getOrDefault(path, fullBucketTime), fullBucketTime)
+				+ NANOS_PER_REFUSAL;
 		if (until > this.time.nanos()) {
 			return false;
 		}
-		this.refusedUntil.put(path, until);
+		this.refusalBuckets.put(path, until);
 		return true;
 	}
 

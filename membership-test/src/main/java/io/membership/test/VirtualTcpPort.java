@@ -45,7 +45,7 @@ final class VirtualTcpPort implements StreamPort {
 		this.reader = listening;
 		VirtualUdpPort port = this.network.port(address);
 		if (port != null) {
-			port.streams(this);
+			port.tcpPort(this);
 		}
 	}
 
@@ -123,7 +123,7 @@ final class VirtualTcpPort implements StreamPort {
 
 		private @Nullable VirtualTcpPort listener() {
 			VirtualUdpPort port = VirtualTcpPort.this.network.port(this.to);
-			return (port != null && !port.isClosed()) ? port.streams() : null;
+			return (port != null && !port.isClosed()) ? port.tcpPort() : null;
 		}
 
 		/**

@@ -31,7 +31,7 @@ final class VirtualUdpPort implements DatagramPort {
 
 	private volatile boolean closed;
 
-	private @Nullable VirtualTcpPort streams;
+	private @Nullable VirtualTcpPort tcpPort;
 
 	VirtualUdpPort(VirtualNetwork network, VirtualHost host, InetSocketAddress localAddress) {
 		this.network = network;
@@ -67,16 +67,16 @@ final class VirtualUdpPort implements DatagramPort {
 		return this.localAddress;
 	}
 
-	void streams(VirtualTcpPort listening) {
-		this.streams = listening;
+	void tcpPort(VirtualTcpPort listening) {
+		this.tcpPort = listening;
 	}
 
 	/**
 	 * Returns the node's TCP port with the same port number, or {@code null} if the node
 	 * has never bound it. The returned port may be closed.
 	 */
-	@Nullable VirtualTcpPort streams() {
-		return this.streams;
+	@Nullable VirtualTcpPort tcpPort() {
+		return this.tcpPort;
 	}
 
 	boolean isSuspended() {

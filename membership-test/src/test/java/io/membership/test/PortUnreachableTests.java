@@ -145,7 +145,7 @@ class PortUnreachableTests {
 	@Test
 	void hostOutsideTheClusterIsSilent() {
 		Traffic before = this.cluster.traffic();
-		this.cluster.world()
+		this.cluster.simulation()
 			.requireMember(1)
 			.probeRefusal(MemberUri.of("elsewhere", 1), ping(1, 2), this::recordRefusal);
 		assertThat(this.cluster.traffic().since(before).count(Fate.UNHEARD)).isEqualTo(1);
@@ -164,7 +164,7 @@ class PortUnreachableTests {
 		List<Duration> refusals = new ArrayList<>();
 		lossy.start(1);
 		for (int i = 0; i < 100; i++) {
-			lossy.world()
+			lossy.simulation()
 				.requireMember(1)
 				.probeRefusal(lossy.uri(2), tests.ping(1, 2), () -> refusals.add(lossy.elapsed()));
 		}
@@ -174,7 +174,7 @@ class PortUnreachableTests {
 
 	private SimulatedMesh probe(int from, int to) {
 		Duration start = this.cluster.elapsed();
-		this.cluster.world()
+		this.cluster.simulation()
 			.requireMember(from)
 			.probeRefusal(this.cluster.uri(to), ping(from, to),
 					() -> this.refused.add(this.cluster.elapsed().minus(start)));

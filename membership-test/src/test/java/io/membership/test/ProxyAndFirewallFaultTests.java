@@ -254,7 +254,7 @@ class ProxyAndFirewallFaultTests {
 			}
 			else {
 				network.middleboxes()
-					.filter(MiddleboxRules.Verdict.REJECT_UDP, MiddleboxRules.from(from.hosts(), to.hosts()));
+					.addRule(MiddleboxRules.Verdict.REJECT_UDP, MiddleboxRules.from(from.hosts(), to.hosts()));
 			}
 		}
 

@@ -236,8 +236,8 @@ class UdpBlockedTransportTests implements MembershipObserver {
 
 		this.network.run(Duration.ofMillis(900));
 
-		assertThat(port.streams()).isNull();
-		await(() -> port.streams() != null, Duration.ofSeconds(1));
+		assertThat(port.tcpPort()).isNull();
+		await(() -> port.tcpPort() != null, Duration.ofSeconds(1));
 	}
 
 	@Test

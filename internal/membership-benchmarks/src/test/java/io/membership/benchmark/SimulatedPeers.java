@@ -24,7 +24,7 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
@@ -125,7 +125,7 @@ final class SimulatedPeers implements AutoCloseable {
 
 	private Rumor alive(MemberUri uri) {
 		return new Rumor(uri, MemberStatus.ALIVE, 1, this.pingEncoder.emptyPayload(), 0,
-				RumorSupplement.ofSelf(CAPABILITIES, uri.hashCode() & 0xffff_ffffL));
+				RumorExtensionFields.ofSelf(CAPABILITIES, uri.hashCode() & 0xffff_ffffL));
 	}
 
 	/**

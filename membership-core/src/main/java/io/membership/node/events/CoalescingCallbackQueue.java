@@ -32,10 +32,10 @@ public final class CoalescingCallbackQueue implements Backlog {
 	 * Creates a queue whose thread is not started yet.
 	 * @param executorFactory creates a single-thread executor from a thread factory
 	 */
-	CoalescingCallbackQueue(String subject, MembershipObserver observer, ErrorReporter failures,
+	CoalescingCallbackQueue(String subject, MembershipObserver observer, ErrorReporter errors,
 			Function<ThreadFactory, ExecutorService> executorFactory) {
 		this.subject = subject;
-		this.thread = new ListenerThread(this, observer, failures, executorFactory);
+		this.thread = new ListenerThread(this, observer, errors, executorFactory);
 	}
 
 	/**

@@ -49,7 +49,7 @@ final class EventDispatcher {
 	private volatile List<Subscriber> subscribers = List.of();
 
 	/** The total number of events that were published. */
-	private final AtomicLong published = new AtomicLong();
+	private final AtomicLong publishedCount = new AtomicLong();
 
 	/**
 	 * Creates a dispatcher that is not started yet.
@@ -57,25 +57,25 @@ final class EventDispatcher {
 	 * @param predecessor a dispatcher that must deliver each event before this one does,
 	 * or {@code null}
 	 */
-	EventDispatcher(MembershipObserver observer, ErrorReporter failures,
+	EventDispatcher(MembershipObserver observer, ErrorReporter errors,
 			Function<ThreadFactory, ExecutorService> executorFactory, @Nullable EventDispatcher predecessor) {
-		this(observer, failures, executorFactory, predecessor, MAX_BACKLOG);
+		this(observer, errors, executorFactory, predecessor, MAX_BACKLOG);
 	}
 
-	EventDispatcher(MembershipObserver observer, ErrorReporter failures,
+	EventDispatcher(MembershipObserver observer, ErrorReporter errors,
 			Function<ThreadFactory, ExecutorService> executorFactory, @Nullable EventDispatcher predecessor,
 			int maxBacklog) {
 		this.predecessor = predecessor;
 		this.observer = observer;
 		this.maxBacklog = maxBacklog;
-		this.thread = new ListenerThread(this.eventQueue, observer, failures, executorFactory);
+		this.thread = new ListenerThread(this.eventQueue, observer, errors, executorFactory);
 	}
 
 	void start(String threadName) {
 		this.thread.start(threadName);
 	}
 
-	Termination release() {
+	Termination shutdown() {
 		return this.thread.shutdown();
 	}
 
@@ -111,7 +111,7 @@ final class EventDispatcher {
 
 	/** Waits until the total number of delivered events reaches the given number. */
 	private void awaitDelivered(long number) {
-		this.thread.await((unfinished) -> this.published.get() - unfinished >= number);
+		this.thread.await((unfinished) -> this.publishedCount.get() - unfinished >= number);
 	}
 
 	/**
@@ -128,7 +128,7 @@ final class EventDispatcher {
 		private final Map<MemberUri, Overflow> overflow = new LinkedHashMap<>();
 
 		void add(MembershipEvent event, List<Subscriber> recipients) {
-			EventDispatcher.this.published.incrementAndGet();
+			EventDispatcher.this.publishedCount.incrementAndGet();
 			if (!this.overflow.isEmpty() || this.queue.size() >= EventDispatcher.this.maxBacklog
 					|| this.bytes >= HeapSizeEstimator.MAX_QUEUED_BYTES) {
 				merge(event, recipients);
@@ -137,7 +137,7 @@ final class EventDispatcher {
 			EventDispatcher first = EventDispatcher.this.predecessor;
 			long size = this.queue.isEmpty() ? 0 : retainedBytes(event);
 			this.queue
-				.add(new QueuedEvent(event, recipients, size, first, (first != null) ? first.published.get() : 0));
+				.add(new QueuedEvent(event, recipients, size, first, (first != null) ? first.publishedCount.get() : 0));
 			this.bytes += size;
 		}
 

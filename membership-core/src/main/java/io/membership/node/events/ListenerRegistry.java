@@ -31,9 +31,9 @@ public final class ListenerRegistry {
 	 */
 	private static final int MAX_BATCH_SIZE = 64;
 
-	private final EventDispatcher prompt;
+	private final EventDispatcher promptDispatcher;
 
-	private final EventDispatcher regular;
+	private final EventDispatcher regularDispatcher;
 
 	private final PublishedEventDispatcher published;
 
@@ -43,7 +43,7 @@ public final class ListenerRegistry {
 
 	private final OwnershipRegistry ownershipRegistry;
 
-	private int unflushed;
+	private int unflushedCount;
 
 	/**
 	 * Creates an empty registry whose threads are not started yet.
@@ -51,32 +51,32 @@ public final class ListenerRegistry {
 	 * @param ownershipRegistry computes the owners of keys. It receives each event before
 	 * any listener does, directly on the thread that reports the event.
 	 */
-	public ListenerRegistry(MembershipObserver observer, ErrorReporter failures,
+	public ListenerRegistry(MembershipObserver observer, ErrorReporter errors,
 			Function<ThreadFactory, ExecutorService> executorFactory, OwnershipRegistry ownershipRegistry) {
 		this.ownershipRegistry = ownershipRegistry;
-		this.prompt = new EventDispatcher(observer, failures, executorFactory, null);
-		this.regular = new EventDispatcher(observer, failures, executorFactory, this.prompt);
-		this.published = new PublishedEventDispatcher(observer, failures, executorFactory,
+		this.promptDispatcher = new EventDispatcher(observer, errors, executorFactory, null);
+		this.regularDispatcher = new EventDispatcher(observer, errors, executorFactory, this.promptDispatcher);
+		this.published = new PublishedEventDispatcher(observer, errors, executorFactory,
 				HeapSizeEstimator.MAX_QUEUED_BYTES);
-		this.ownership = new CoalescingCallbackQueue("ownership", observer, failures, executorFactory);
+		this.ownership = new CoalescingCallbackQueue("ownership", observer, errors, executorFactory);
 		this.ownershipExecutor = this.ownership::call;
 	}
 
 	public void start(String threadName) {
-		this.prompt.start(threadName + "-notes");
-		this.regular.start(threadName + "-events");
+		this.promptDispatcher.start(threadName + "-notes");
+		this.regularDispatcher.start(threadName + "-events");
 		this.published.start(threadName + "-published");
 		this.ownership.thread().start(threadName + "-ownership");
 	}
 
 	/** Stops all listener threads. See {@link ListenerThread#shutdown}. */
 	public Termination shutdown() {
-		return Termination.of(List.of(this.prompt.release(), this.regular.release(), this.published.shutdown(),
-				this.ownership.thread().shutdown()));
+		return Termination.of(List.of(this.promptDispatcher.shutdown(), this.regularDispatcher.shutdown(),
+				this.published.shutdown(), this.ownership.thread().shutdown()));
 	}
 
 	public Subscription subscribe(MembershipListener listener, Map<MemberUri, Member> snapshot) {
-		return (listener.isPrompt() ? this.prompt : this.regular).subscribe(listener, snapshot);
+		return (listener.isPrompt() ? this.promptDispatcher : this.regularDispatcher).subscribe(listener, snapshot);
 	}
 
 	/** Returns the dispatcher for the events that other members publish. */
@@ -90,9 +90,9 @@ public final class ListenerRegistry {
 	 */
 	public void publish(MembershipEvent event) {
 		this.ownershipRegistry.onMembershipEvent(event);
-		this.prompt.publish(event);
-		this.regular.publish(event);
-		if (++this.unflushed >= MAX_BATCH_SIZE) {
+		this.promptDispatcher.publish(event);
+		this.regularDispatcher.publish(event);
+		if (++this.unflushedCount >= MAX_BATCH_SIZE) {
 			flush();
 		}
 	}
@@ -102,22 +102,23 @@ public final class ListenerRegistry {
 	 * each iteration of the event loop.
 	 */
 	public void flush() {
-		if (this.unflushed > 0) {
-			this.unflushed = 0;
-			this.prompt.flush();
-			this.regular.flush();
+		if (this.unflushedCount > 0) {
+			this.unflushedCount = 0;
+			this.promptDispatcher.flush();
+			this.regularDispatcher.flush();
 		}
 	}
 
 	/** Returns the length of the longest event queue. */
 	public int backlog() {
-		return Math.max(Math.max(this.prompt.backlog(), this.regular.backlog()), this.published.backlog());
+		return Math.max(Math.max(this.promptDispatcher.backlog(), this.regularDispatcher.backlog()),
+				this.published.backlog());
 	}
 
 	/** Logs listeners that are slow. Must be called periodically. */
 	public void checkProgress() {
-		this.prompt.checkProgress();
-		this.regular.checkProgress();
+		this.promptDispatcher.checkProgress();
+		this.regularDispatcher.checkProgress();
 		this.published.checkProgress();
 		this.ownership.thread().checkProgress();
 	}
@@ -130,7 +131,7 @@ public final class ListenerRegistry {
 	 * @return whether the owners may have changed
 	 */
 	public boolean checkOwners() {
-		return this.ownershipRegistry.checkOwners(this.ownershipExecutor);
+		return this.ownershipRegistry.notifyIfOwnersChanged(this.ownershipExecutor);
 	}
 
 }

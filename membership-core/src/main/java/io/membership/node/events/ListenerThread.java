@@ -36,7 +36,7 @@ public final class ListenerThread {
 
 	private final Backlog backlog;
 
-	private final ErrorReporter failures;
+	private final ErrorReporter errors;
 
 	private final ErrorReporter listenerErrors;
 
@@ -74,10 +74,10 @@ public final class ListenerThread {
 	 * after {@link #start}.
 	 * @param executorFactory creates a single-thread executor from a thread factory
 	 */
-	ListenerThread(Backlog backlog, MembershipObserver observer, ErrorReporter failures,
+	ListenerThread(Backlog backlog, MembershipObserver observer, ErrorReporter errors,
 			Function<ThreadFactory, ExecutorService> executorFactory) {
 		this.backlog = backlog;
-		this.failures = failures;
+		this.errors = errors;
 		this.listenerErrors = new ErrorReporter(observer::listenerFailed);
 		this.executorFactory = executorFactory;
 	}
@@ -150,7 +150,7 @@ public final class ListenerThread {
 		Uninterruptibles.await(SLOW_CALL_THRESHOLD, (nanos) -> {
 			long deadline = System.nanoTime() + nanos;
 			synchronized (this) {
-				while (!condition.test(unfinished()) && deadline - System.nanoTime() > 0) {
+				while (!condition.test(unfinishedCount()) && deadline - System.nanoTime() > 0) {
 					TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
 				}
 				return true;
@@ -158,7 +158,7 @@ public final class ListenerThread {
 		});
 	}
 
-	private int unfinished() {
+	private int unfinishedCount() {
 		return backlogSize() + ((this.current != null) ? 1 : 0);
 	}
 
@@ -205,7 +205,7 @@ public final class ListenerThread {
 	 * running. Otherwise returns {@code null}. Also updates {@link #isWakePending}.
 	 */
 	private synchronized @Nullable ExecutorService executorToWake() {
-		this.isWakePending = this.executor != null && !this.delivering && unfinished() > 0;
+		this.isWakePending = this.executor != null && !this.delivering && unfinishedCount() > 0;
 		return this.isWakePending ? this.executor : null;
 	}
 
@@ -218,7 +218,7 @@ public final class ListenerThread {
 		}
 		catch (Throwable ex) {
 			if (!target.isShutdown()) {
-				this.failures.report("starting the listener thread", ex);
+				this.errors.report("starting the listener thread", ex);
 			}
 		}
 	}
@@ -237,7 +237,7 @@ public final class ListenerThread {
 			this.delivering = true;
 			this.isWakePending = false;
 		}
-		this.failures.runLoop("event delivery", step);
+		this.errors.runLoop("event delivery", step);
 	}
 
 	private boolean deliverNext(ExecutorService owner) {
@@ -300,11 +300,11 @@ public final class ListenerThread {
 	 */
 	Termination shutdown() {
 		ExecutorService stopping;
-		Thread last;
+		Thread lastThread;
 		boolean isPending;
 		synchronized (this) {
 			stopping = this.executor;
-			last = this.thread;
+			lastThread = this.thread;
 			isPending = this.isWakePending;
 			this.executor = null;
 		}
@@ -317,11 +317,11 @@ public final class ListenerThread {
 			wake(stopping);
 		}
 		stopping.shutdown();
-		return (timeout) -> awaitTermination(stopping, last, timeout);
+		return (timeout) -> awaitTermination(stopping, lastThread, timeout);
 	}
 
-	private void awaitTermination(ExecutorService stopping, @Nullable Thread last, Duration timeout) {
-		if (Thread.currentThread() == last) {
+	private void awaitTermination(ExecutorService stopping, @Nullable Thread lastThread, Duration timeout) {
+		if (Thread.currentThread() == lastThread) {
 			return;
 		}
 		if (!Uninterruptibles.await(timeout, (nanos) -> stopping.awaitTermination(nanos, TimeUnit.NANOSECONDS))) {
@@ -334,8 +334,8 @@ public final class ListenerThread {
 							+ "listener, and {} pending events were discarded. Move long-running work to an executor.",
 					lost, stackTrace);
 		}
-		else if (last != null) {
-			Uninterruptibles.join(last, timeout);
+		else if (lastThread != null) {
+			Uninterruptibles.join(lastThread, timeout);
 		}
 	}
 

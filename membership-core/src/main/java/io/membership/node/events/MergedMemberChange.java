@@ -33,15 +33,15 @@ final class MergedMemberChange {
 
 	private final boolean firstRestarted;
 
-	private boolean isSingle = true;
+	private boolean hasOnlyOneEvent = true;
 
-	private MembershipEvent last;
+	private MembershipEvent latestEvent;
 
 	MergedMemberChange(MembershipEvent first) {
 		this.before = memberBefore(first);
 		this.firstBootId = first.member().bootId();
 		this.firstRestarted = first.evidence().restarted();
-		this.last = first;
+		this.latestEvent = first;
 	}
 
 	private static @Nullable Member memberBefore(MembershipEvent event) {
@@ -77,12 +77,12 @@ final class MergedMemberChange {
 	 * field with the previous payload from the second event.
 	 */
 	void add(MembershipEvent event) {
-		if (this.isSingle && this.before != null && event instanceof MemberPayloadChangedEvent change
-				&& event.member().equals(this.last.member())) {
+		if (this.hasOnlyOneEvent && this.before != null && event instanceof MemberPayloadChangedEvent change
+				&& event.member().equals(this.latestEvent.member())) {
 			this.before = withPayload(this.before, change.previous());
 		}
-		this.last = withSmallerPayload(event);
-		this.isSingle = false;
+		this.latestEvent = withSmallerPayload(event);
+		this.hasOnlyOneEvent = false;
 	}
 
 	/**
@@ -103,15 +103,15 @@ final class MergedMemberChange {
 
 	/** Returns whether the member was added and removed before the listeners saw it. */
 	boolean wasAddedAndRemoved() {
-		return this.before == null && this.last instanceof MemberRemovedEvent;
+		return this.before == null && this.latestEvent instanceof MemberRemovedEvent;
 	}
 
 	/** Returns the events to deliver, or an empty list if there is no net change. */
 	List<MembershipEvent> events() {
-		Member after = this.last.member();
-		Evidence evidence = hasRestarted() ? this.last.evidence().afterRestart() : this.last.evidence();
-		if (this.last instanceof MemberRemovedEvent) {
-			return (this.before != null) ? List.of(this.last) : List.of();
+		Member after = this.latestEvent.member();
+		Evidence evidence = hasRestarted() ? this.latestEvent.evidence().afterRestart() : this.latestEvent.evidence();
+		if (this.latestEvent instanceof MemberRemovedEvent) {
+			return (this.before != null) ? List.of(this.latestEvent) : List.of();
 		}
 		if (this.before == null) {
 			return List.of(new MemberStatusChangedEvent(after, null, evidence));
@@ -135,7 +135,7 @@ final class MergedMemberChange {
 	 */
 	private boolean hasRestarted() {
 		Long earlier = this.firstBootId;
-		Long later = this.last.member().bootId();
+		Long later = this.latestEvent.member().bootId();
 		return this.firstRestarted || (earlier != null && later != null && !earlier.equals(later));
 	}
 

@@ -56,10 +56,10 @@ public final class PublishedEventDispatcher {
 	 * @param threads creates a single-thread executor from a thread factory
 	 * @param maxBytes the queue limit for each thread
 	 */
-	PublishedEventDispatcher(MembershipObserver observer, ErrorReporter failures,
+	PublishedEventDispatcher(MembershipObserver observer, ErrorReporter errors,
 			Function<ThreadFactory, ExecutorService> threads, long maxBytes) {
 		this.observer = observer;
-		this.threads = (backlog) -> new ListenerThread(backlog, observer, failures, threads);
+		this.threads = (backlog) -> new ListenerThread(backlog, observer, errors, threads);
 		this.maxBytes = maxBytes;
 	}
 

@@ -46,9 +46,9 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 	 * members of the previous snapshot, so that the node can still contact them after
 	 * another restart.
 	 */
-	public static NodeSnapshot of(ReadableMemberList view, Collection<MemberUri> earlier) {
-		Map<MemberUri, Member> known = view.snapshot();
-		Member self = view.self();
+	public static NodeSnapshot of(ReadableMemberList memberList, Collection<MemberUri> previousContacts) {
+		Map<MemberUri, Member> known = memberList.snapshot();
+		Member self = memberList.self();
 		List<Member> others = known.values()
 			.stream()
 			.filter((member) -> !member.uri().equals(self.uri()) && member.status() != MemberStatus.LEFT)
@@ -59,7 +59,7 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 			.map(Member::uri)
 			.collect(Collectors.toCollection(TreeSet::new));
 		if (others.stream().noneMatch((member) -> member.status() == MemberStatus.ALIVE)) {
-			earlier.stream()
+			previousContacts.stream()
 				.filter((uri) -> !known.containsKey(uri))
 				.limit(MAX_MEMBERS - members.size())
 				.forEach(members::add);

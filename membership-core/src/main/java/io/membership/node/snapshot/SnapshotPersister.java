@@ -34,7 +34,7 @@ public final class SnapshotPersister {
 
 	private final @Nullable SnapshotFile file;
 
-	private final ErrorReporter failures;
+	private final ErrorReporter errors;
 
 	private final Duration checkInterval;
 
@@ -42,13 +42,13 @@ public final class SnapshotPersister {
 
 	private @Nullable WriterThread writer;
 
-	public SnapshotPersister(@Nullable Path file, ErrorReporter failures) {
-		this(file, failures, CHECK_INTERVAL, WRITE_INTERVAL);
+	public SnapshotPersister(@Nullable Path file, ErrorReporter errors) {
+		this(file, errors, CHECK_INTERVAL, WRITE_INTERVAL);
 	}
 
-	SnapshotPersister(@Nullable Path file, ErrorReporter failures, Duration checkInterval, Duration writeInterval) {
+	SnapshotPersister(@Nullable Path file, ErrorReporter errors, Duration checkInterval, Duration writeInterval) {
 		this.file = (file != null) ? new SnapshotFile(file) : null;
-		this.failures = failures;
+		this.errors = errors;
 		this.checkInterval = checkInterval;
 		this.writeInterval = writeInterval;
 	}
@@ -59,20 +59,20 @@ public final class SnapshotPersister {
 	}
 
 	/** Starts the writer thread. The supplier must be thread-safe. */
-	public void start(String threadName, Supplier<NodeSnapshot> current) {
+	public void start(String threadName, Supplier<NodeSnapshot> snapshotSupplier) {
 		if (this.file != null) {
-			this.writer = new WriterThread(this.file, threadName, current);
+			this.writer = new WriterThread(this.file, threadName, snapshotSupplier);
 			this.writer.start();
 		}
 	}
 
 	/**
 	 * Tells the writer thread to stop after the final snapshot. Does not block.
-	 * @param last the final snapshot, or {@code null} to write nothing more
+	 * @param finalSnapshot the final snapshot, or {@code null} to write nothing more
 	 */
-	public void stop(@Nullable NodeSnapshot last) {
+	public void stop(@Nullable NodeSnapshot finalSnapshot) {
 		if (this.writer != null) {
-			this.writer.last = last;
+			this.writer.finalSnapshot = finalSnapshot;
 			this.writer.stopped.countDown();
 		}
 	}
@@ -90,7 +90,7 @@ public final class SnapshotPersister {
 
 		private final SnapshotFile file;
 
-		private final Supplier<NodeSnapshot> current;
+		private final Supplier<NodeSnapshot> snapshotSupplier;
 
 		private final Thread thread;
 
@@ -98,19 +98,19 @@ public final class SnapshotPersister {
 
 		private Duration nextDelay;
 
-		private @Nullable NodeSnapshot written;
+		private @Nullable NodeSnapshot lastWritten;
 
-		private volatile @Nullable NodeSnapshot last;
+		private volatile @Nullable NodeSnapshot finalSnapshot;
 
 		/** Whether the shutdown has stopped waiting for the final write. */
 		private volatile boolean abandoned;
 
-		WriterThread(SnapshotFile file, String threadName, Supplier<NodeSnapshot> current) {
+		WriterThread(SnapshotFile file, String threadName, Supplier<NodeSnapshot> snapshotSupplier) {
 			this.file = file;
-			this.current = current;
+			this.snapshotSupplier = snapshotSupplier;
 			this.nextDelay = SnapshotPersister.this.checkInterval;
 			BooleanSupplier step = this::saveNext;
-			this.thread = new Thread(() -> SnapshotPersister.this.failures.runLoop("the snapshot writer", step),
+			this.thread = new Thread(() -> SnapshotPersister.this.errors.runLoop("the snapshot writer", step),
 					threadName);
 			this.thread.setDaemon(true);
 		}
@@ -128,7 +128,7 @@ public final class SnapshotPersister {
 			// retry then waits for the write interval instead of the shorter check
 			// interval.
 			this.nextDelay = SnapshotPersister.this.writeInterval;
-			NodeSnapshot snapshot = isLast ? this.last : this.current.get();
+			NodeSnapshot snapshot = isLast ? this.finalSnapshot : this.snapshotSupplier.get();
 			// Clear the interrupt status, which would close the file channel during the
 			// write
 			Thread.interrupted();
@@ -160,11 +160,11 @@ public final class SnapshotPersister {
 		 * attempted.
 		 */
 		private boolean write(NodeSnapshot snapshot) {
-			if (snapshot.equals(this.written)) {
+			if (snapshot.equals(this.lastWritten)) {
 				return false;
 			}
 			if (this.file.write(snapshot)) {
-				this.written = snapshot;
+				this.lastWritten = snapshot;
 			}
 			return true;
 		}

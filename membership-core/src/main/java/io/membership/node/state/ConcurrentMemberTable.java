@@ -45,7 +45,7 @@ final class ConcurrentMemberTable {
 	private int size;
 
 	/** The number of slots with an entry or a marker. */
-	private int used;
+	private int usedSlots;
 
 	/** Randomizes the hash, so that an attacker cannot choose colliding URIs. */
 	private final long seed;
@@ -88,13 +88,13 @@ final class ConcurrentMemberTable {
 		MemberUri uri = entry.state().uri();
 		int slot = find(uri);
 		if (slot == ABSENT) {
-			if ((this.used + 1) * 4 > capacity() * 3) {
+			if ((this.usedSlots + 1) * 4 > capacity() * 3) {
 				rebuild((this.size * 2 > capacity()) ? capacity() * 2 : capacity());
 			}
 			slot = freeSlotFor(uri, this.slots);
 			this.size++;
 			if (this.slots.getPlain(slot) == null) {
-				this.used++;
+				this.usedSlots++;
 			}
 		}
 		Object previous = this.slots.getPlain(slot);
@@ -117,7 +117,7 @@ final class ConcurrentMemberTable {
 	synchronized void clear() {
 		this.slots = new AtomicReferenceArray<>(INITIAL_CAPACITY);
 		this.size = 0;
-		this.used = 0;
+		this.usedSlots = 0;
 	}
 
 	/** Returns the number of slots. */
@@ -139,7 +139,7 @@ final class ConcurrentMemberTable {
 	private void rebuild(int capacity) {
 		AtomicReferenceArray<@Nullable Object> rebuilt = new AtomicReferenceArray<>(capacity);
 		forEach((entry) -> rebuilt.setPlain(freeSlotFor(entry.state().uri(), rebuilt), entry));
-		this.used = this.size;
+		this.usedSlots = this.size;
 		this.slots = rebuilt;
 	}
 

@@ -32,7 +32,7 @@ public final class ErrorReporter {
 	 */
 	static final int MAX_KINDS = 64;
 
-	private final Runnable counter;
+	private final Runnable onError;
 
 	private final LongSupplier nanoTime;
 
@@ -42,14 +42,14 @@ public final class ErrorReporter {
 
 	/**
 	 * Creates a reporter.
-	 * @param counter called for each error; may throw
+	 * @param onError called for each error; may throw
 	 */
-	public ErrorReporter(Runnable counter) {
-		this(counter, System::nanoTime);
+	public ErrorReporter(Runnable onError) {
+		this(onError, System::nanoTime);
 	}
 
-	ErrorReporter(Runnable counter, LongSupplier nanoTime) {
-		this.counter = counter;
+	ErrorReporter(Runnable onError, LongSupplier nanoTime) {
+		this.onError = onError;
 		this.nanoTime = nanoTime;
 	}
 
@@ -66,7 +66,7 @@ public final class ErrorReporter {
 	public void report(Object context, Throwable error) {
 		this.count.incrementAndGet();
 		try {
-			this.counter.run();
+			this.onError.run();
 		}
 		catch (Throwable ex) {
 			// Ignored, so that the original error is still logged

@@ -42,7 +42,7 @@ public final class DroppedPacketLog {
 
 	private final String clusterName;
 
-	private final LongFunction<@Nullable String> clusterNames;
+	private final LongFunction<@Nullable String> clusterNameLookup;
 
 	private final MembershipObserver observer;
 
@@ -57,13 +57,13 @@ public final class DroppedPacketLog {
 	/**
 	 * Creates a log.
 	 * @param clusterName the name of this cluster
-	 * @param clusterNames returns the cluster name for a cluster tag (a hash of the
+	 * @param clusterNameLookup returns the cluster name for a cluster tag (a hash of the
 	 * name), or {@code null} if it is unknown
 	 */
-	public DroppedPacketLog(String clusterName, LongFunction<@Nullable String> clusterNames,
+	public DroppedPacketLog(String clusterName, LongFunction<@Nullable String> clusterNameLookup,
 			MembershipObserver observer, LongSupplier nanoTime) {
 		this.clusterName = clusterName;
-		this.clusterNames = clusterNames;
+		this.clusterNameLookup = clusterNameLookup;
 		this.observer = observer;
 		this.nanoTime = nanoTime;
 		this.lastLoggedNanos = nanoTime.getAsLong() - MIN_INTERVAL_NANOS;
@@ -109,7 +109,7 @@ public final class DroppedPacketLog {
 				|| !this.otherClusterPeers.add(peer)) {
 			return;
 		}
-		String other = this.clusterNames.apply(cluster);
+		String other = this.clusterNameLookup.apply(cluster);
 		logger.atWarn()
 			.addKeyValue("membership.uri", peer::toString)
 			.addKeyValue("membership.reason", DropReason.OTHER_CLUSTER::displayName)

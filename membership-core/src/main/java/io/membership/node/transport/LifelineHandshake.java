@@ -65,7 +65,7 @@ public final class LifelineHandshake {
 
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final LifelinePort port;
 
@@ -84,12 +84,12 @@ public final class LifelineHandshake {
 	private int lastAddressChanges;
 
 	public LifelineHandshake(ProtocolScheduler scheduler, BiConsumer<MemberUri, Message> sender,
-			Function<MemberUri, @Nullable InetSocketAddress> addressOf, ReadableMemberList view, LifelinePort port,
-			Supplier<InetSocketAddress> boundAddress) {
+			Function<MemberUri, @Nullable InetSocketAddress> addressOf, ReadableMemberList memberList,
+			LifelinePort port, Supplier<InetSocketAddress> boundAddress) {
 		this.scheduler = scheduler;
 		this.sender = sender;
 		this.addressOf = addressOf;
-		this.view = view;
+		this.memberList = memberList;
 		this.port = port;
 		this.boundAddress = boundAddress;
 	}
@@ -207,7 +207,7 @@ public final class LifelineHandshake {
 
 		void refresh() {
 			List<?> current = Arrays.asList(self(), LifelineHandshake.this.boundAddress.get(),
-					LifelineHandshake.this.view.bootId(this.member),
+					LifelineHandshake.this.memberList.bootId(this.member),
 					LifelineHandshake.this.addressOf.apply(this.member));
 			if (!current.equals(this.endpoints)) {
 				boolean wasOpen = this.openedNanos != null;
@@ -341,7 +341,7 @@ public final class LifelineHandshake {
 		}
 
 		private MemberUri self() {
-			return LifelineHandshake.this.view.self().uri();
+			return LifelineHandshake.this.memberList.self().uri();
 		}
 
 	}

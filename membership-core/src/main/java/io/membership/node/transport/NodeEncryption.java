@@ -29,7 +29,7 @@ public final class NodeEncryption {
 
 	private final PacketCipherContext context;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final long clusterTag;
 
@@ -45,9 +45,9 @@ public final class NodeEncryption {
 
 	private PacketCodec codec;
 
-	public NodeEncryption(Encryption settings, PacketCipherContext context, ReadableMemberList view) {
+	public NodeEncryption(Encryption settings, PacketCipherContext context, ReadableMemberList memberList) {
 		this.context = context;
-		this.view = view;
+		this.memberList = memberList;
 		this.clusterTag = context.clusterTag();
 		this.acceptedClusterTags = context.acceptedClusterTags();
 		this.settings = settings;
@@ -65,7 +65,7 @@ public final class NodeEncryption {
 	}
 
 	private PacketCodec createCodec(Encryption encryption) {
-		return PacketCodec.of(encryption, this.context).internUrisWith(this.view::intern);
+		return PacketCodec.of(encryption, this.context).internUrisWith(this.memberList::intern);
 	}
 
 	public PacketCodec codec() {
@@ -95,7 +95,7 @@ public final class NodeEncryption {
 
 	/** Records which cipher a sender used for the packet that was just decoded. */
 	void recordCipher(MemberUri sender) {
-		if (this.settings.accepted().size() > 1 && this.view.contains(sender)) {
+		if (this.settings.accepted().size() > 1 && this.memberList.contains(sender)) {
 			this.peerCiphers.put(sender, this.codec.lastCipher());
 		}
 	}
@@ -110,9 +110,9 @@ public final class NodeEncryption {
 	 */
 	public Map<MemberUri, MembershipCipher> ciphers() {
 		Encryption current = this.settings;
-		MemberUri self = this.view.self().uri();
+		MemberUri self = this.memberList.self().uri();
 		Map<MemberUri, MembershipCipher> ciphers = new TreeMap<>();
-		this.view.snapshot().forEach((uri, member) -> {
+		this.memberList.snapshot().forEach((uri, member) -> {
 			boolean usesOwnCipher = current.accepted().size() == 1 || uri.equals(self);
 			MembershipCipher cipher = usesOwnCipher ? current.cipher() : this.peerCiphers.get(uri);
 			if (cipher != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)) {

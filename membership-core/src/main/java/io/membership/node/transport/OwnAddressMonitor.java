@@ -16,24 +16,25 @@ import io.membership.node.state.ReadableMemberList;
  */
 public final class OwnAddressMonitor {
 
-	private final NodeAddressManager address;
+	private final NodeAddressManager addressManager;
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
-	private final HostAddressSnapshot.Refresher scanner;
+	private final HostAddressSnapshot.Refresher refresher;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final BooleanSupplier isTarantoolMode;
 
 	private final Listener listener;
 
-	public OwnAddressMonitor(NodeAddressManager address, AddressBook addresses, HostAddressSnapshot.Refresher scanner,
-			ReadableMemberList view, BooleanSupplier isTarantoolMode, Listener listener) {
-		this.address = address;
-		this.addresses = addresses;
-		this.scanner = scanner;
-		this.view = view;
+	public OwnAddressMonitor(NodeAddressManager addressManager, AddressBook addressBook,
+			HostAddressSnapshot.Refresher refresher, ReadableMemberList memberList, BooleanSupplier isTarantoolMode,
+			Listener listener) {
+		this.addressManager = addressManager;
+		this.addressBook = addressBook;
+		this.refresher = refresher;
+		this.memberList = memberList;
 		this.isTarantoolMode = isTarantoolMode;
 		this.listener = listener;
 	}
@@ -44,9 +45,9 @@ public final class OwnAddressMonitor {
 	 * entry, the node could not probe itself.
 	 */
 	public void cacheOwnAddress(MemberUri self) {
-		int ipv4 = this.address.ipv4BehindHostName(self);
-		if (ipv4 != 0 && !this.address.resolvesToSelf() && !this.isTarantoolMode.getAsBoolean()) {
-			this.addresses.onGossipedAddress(self, ipv4);
+		int ipv4 = this.addressManager.ipv4BehindHostName(self);
+		if (ipv4 != 0 && !this.addressManager.resolvesToSelf() && !this.isTarantoolMode.getAsBoolean()) {
+			this.addressBook.onGossipedAddress(self, ipv4);
 		}
 	}
 
@@ -55,20 +56,20 @@ public final class OwnAddressMonitor {
 	 * respond, because the cause may be that this node's own address has changed.
 	 */
 	public void recheck() {
-		MemberUri self = this.view.self().uri();
+		MemberUri self = this.memberList.self().uri();
 		cacheOwnAddress(self);
-		this.scanner.refreshIfDue(this.address.addressSnapshot(), self, (result) -> {
-			if (self.equals(this.view.self().uri())) {
+		this.refresher.refreshIfDue(this.addressManager.addressSnapshot(), self, (result) -> {
+			if (self.equals(this.memberList.self().uri())) {
 				apply(self, result);
 			}
 		});
 	}
 
 	private void apply(MemberUri previous, HostAddressSnapshot result) {
-		MemberUri current = this.address.currentUri(previous, result);
+		MemberUri current = this.addressManager.currentUri(previous, result);
 		cacheOwnAddress(current);
 		if (!current.equals(previous)) {
-			this.view.renameSelf(current);
+			this.memberList.renameSelf(current);
 			this.listener.uriChanged(previous, current);
 		}
 	}
@@ -78,7 +79,7 @@ public final class OwnAddressMonitor {
 	 * if it gossips no address.
 	 */
 	public int gossipedIpv4() {
-		return this.address.ipv4BehindHostName(this.view.self().uri());
+		return this.addressManager.ipv4BehindHostName(this.memberList.self().uri());
 	}
 
 	/**
@@ -87,7 +88,7 @@ public final class OwnAddressMonitor {
 	 */
 	public List<MemberUri> broadcastAddresses(int port) {
 		recheck();
-		return this.address.addressSnapshot()
+		return this.addressManager.addressSnapshot()
 			.broadcasts()
 			.stream()
 			.map((broadcast) -> MemberUri.of(new InetSocketAddress(broadcast, port)))

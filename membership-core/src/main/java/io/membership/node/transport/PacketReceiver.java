@@ -39,7 +39,7 @@ public final class PacketReceiver {
 
 	private final MultipathDuplicateDetector duplicates;
 
-	private final DroppedPacketLog drops;
+	private final DroppedPacketLog droppedPacketLog;
 
 	private final RejectedSenderTracker rejectedSenders;
 
@@ -49,40 +49,40 @@ public final class PacketReceiver {
 
 	private final LifelineHandshake lifelines;
 
-	private final NodeAddressManager ownAddress;
+	private final NodeAddressManager addressManager;
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
 	private final PeerAddressLearner addressLearner;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final MembershipObserver observer;
 
-	private final ErrorReporter failures;
+	private final ErrorReporter errors;
 
 	public PacketReceiver(Supplier<SwimProtocol> protocol, BooleanSupplier isTarantoolMode,
 			PacketSourceFilter sourceFilter, NodeEncryption encryption, MultipathDuplicateDetector duplicates,
-			DroppedPacketLog drops, RejectedSenderTracker rejectedSenders, LargePacketLossDetector lossDetector,
-			TcpFallback tcpFallback, LifelineHandshake lifelines, NodeAddressManager ownAddress, AddressBook addresses,
-			PeerAddressLearner addressLearner, ReadableMemberList view, MembershipObserver observer,
-			ErrorReporter failures) {
+			DroppedPacketLog droppedPacketLog, RejectedSenderTracker rejectedSenders,
+			LargePacketLossDetector lossDetector, TcpFallback tcpFallback, LifelineHandshake lifelines,
+			NodeAddressManager addressManager, AddressBook addressBook, PeerAddressLearner addressLearner,
+			ReadableMemberList memberList, MembershipObserver observer, ErrorReporter errors) {
 		this.protocol = protocol;
 		this.isTarantoolMode = isTarantoolMode;
 		this.sourceFilter = sourceFilter;
 		this.encryption = encryption;
 		this.duplicates = duplicates;
-		this.drops = drops;
+		this.droppedPacketLog = droppedPacketLog;
 		this.rejectedSenders = rejectedSenders;
 		this.lossDetector = lossDetector;
 		this.tcpFallback = tcpFallback;
 		this.lifelines = lifelines;
-		this.ownAddress = ownAddress;
-		this.addresses = addresses;
+		this.addressManager = addressManager;
+		this.addressBook = addressBook;
 		this.addressLearner = addressLearner;
-		this.view = view;
+		this.memberList = memberList;
 		this.observer = observer;
-		this.failures = failures;
+		this.errors = errors;
 	}
 
 	/** Registers a UDP socket, which the protocol thread reads from then on. */
@@ -107,7 +107,8 @@ public final class PacketReceiver {
 	 * @return whether the packet was a valid message
 	 */
 	public boolean receiveByTcp(byte[] packet, InetSocketAddress from, InetSocketAddress origin) {
-		return receiveSafely(packet, packet.length, this.ownAddress.isOwn(from.getAddress()) ? origin : from, origin);
+		return receiveSafely(packet, packet.length, this.addressManager.isOwn(from.getAddress()) ? origin : from,
+				origin);
 	}
 
 	/**
@@ -123,7 +124,7 @@ public final class PacketReceiver {
 		}
 		catch (Throwable ex) {
 			this.sourceFilter.onInvalidPacket(from);
-			this.failures.report("handling a packet of " + length + " bytes from " + from, ex);
+			this.errors.report("handling a packet of " + length + " bytes from " + from, ex);
 			return false;
 		}
 	}
@@ -132,7 +133,7 @@ public final class PacketReceiver {
 		this.observer.receivedBytes(length);
 		DropReason rejection = this.sourceFilter.dropReason(from);
 		if (rejection != null) {
-			this.drops.dropped(rejection, from);
+			this.droppedPacketLog.dropped(rejection, from);
 			return false;
 		}
 		PacketDecodeResult decoded = this.protocol.get().inbox().isOversized(length)
@@ -147,9 +148,9 @@ public final class PacketReceiver {
 				this.duplicates.accepted(buffer, length, from);
 			}
 			Message message = (origin != null || this.isTarantoolMode.getAsBoolean()) ? valid.message()
-					: NatSenderAddressRewriter.withObservedSender(valid.message(), from, this.view::contains);
+					: NatSenderAddressRewriter.withObservedSender(valid.message(), from, this.memberList::contains);
 			this.sourceFilter.onValidPacket(from);
-			this.protocol.get().inbox().credit(message.sender(), length);
+			this.protocol.get().inbox().recordReceivedBytes(message.sender(), length);
 			this.rejectedSenders.recordValid(from);
 			this.observer.received(message.type());
 			this.lossDetector.received(message);
@@ -163,7 +164,7 @@ public final class PacketReceiver {
 
 	private void dispatch(Message message, InetSocketAddress from, boolean byTcp) {
 		if (message.sender() != null) {
-			this.tcpFallback.onReceived(message, from, this.addresses.cachedAddress(message.sender()), byTcp);
+			this.tcpFallback.onReceived(message, from, this.addressBook.cachedAddress(message.sender()), byTcp);
 			this.encryption.recordCipher(message.sender());
 		}
 		this.addressLearner.learn(message, from);
@@ -179,10 +180,10 @@ public final class PacketReceiver {
 			recordOtherCluster(dropped.sender(), dropped.cluster());
 			return;
 		}
-		this.drops.dropped(dropped.reason(), from);
+		this.droppedPacketLog.dropped(dropped.reason(), from);
 		if (dropped.isUnreadable()) {
 			this.rejectedSenders.recordUnreadable(from, dropped.reason());
-			this.addresses.allUrisAt(from).forEach(this.protocol.get()::receiveUnreadable);
+			this.addressBook.allUrisAt(from).forEach(this.protocol.get()::receiveUnreadable);
 		}
 	}
 
@@ -194,7 +195,7 @@ public final class PacketReceiver {
 		if (sender != null) {
 			this.rejectedSenders.recordOtherCluster(sender, this.encryption.guessClusterName(clusterTag));
 		}
-		this.drops.droppedFromOtherCluster(sender, clusterTag);
+		this.droppedPacketLog.droppedFromOtherCluster(sender, clusterTag);
 	}
 
 }

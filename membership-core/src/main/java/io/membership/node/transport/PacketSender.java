@@ -38,7 +38,7 @@ public final class PacketSender {
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Outbox");
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
 	private final TcpFallback tcpFallback;
 
@@ -50,7 +50,7 @@ public final class PacketSender {
 
 	private final Predicate<MemberUri> isAlive;
 
-	private final BiConsumer<MemberUri, SendResult> undeliverable;
+	private final BiConsumer<MemberUri, SendResult> onUndeliverable;
 
 	/** The LEAVE messages that may still be waiting for name resolution. */
 	private final List<CompletableFuture<SendResult>> pendingLeaves = new ArrayList<>();
@@ -68,23 +68,23 @@ public final class PacketSender {
 	 * destination, so that it accepts the responses.
 	 * @param isAlive tests whether a member is alive. The host name of an alive member is
 	 * not resolved again.
-	 * @param undeliverable notified if {@link #send} reported success for a message, and
-	 * sending failed later
+	 * @param onUndeliverable notified if {@link #send} reported success for a message,
+	 * and sending failed later
 	 */
 	public PacketSender(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize,
-			BooleanSupplier isTarantoolMode, AddressBook addresses, TcpFallback tcpFallback,
+			BooleanSupplier isTarantoolMode, AddressBook addressBook, TcpFallback tcpFallback,
 			MembershipObserver observer, LargePacketLossDetector lossDetector, PacketSourceFilter sourceFilter,
-			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> undeliverable) {
+			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> onUndeliverable) {
 		this.encode = encode;
 		this.maxPacketSize = maxPacketSize;
 		this.isTarantoolMode = isTarantoolMode;
-		this.addresses = addresses;
+		this.addressBook = addressBook;
 		this.tcpFallback = tcpFallback;
 		this.observer = observer;
 		this.lossDetector = lossDetector;
 		this.sourceFilter = sourceFilter;
 		this.isAlive = isAlive;
-		this.undeliverable = undeliverable;
+		this.onUndeliverable = onUndeliverable;
 	}
 
 	/**
@@ -98,7 +98,7 @@ public final class PacketSender {
 	 * @param ipv4Size the size of the largest packet over IPv4
 	 */
 	public int maxUnfragmentedSize(MemberUri to, int ipv4Size) {
-		return (this.addresses.isIpv6(to) && !this.isTarantoolMode.getAsBoolean()) ? ipv4Size - IPV6_HEADER_EXCESS
+		return (this.addressBook.isIpv6(to) && !this.isTarantoolMode.getAsBoolean()) ? ipv4Size - IPV6_HEADER_EXCESS
 				: ipv4Size;
 	}
 
@@ -114,7 +114,7 @@ public final class PacketSender {
 			delivery.done = new CompletableFuture<>();
 			this.pendingLeaves.add(delivery.done);
 		}
-		this.addresses.find(to, !this.isAlive.test(to), delivery);
+		this.addressBook.find(to, !this.isAlive.test(to), delivery);
 		return delivery.initialResult();
 	}
 
@@ -128,8 +128,8 @@ public final class PacketSender {
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		byte[] packet = this.encode.apply(to, message);
-		if (packet.length <= this.maxPacketSize.getAsInt() && this.addresses.cachedAddress(to) != null) {
-			this.addresses.find(to, false, new RefusalProbe(to, message, packet, onRefused));
+		if (packet.length <= this.maxPacketSize.getAsInt() && this.addressBook.cachedAddress(to) != null) {
+			this.addressBook.find(to, false, new RefusalProbe(to, message, packet, onRefused));
 		}
 	}
 
@@ -248,7 +248,7 @@ public final class PacketSender {
 			}
 			complete(this.result);
 			if (this.wasReportedSent && this.result != SendResult.SENT) {
-				PacketSender.this.undeliverable.accept(this.to, this.result);
+				PacketSender.this.onUndeliverable.accept(this.to, this.result);
 			}
 		}
 

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerAddressLearner {
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
-	private final NodeAddressManager ownAddress;
+	private final NodeAddressManager addressManager;
 
 	private final Supplier<InetSocketAddress> boundAddress;
 
@@ -32,10 +32,10 @@ public final class PeerAddressLearner {
 	/** The source address of the message that the protocol is handling. */
 	private @Nullable InetSocketAddress currentSource;
 
-	public PeerAddressLearner(AddressBook addresses, NodeAddressManager ownAddress,
+	public PeerAddressLearner(AddressBook addressBook, NodeAddressManager addressManager,
 			Supplier<InetSocketAddress> boundAddress, BooleanSupplier isTarantoolMode) {
-		this.addresses = addresses;
-		this.ownAddress = ownAddress;
+		this.addressBook = addressBook;
+		this.addressManager = addressManager;
 		this.boundAddress = boundAddress;
 		this.isTarantoolMode = isTarantoolMode;
 	}
@@ -44,12 +44,12 @@ public final class PeerAddressLearner {
 	void learn(Message message, InetSocketAddress source) {
 		if (!this.isTarantoolMode.getAsBoolean()) {
 			if (message.sender() != null) {
-				this.addresses.onPacket(message.sender(), source);
+				this.addressBook.onPacket(message.sender(), source);
 			}
 			for (Rumor rumor : message.rumors()) {
 				if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0
 						&& !pointsToThisNode(rumor)) {
-					this.addresses.onGossipedAddress(rumor.uri(), rumor.supplement().address());
+					this.addressBook.onGossipedAddress(rumor.uri(), rumor.supplement().address());
 				}
 			}
 		}
@@ -63,7 +63,7 @@ public final class PeerAddressLearner {
 	 */
 	private boolean pointsToThisNode(Rumor rumor) {
 		return rumor.uri().port() == this.boundAddress.get().getPort()
-				&& this.ownAddress.listensAt(rumor.supplement().address());
+				&& this.addressManager.listensAt(rumor.supplement().address());
 	}
 
 	/**
@@ -72,7 +72,7 @@ public final class PeerAddressLearner {
 	 */
 	public void confirm(MemberUri member) {
 		if (this.currentSource != null) {
-			this.addresses.onAck(member, this.currentSource);
+			this.addressBook.onAck(member, this.currentSource);
 		}
 	}
 

@@ -46,7 +46,7 @@ public final class TcpConnectionPool {
 	/** The maximum number of bytes that are queued while one connection opens. */
 	static final int MAX_QUEUED_BYTES = 1 << 16;
 
-	private static final long SECOND = Duration.ofSeconds(1).toNanos();
+	private static final long RATE_WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
 	private final StreamPort port;
 
@@ -136,7 +136,7 @@ public final class TcpConnectionPool {
 
 	private boolean tryAcquireAttempt(InetSocketAddress to) {
 		long now = this.nanoTime.getAsLong();
-		if (now - this.windowStartNanos >= SECOND) {
+		if (now - this.windowStartNanos >= RATE_WINDOW_NANOS) {
 			this.windowStartNanos = now;
 			this.attempts = 0;
 		}

@@ -31,9 +31,9 @@ public final class TcpDemandTracker {
 
 	private final LongSupplier nanoTime;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
-	private final AddressBook addresses;
+	private final AddressBook addressBook;
 
 	/** When this node last sent a packet to each peer by TCP. */
 	private final Map<InetSocketAddress, Long> sentByTcp = new BoundedMap<>(MAX_PEERS);
@@ -41,10 +41,10 @@ public final class TcpDemandTracker {
 	/** When a PING by UDP to each peer last timed out. */
 	private final Map<InetSocketAddress, Long> timedOut = new BoundedMap<>(MAX_PEERS);
 
-	public TcpDemandTracker(LongSupplier nanoTime, ReadableMemberList view, AddressBook addresses) {
+	public TcpDemandTracker(LongSupplier nanoTime, ReadableMemberList memberList, AddressBook addressBook) {
 		this.nanoTime = nanoTime;
-		this.view = view;
-		this.addresses = addresses;
+		this.memberList = memberList;
+		this.addressBook = addressBook;
 	}
 
 	void sentByTcp(InetSocketAddress peer) {
@@ -78,11 +78,11 @@ public final class TcpDemandTracker {
 	 * fail, and it would suspect itself.</li>
 	 * </ul>
 	 */
-	boolean isCertain() {
+	boolean isTcpNeeded() {
 		long now = this.nanoTime.getAsLong();
 		this.sentByTcp.values().removeIf((nanos) -> now - nanos >= RETENTION.toNanos());
 		this.timedOut.values().removeIf((nanos) -> now - nanos >= RETENTION.toNanos());
-		InetSocketAddress own = this.addresses.cachedAddress(this.view.self().uri());
+		InetSocketAddress own = this.addressBook.cachedAddress(this.memberList.self().uri());
 		return !this.sentByTcp.isEmpty() || (own != null && this.timedOut.containsKey(own));
 	}
 
@@ -98,18 +98,18 @@ public final class TcpDemandTracker {
 	 * down.</li>
 	 * </ul>
 	 */
-	boolean isLikely() {
-		return isCertain() || this.timedOut.keySet().stream().anyMatch(this::hasLiveMember)
+	boolean isTcpLikelyNeeded() {
+		return isTcpNeeded() || this.timedOut.keySet().stream().anyMatch(this::hasLiveMember)
 				|| (!this.timedOut.isEmpty() && isAlone());
 	}
 
 	private boolean hasLiveMember(InetSocketAddress peer) {
-		return this.addresses.allUrisAt(peer).stream().anyMatch((uri) -> isLive(this.view.get(uri)));
+		return this.addressBook.allUrisAt(peer).stream().anyMatch((uri) -> isLive(this.memberList.get(uri)));
 	}
 
 	private boolean isAlone() {
-		MemberUri self = this.view.self().uri();
-		return this.view.snapshot()
+		MemberUri self = this.memberList.self().uri();
+		return this.memberList.snapshot()
 			.values()
 			.stream()
 			.noneMatch((member) -> isLive(member) && !member.uri().equals(self));

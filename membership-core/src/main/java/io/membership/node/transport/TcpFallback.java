@@ -77,7 +77,7 @@ public final class TcpFallback {
 
 	private final Supplier<MembershipOptions> options;
 
-	private final ReadableMemberList view;
+	private final ReadableMemberList memberList;
 
 	private final Supplier<DatagramPort> socket;
 
@@ -112,17 +112,17 @@ public final class TcpFallback {
 	private boolean isLogged;
 
 	public TcpFallback(MembershipTransport transport, ProtocolScheduler scheduler, MembershipObserver observer,
-			Supplier<MembershipOptions> options, ReadableMemberList view, Supplier<DatagramPort> socket,
-			RefusalDetector refusals, StreamPort streams, TcpPortBinder port) {
+			Supplier<MembershipOptions> options, ReadableMemberList memberList, Supplier<DatagramPort> socket,
+			RefusalDetector refusals, StreamPort tcpTransport, TcpPortBinder port) {
 		this.transport = transport;
 		this.scheduler = scheduler;
 		this.observer = observer;
 		this.options = options;
-		this.view = view;
+		this.memberList = memberList;
 		this.socket = socket;
 		this.refusals = refusals;
 		this.port = port;
-		this.connections = new TcpConnectionPool(streams, scheduler::nanoTime, scheduler::schedule, this::timeout,
+		this.connections = new TcpConnectionPool(tcpTransport, scheduler::nanoTime, scheduler::schedule, this::timeout,
 				this::countSendFailure);
 		port.beforeClose(this.connections::closeAll);
 		this.udpUntilNanos = scheduler.nanoTime();
@@ -300,7 +300,7 @@ public final class TcpFallback {
 	 */
 	void onReceived(Message message, InetSocketAddress from, @Nullable InetSocketAddress resolved, boolean byTcp) {
 		MemberUri sender = message.sender();
-		if (sender != null && !sender.equals(this.view.self().uri())) {
+		if (sender != null && !sender.equals(this.memberList.self().uri())) {
 			long until = this.scheduler.nanoTime() + BLOCKED_THRESHOLD * period().toNanos();
 			if (byTcp) {
 				this.tcpUntilNanos = until;
@@ -308,7 +308,7 @@ public final class TcpFallback {
 			else {
 				this.udpUntilNanos = until;
 			}
-			if ((byTcp || isTcpOnly()) && this.view.contains(sender)) {
+			if ((byTcp || isTcpOnly()) && this.memberList.contains(sender)) {
 				this.tcpMembers.add(sender);
 			}
 			else {
@@ -350,7 +350,7 @@ public final class TcpFallback {
 	 */
 	public Set<MemberUri> members() {
 		Set<MemberUri> members = new TreeSet<>(this.tcpMembers);
-		members.removeIf((member) -> !this.view.isAlive(member));
+		members.removeIf((member) -> !this.memberList.isAlive(member));
 		return Collections.unmodifiableSet(members);
 	}
 

@@ -49,7 +49,7 @@ public final class TcpPortBinder {
 
 	private final TcpDemandTracker demand;
 
-	private final StreamPort streams;
+	private final StreamPort tcpTransport;
 
 	private final StreamPort.Reader reader;
 
@@ -73,14 +73,14 @@ public final class TcpPortBinder {
 
 	public TcpPortBinder(MembershipTransport transport, ProtocolScheduler scheduler, BooleanSupplier isTarantoolMode,
 			Supplier<InetSocketAddress> udpAddress, BooleanSupplier isAutoIncremented, TcpDemandTracker demand,
-			StreamPort streams, StreamPort.Reader reader) {
+			StreamPort tcpTransport, StreamPort.Reader reader) {
 		this.transport = transport;
 		this.scheduler = scheduler;
 		this.isTarantoolMode = isTarantoolMode;
 		this.udpAddress = udpAddress;
 		this.isAutoIncremented = isAutoIncremented;
 		this.demand = demand;
-		this.streams = streams;
+		this.tcpTransport = tcpTransport;
 		this.reader = reader;
 	}
 
@@ -191,7 +191,7 @@ public final class TcpPortBinder {
 	}
 
 	private void checkDemand() {
-		if ((this.mode == Mode.STARTING) ? this.demand.isCertain() : this.demand.isLikely()) {
+		if ((this.mode == Mode.STARTING) ? this.demand.isTcpNeeded() : this.demand.isTcpLikelyNeeded()) {
 			checkDemandIn(DEMAND_CHECK_INTERVAL);
 			bind();
 		}
@@ -230,7 +230,7 @@ public final class TcpPortBinder {
 		}
 		InetSocketAddress own = this.udpAddress.get();
 		try {
-			this.streams.listen(own, this.reader);
+			this.tcpTransport.listen(own, this.reader);
 		}
 		catch (IOException ex) {
 			if (this.transport == MembershipTransport.TCP) {
@@ -257,7 +257,7 @@ public final class TcpPortBinder {
 
 	private void release() {
 		this.beforeClose.run();
-		this.streams.close();
+		this.tcpTransport.close();
 		this.isBound = false;
 	}
 
@@ -282,14 +282,14 @@ public final class TcpPortBinder {
 
 		/**
 		 * The application is still starting its servers, and one of them may want this
-		 * port. The node binds it only while it {@linkplain TcpDemandTracker#isCertain
+		 * port. The node binds it only while it {@linkplain TcpDemandTracker#isTcpNeeded
 		 * certainly needs it}.
 		 */
 		STARTING,
 
 		/**
-		 * The node binds the port only while it {@linkplain TcpDemandTracker#isLikely
-		 * probably needs the port}.
+		 * The node binds the port only while it
+		 * {@linkplain TcpDemandTracker#isTcpLikelyNeeded probably needs the port}.
 		 * <p>
 		 * This mode applies if the configured port was in use and the node chose a higher
 		 * port number. Another server may need that number. For example, MySQL's port

@@ -22,7 +22,7 @@ import io.membership.swim.state.CompactMemberStorage;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,7 @@ public final class AmplificationLimiter {
 
 	private final Transport transport;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -98,9 +98,9 @@ public final class AmplificationLimiter {
 
 	private final MemberTable table;
 
-	private final CompactMemberStorage members;
+	private final CompactMemberStorage storage;
 
-	private final TarantoolDeathRumorFilter verdictFilter;
+	private final TarantoolDeathRumorFilter deathRumorFilter;
 
 	private final Listener listener;
 
@@ -111,27 +111,28 @@ public final class AmplificationLimiter {
 
 	private int queuedBytes;
 
-	private boolean trustsAll;
+	private boolean validationDisabled;
 
-	public AmplificationLimiter(Transport transport, ProtocolEventSink events, Supplier<MembershipOptions> options,
+	public AmplificationLimiter(Transport transport, ProtocolOutput output, Supplier<MembershipOptions> options,
 			PauseAwareClock clock, LocalHealth health, MemberTable table, CapabilityNegotiator capabilities,
-			CompactMemberStorage members, TarantoolSuspicionVerifier verifier, Listener listener) {
+			CompactMemberStorage storage, TarantoolSuspicionVerifier verifier, Listener listener) {
 		this.transport = transport;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.clock = clock;
 		this.health = health;
 		this.table = table;
-		this.members = members;
-		this.verdictFilter = new TarantoolDeathRumorFilter(table, capabilities, verifier, this::send);
+		this.storage = storage;
+		this.deathRumorFilter = new TarantoolDeathRumorFilter(table, capabilities, verifier, this::send);
 		this.listener = listener;
 	}
 
 	// Credit
 
 	/** Returns whether unlimited traffic may be sent to an address. */
-	public boolean isValid(MemberUri uri) {
-		return this.trustsAll || this.table.isTarantoolMode() || this.table.isSelf(uri) || creditOf(uri) == UNLIMITED;
+	public boolean isValidated(MemberUri uri) {
+		return this.validationDisabled || this.table.isTarantoolMode() || this.table.isSelf(uri)
+				|| creditOf(uri) == UNLIMITED;
 	}
 
 	/**
@@ -140,21 +141,21 @@ public final class AmplificationLimiter {
 	 * therefore call this method first.
 	 */
 	public boolean hasCreditFor(MemberUri to, Message message) {
-		return isValid(to) || sizeOf(message) <= creditOf(to);
+		return isValidated(to) || sizeOf(message) <= creditOf(to);
 	}
 
 	/**
 	 * Marks an address as validated, because it answered or the application supplied it,
 	 * and sends its queued messages.
 	 */
-	public void trust(MemberUri uri) {
+	public void markValidated(MemberUri uri) {
 		setCredit(uri, UNLIMITED);
 		release(uri, true);
 	}
 
 	/** Adds credit to the address that a received packet names as its sender. */
 	public void onPacketReceived(MemberUri sender, int length) {
-		if (!isValid(sender)) {
+		if (!isValidated(sender)) {
 			int bytes = this.transport.format().capacity(length);
 			setCredit(sender, Math.min(creditOf(sender) + AMPLIFICATION_FACTOR * bytes, UNLIMITED - 1));
 		}
@@ -172,15 +173,15 @@ public final class AmplificationLimiter {
 	}
 
 	private int creditOf(MemberUri uri) {
-		int slot = this.members.find(uri);
-		return (slot != CompactMemberStorage.ABSENT) ? this.members.credit(slot)
+		int slot = this.storage.find(uri);
+		return (slot != CompactMemberStorage.ABSENT) ? this.storage.credit(slot)
 				: this.nonMemberCredits.getOrDefault(uri, (short) 0);
 	}
 
 	private void setCredit(MemberUri uri, int bytes) {
-		int slot = this.members.find(uri);
+		int slot = this.storage.find(uri);
 		if (slot != CompactMemberStorage.ABSENT) {
-			this.members.setCredit(slot, (short) bytes);
+			this.storage.setCredit(slot, (short) bytes);
 		}
 		else {
 			this.nonMemberCredits.put(uri, (short) bytes);
@@ -208,7 +209,7 @@ public final class AmplificationLimiter {
 	 * validated.
 	 */
 	public SendResult send(MemberUri to, Message message) {
-		if (isValid(to)) {
+		if (isValidated(to)) {
 			return transmit(to, message);
 		}
 		Message part = (excessOf(to, message) <= 0) ? message : truncate(to, message);
@@ -230,7 +231,7 @@ public final class AmplificationLimiter {
 	 * its rumors.
 	 */
 	private SendResult transmit(MemberUri to, Message message) {
-		Message filtered = this.verdictFilter.apply(to, message);
+		Message filtered = this.deathRumorFilter.apply(to, message);
 		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
 				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
 		return isEmptyGossip ? SendResult.SENT : this.transport.send(to, filtered);
@@ -241,8 +242,8 @@ public final class AmplificationLimiter {
 	 * see {@link Transport#probeRefusal}.
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
-		Message part = isValid(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
-		this.transport.probeRefusal(to, this.verdictFilter.apply(to, part), onRefused);
+		Message part = isValidated(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
+		this.transport.probeRefusal(to, this.deathRumorFilter.apply(to, part), onRefused);
 	}
 
 	/**
@@ -297,8 +298,8 @@ public final class AmplificationLimiter {
 	 * validated yet, the action is queued until the address answers a ping. The action is
 	 * dropped if validation fails.
 	 */
-	public void whenValid(MemberUri sender, Message request, Runnable response) {
-		if (isValid(sender)) {
+	public void whenValidated(MemberUri sender, Message request, Runnable response) {
+		if (isValidated(sender)) {
 			response.run();
 		}
 		else {
@@ -324,7 +325,7 @@ public final class AmplificationLimiter {
 		Task task = new Task(action, sizeOf(retained) + TASK_OVERHEAD_BYTES);
 		boolean needsPing = !isPinged && !this.queues.containsKey(to);
 		if ((needsPing && creditOf(to) == 0) || this.queuedBytes + task.bytes() > MAX_QUEUED_BYTES) {
-			drop();
+			recordDrop();
 			return false;
 		}
 		this.queues.computeIfAbsent(to, this::createQueue).tasks().add(task);
@@ -361,12 +362,12 @@ public final class AmplificationLimiter {
 			queue.timer().cancel();
 			queue.tasks().forEach((task) -> this.queuedBytes -= task.bytes());
 			boolean isInTime = isAnswered && this.clock.nanoTime() - queue.deadlineNanos() <= 0;
-			queue.tasks().forEach(isInTime ? (task) -> task.action().run() : (task) -> drop());
+			queue.tasks().forEach(isInTime ? (task) -> task.action().run() : (task) -> recordDrop());
 		}
 	}
 
-	private void drop() {
-		this.events.observer().dropped(DropReason.FORWARD_LIMITED);
+	private void recordDrop() {
+		this.output.observer().dropped(DropReason.FORWARD_LIMITED);
 	}
 
 	/**
@@ -374,9 +375,9 @@ public final class AmplificationLimiter {
 	 * node leaves the cluster, because a leaving node cannot wait for answers to
 	 * validation pings.
 	 */
-	public void trustAll() {
-		this.trustsAll = true;
-		List.copyOf(this.queues.keySet()).forEach(this::trust);
+	public void disableValidation() {
+		this.validationDisabled = true;
+		List.copyOf(this.queues.keySet()).forEach(this::markValidated);
 	}
 
 	public void stop() {

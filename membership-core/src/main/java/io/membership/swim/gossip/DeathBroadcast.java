@@ -62,7 +62,7 @@ public final class DeathBroadcast {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
 	private final ArrayList<Rumor> deaths = new ArrayList<>(0);
 
@@ -84,15 +84,15 @@ public final class DeathBroadcast {
 	private final PauseAwareClock.Timer finishTimer;
 
 	DeathBroadcast(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health,
-			MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator dissemination) {
+			MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator disseminator) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.dissemination = dissemination;
+		this.disseminator = disseminator;
 		this.nextRound = clock.timer();
-		this.finishTimer = clock.deadline();
+		this.finishTimer = clock.responseTimer();
 	}
 
 	/**
@@ -167,7 +167,7 @@ public final class DeathBroadcast {
 			.filter(this::isEligibleRecipient)
 			.findFirst()
 			.ifPresent((next) -> this.recipients.putIfAbsent(next, 0));
-		this.dissemination
+		this.disseminator
 			.selectRecipients(RumorDisseminator.FANOUT - this.recipients.size(), true,
 					(known) -> isEligibleRecipient(known.uri()) && !this.recipients.containsKey(known.uri()))
 			.forEach((known) -> this.recipients.put(known.uri(), 0));
@@ -175,22 +175,22 @@ public final class DeathBroadcast {
 	}
 
 	private boolean isEligibleRecipient(MemberUri member) {
-		return this.dissemination.isGossipEnabled() && this.table.isAliveOrSuspect(member) && !this.table.isSelf(member)
+		return this.disseminator.isGossipEnabled() && this.table.isAliveOrSuspect(member) && !this.table.isSelf(member)
 				&& !this.unverified.containsKey(member);
 	}
 
 	private int sendDeaths(MemberUri recipient, int alreadySent) {
-		RumorDisseminator.OutgoingPacket packet = this.dissemination.newPacket(recipient);
+		RumorDisseminator.OutgoingPacket packet = this.disseminator.newPacket(recipient);
 		for (Rumor death : this.deaths.subList(alreadySent, this.deaths.size())) {
 			Rumor copy = RumorDisseminator.gossipCopyOf(death);
 			if (isCurrent(death) && !packet.builder().add(copy) && !packet.builder().isEmpty()) {
-				this.dissemination.send(packet);
-				packet = this.dissemination.newPacket(recipient);
+				this.disseminator.send(packet);
+				packet = this.disseminator.newPacket(recipient);
 				packet.builder().add(copy);
 			}
 		}
 		if (!packet.builder().isEmpty()) {
-			this.dissemination.send(packet);
+			this.disseminator.send(packet);
 		}
 		return this.deaths.size();
 	}
@@ -205,12 +205,12 @@ public final class DeathBroadcast {
 	 */
 	private void finish() {
 		this.unverified.clear();
-		boolean isFlooded = !this.recipients.isEmpty() && this.recipients.keySet()
+		boolean allRecipientsForward = !this.recipients.isEmpty() && this.recipients.keySet()
 			.stream()
 			.allMatch((uri) -> this.capabilities.isSupportedBy(uri, Capability.LIFELINES));
 		new RandomOrderIterator<>(this.scheduler.random(), this.deaths.size(), this.deaths::get)
-			.take(isFlooded ? GOSSIP_SAMPLE_SIZE : MAX_DEATHS, this::isCurrent)
-			.forEach((death) -> this.dissemination.enqueue(this.capabilities.stripUnsupportedFields(death)));
+			.take(allRecipientsForward ? GOSSIP_SAMPLE_SIZE : MAX_DEATHS, this::isCurrent)
+			.forEach((death) -> this.disseminator.enqueue(this.capabilities.stripUnsupportedFields(death)));
 		this.deaths.clear();
 		this.deaths.trimToSize();
 		this.recipients.clear();

@@ -74,9 +74,9 @@ public final class DeathVerifier {
 
 	private final LocalEvidence localEvidence;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
-	private final Requests requests;
+	private final VerificationPinger pinger;
 
 	private final Map<MemberUri, Report> awaitingPing = new HashMap<>(0);
 
@@ -85,7 +85,7 @@ public final class DeathVerifier {
 	private final Map<MemberUri, Report> awaitingProbe = new HashMap<>();
 
 	/** The members that were reported dead again while they were being probed. */
-	private final Set<MemberUri> repeated = new HashSet<>(0);
+	private final Set<MemberUri> reportedAgain = new HashSet<>(0);
 
 	/**
 	 * The members that disproved a report of their death by answering a ping. Each value
@@ -103,23 +103,23 @@ public final class DeathVerifier {
 	 */
 	private boolean startingProbes;
 
-	private int bytes;
+	private int storedBytes;
 
 	public DeathVerifier(Supplier<MembershipOptions> options, MemberTable table, CapabilityNegotiator capabilities,
-			LocalEvidence localEvidence, RumorDisseminator dissemination, Requests requests) {
+			LocalEvidence localEvidence, RumorDisseminator disseminator, VerificationPinger pinger) {
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.localEvidence = localEvidence;
-		this.dissemination = dissemination;
-		this.requests = requests;
+		this.disseminator = disseminator;
+		this.pinger = pinger;
 	}
 
 	/**
 	 * Returns whether a rumor must be verified before it is accepted. A node that has
 	 * suspicion disabled relies on the other members, and verifies nothing.
 	 */
-	boolean isNeeded(Rumor rumor) {
+	boolean needsVerification(Rumor rumor) {
 		boolean reportsDeath = rumor.status() == MemberStatus.DEAD || rumor.status() == MemberStatus.NON_DECRYPTABLE;
 		Rumor known = reportsDeath ? this.table.get(rumor.uri()) : null;
 		return known != null && !known.isGone() && rumor.supersedes(known) && !this.table.isTarantoolMode()
@@ -127,7 +127,7 @@ public final class DeathVerifier {
 	}
 
 	/**
-	 * Verifies a rumor that {@linkplain #isNeeded needs verification}.
+	 * Verifies a rumor that {@linkplain #needsVerification needs verification}.
 	 * @param accept runs, immediately or later, if the member does not respond
 	 */
 	void verify(Rumor rumor, Runnable accept) {
@@ -139,14 +139,14 @@ public final class DeathVerifier {
 			accept.run();
 		}
 		else if (!isCrashProven && !hadTime) {
-			hold(this.queuedForProbe, new Report(rumor, accept));
+			storeReport(this.queuedForProbe, new Report(rumor, accept));
 			startProbes();
 		}
-		else if (isPending(rumor) || hold(this.awaitingPing, new Report(rumor, accept))) {
+		else if (isPending(rumor) || storeReport(this.awaitingPing, new Report(rumor, accept))) {
 			if (isCrashProven) {
-				this.dissemination.broadcastUnverified(rumor);
+				this.disseminator.broadcastUnverified(rumor);
 			}
-			this.requests.finalPing(rumor, isCrashProven && !this.localEvidence.isLocalFaultSuspected());
+			this.pinger.finalPing(rumor, isCrashProven && !this.localEvidence.isLocalFaultSuspected());
 		}
 	}
 
@@ -173,11 +173,11 @@ public final class DeathVerifier {
 		return DeathBroadcast.isCrashReport(rumor) && this.capabilities.has(Capability.LIFELINES)
 				&& !this.localEvidence.hasIntactLifeline(member) && this.table.flags(member).via() == null
 				&& !Objects.equals(this.disproved.get(member), rumor.incarnation()) && this.table.witnessQuorum()
-					.areConclusive(member, rumor.supplement().suspectedBy(), rumor.supplement().refused());
+					.confirmsClosedPort(member, rumor.supplement().suspectedBy(), rumor.supplement().refused());
 	}
 
 	private boolean hadTimeToRefute(Suspicion suspicion) {
-		return suspicion.isRefused()
+		return suspicion.isPortClosed()
 				|| (suspicion.isSuspectedLocally() && suspicion.age().compareTo(this.options.get().ackTimeout()) >= 0);
 	}
 
@@ -189,7 +189,7 @@ public final class DeathVerifier {
 	 */
 	public void onLifelineBroken(MemberUri member) {
 		Report report = this.awaitingProbe.getOrDefault(member, this.queuedForProbe.get(member));
-		if (report != null && isNeeded(report.rumor()) && isCrashProven(report.rumor())) {
+		if (report != null && needsVerification(report.rumor()) && isCrashProven(report.rumor())) {
 			verify(report.rumor(), report.accept());
 		}
 	}
@@ -200,14 +200,14 @@ public final class DeathVerifier {
 	 * that the member is running.
 	 */
 	public void onAck(MemberUri member) {
-		Report report = release(this.awaitingPing, member);
+		Report report = removeReport(this.awaitingPing, member);
 		if (report != null) {
 			this.disproved.put(member, report.rumor().incarnation());
 		}
 	}
 
 	public void onFinalPingUnanswered(MemberUri member) {
-		acceptIfStillNewer(release(this.awaitingPing, member));
+		acceptIfStillNewer(removeReport(this.awaitingPing, member));
 		Suspicion suspicion = this.table.suspicionOf(member);
 		if (suspicion != null) {
 			suspicion.onFinalPingUnanswered();
@@ -220,12 +220,12 @@ public final class DeathVerifier {
 	 */
 	public void onProbeEnded(MemberUri member, boolean isAnswered, boolean wasSuspect) {
 		Report report = this.awaitingProbe.remove(member);
-		boolean wasRepeated = this.repeated.remove(member);
+		boolean wasRepeated = this.reportedAgain.remove(member);
 		if (!isAnswered && wasSuspect) {
 			acceptIfStillNewer(report);
 		}
 		else if (!isAnswered && wasRepeated && report != null && this.table.hasStatus(member, MemberStatus.SUSPECT)
-				&& isNeeded(report.rumor())) {
+				&& needsVerification(report.rumor())) {
 			// The member was reported dead again during the probe, and is now suspect.
 			// Verify the report now, because gossip may not deliver it another time.
 			verify(report.rumor(), report.accept());
@@ -252,15 +252,15 @@ public final class DeathVerifier {
 		try {
 			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < MAX_CONCURRENT_PROBES) {
 				MemberUri member = this.queuedForProbe.keySet().iterator().next();
-				Report report = Objects.requireNonNull(release(this.queuedForProbe, member));
-				if (!isNeeded(report.rumor()) || this.awaitingPing.containsKey(member)) {
+				Report report = Objects.requireNonNull(removeReport(this.queuedForProbe, member));
+				if (!needsVerification(report.rumor()) || this.awaitingPing.containsKey(member)) {
 					continue;
 				}
 				if (this.awaitingProbe.put(member, report) == null) {
-					this.requests.probe(report.rumor());
+					this.pinger.probe(report.rumor());
 				}
 				else {
-					this.repeated.add(member);
+					this.reportedAgain.add(member);
 				}
 			}
 		}
@@ -273,19 +273,19 @@ public final class DeathVerifier {
 	 * Stores a report, replacing any earlier report about the same member. Returns {@code
 	 * false} if the memory limit has been reached.
 	 */
-	private boolean hold(Map<MemberUri, Report> reports, Report report) {
-		if (this.bytes >= MAX_BYTES) {
+	private boolean storeReport(Map<MemberUri, Report> reports, Report report) {
+		if (this.storedBytes >= MAX_BYTES) {
 			return false;
 		}
-		release(reports, report.rumor().uri());
+		removeReport(reports, report.rumor().uri());
 		reports.put(report.rumor().uri(), report);
-		this.bytes += report.rumor().bytes();
+		this.storedBytes += report.rumor().bytes();
 		return true;
 	}
 
-	private @Nullable Report release(Map<MemberUri, Report> reports, MemberUri member) {
+	private @Nullable Report removeReport(Map<MemberUri, Report> reports, MemberUri member) {
 		Report report = reports.remove(member);
-		this.bytes -= (report != null) ? report.rumor().bytes() : 0;
+		this.storedBytes -= (report != null) ? report.rumor().bytes() : 0;
 		return report;
 	}
 
@@ -293,7 +293,7 @@ public final class DeathVerifier {
 		this.awaitingPing.clear();
 		this.queuedForProbe.clear();
 		this.awaitingProbe.clear();
-		this.repeated.clear();
+		this.reportedAgain.clear();
 	}
 
 	/**
@@ -316,7 +316,7 @@ public final class DeathVerifier {
 	 * Sends the pings that verify a rumor. Each ping goes to the member that is reported
 	 * dead, and carries the rumor.
 	 */
-	public interface Requests {
+	public interface VerificationPinger {
 
 		/** Starts a full probe, which ends with {@link #onProbeEnded}. */
 		void probe(Rumor rumor);

@@ -8,7 +8,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.support.Backoff;
 import io.membership.support.BoundedMap;
 import io.membership.swim.state.CapabilityNegotiator;
@@ -144,7 +144,7 @@ public final class DuplicateUriDetector {
 	boolean mayRefute(Rumor rumor, @Nullable MemberUri reporter) {
 		if (hasDuplicate()) {
 			this.lastObservedNanos = this.scheduler.nanoTime();
-			return this.refutationBackoff.isDue();
+			return this.refutationBackoff.tryAcquire();
 		}
 		if (isFromAnotherProcess(rumor) && !this.table.isSelf(reporter)) {
 			recordObservation(rumor.bootId(), reporter);
@@ -155,7 +155,7 @@ public final class DuplicateUriDetector {
 	/** Returns whether a rumor has this node's URI and the boot id of another process. */
 	boolean isFromAnotherProcess(Rumor rumor) {
 		return this.capabilities.usesBootIds() && this.table.isSelf(rumor.uri())
-				&& rumor.bootId() != RumorSupplement.UNKNOWN && rumor.bootId() != this.capabilities.bootId();
+				&& rumor.bootId() != RumorExtensionFields.UNKNOWN && rumor.bootId() != this.capabilities.bootId();
 	}
 
 	private void recordObservation(long bootId, @Nullable MemberUri reporter) {

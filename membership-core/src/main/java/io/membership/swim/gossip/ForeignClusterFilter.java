@@ -20,7 +20,7 @@ import io.membership.support.BoundedMap;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public final class ForeignClusterFilter {
 
 	private final Transport transport;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -70,9 +70,9 @@ public final class ForeignClusterFilter {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
-	private final PingQueue pingQueue;
+	private final MissingMemberPinger pinger;
 
 	private final Set<MemberUri> foreignUris = new LinkedHashSet<>(0);
 
@@ -92,17 +92,18 @@ public final class ForeignClusterFilter {
 	 * Creates the filter of one node.
 	 * @param ping pings a URI
 	 */
-	public ForeignClusterFilter(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+	public ForeignClusterFilter(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table,
-			CapabilityNegotiator capabilities, RumorDisseminator dissemination, Consumer<MemberUri> ping) {
+			CapabilityNegotiator capabilities, RumorDisseminator disseminator, Consumer<MemberUri> ping) {
 		this.scheduler = scheduler;
 		this.transport = transport;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.dissemination = dissemination;
-		this.pingQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED, table::isUnknown, ping);
+		this.disseminator = disseminator;
+		this.pinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
+				table::isUnknown, ping);
 	}
 
 	/**
@@ -125,23 +126,23 @@ public final class ForeignClusterFilter {
 		}
 		boolean isForeign = this.table.flags(sender).isForeign() || this.foreignUris.contains(sender);
 		if (isForeign) {
-			this.events.observer().dropped(DropReason.OTHER_CLUSTER);
+			this.output.observer().dropped(DropReason.OTHER_CLUSTER);
 		}
 		return isForeign;
 	}
 
 	/**
 	 * Checks the cluster tag in a PING or an ACK.
-	 * @param introduction the part of the message that contains the tag, if any
+	 * @param announcement the part of the message that contains the tag, if any
 	 * @param subject the member that the tag describes. In an indirect probe, this is not
 	 * the sender
 	 */
-	private boolean isFromAnotherCluster(@Nullable CapabilityAnnouncement introduction, @Nullable MemberUri subject,
+	private boolean isFromAnotherCluster(@Nullable CapabilityAnnouncement announcement, @Nullable MemberUri subject,
 			@Nullable MemberUri sender) {
-		if (introduction != null && this.capabilities.sendsClusterTag()
-				&& !this.transport.clusters().contains(introduction.cluster())) {
+		if (announcement != null && this.capabilities.sendsClusterTag()
+				&& !this.transport.clusters().contains(announcement.cluster())) {
 			MemberUri foreignUri = (subject != null) ? subject : sender;
-			this.events.onForeignCluster(foreignUri, introduction.cluster());
+			this.output.onForeignCluster(foreignUri, announcement.cluster());
 			if (foreignUri != null && !this.table.isSelf(foreignUri)) {
 				markForeign(foreignUri);
 			}
@@ -169,8 +170,8 @@ public final class ForeignClusterFilter {
 	 * </ul>
 	 */
 	private void markForeign(MemberUri foreignUri) {
-		if (this.capabilities.isCapable(foreignUri) || this.table.flags(foreignUri).isForeign()) {
-			this.table.recordPeerData(foreignUri, 0);
+		if (this.capabilities.hasAnyCapability(foreignUri) || this.table.flags(foreignUri).isForeign()) {
+			this.table.updateMeasurements(foreignUri, 0);
 			this.table.updateFlags(foreignUri, (flags) -> flags.setForeign(true));
 			return;
 		}
@@ -178,7 +179,7 @@ public final class ForeignClusterFilter {
 			this.foreignUris.add(foreignUri);
 		}
 		if (this.table.remove(foreignUri, Evidence.own(Cause.NOT_ALLOWED))) {
-			this.dissemination.remove(this.dissemination.pendingAbout(foreignUri));
+			this.disseminator.remove(this.disseminator.queuedRumorAbout(foreignUri));
 		}
 	}
 
@@ -189,7 +190,7 @@ public final class ForeignClusterFilter {
 	 * @param rumor the rumor
 	 * @param reporter the sender of the rumor, or {@code null} if unknown
 	 */
-	boolean isUnverified(Rumor rumor, @Nullable MemberUri reporter) {
+	boolean rejectIfUnverified(Rumor rumor, @Nullable MemberUri reporter) {
 		boolean isNamed = this.transport.cluster() != 0 && !this.transport.format().isAuthenticated();
 		if ((!isNamed && this.foreignUris.isEmpty()) || this.table.get(rumor.uri()) != null) {
 			return false;
@@ -199,15 +200,16 @@ public final class ForeignClusterFilter {
 			this.pingBackoffs.remove(reporter);
 			return false;
 		}
-		if (reporter != null && this.capabilities.isCapable(reporter) && !this.foreignUris.contains(rumor.uri())) {
+		if (reporter != null && this.capabilities.hasAnyCapability(reporter)
+				&& !this.foreignUris.contains(rumor.uri())) {
 			return false;
 		}
 		if (rumor.isAlive() && this.pingBackoffs
 			.computeIfAbsent(rumor.uri(),
 					(uri) -> new Backoff(this.scheduler::nanoTime, () -> this.options.get().protocolPeriod(),
 							() -> MAX_BACKOFF))
-			.isDue()) {
-			this.pingQueue.enqueue(rumor.uri());
+			.tryAcquire()) {
+			this.pinger.enqueue(rumor.uri());
 		}
 		return true;
 	}

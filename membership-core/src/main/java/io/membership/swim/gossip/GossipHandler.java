@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -43,9 +43,9 @@ public final class GossipHandler {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
-	private final LocalMemberAnnouncer localMember;
+	private final LocalMemberAnnouncer announcer;
 
 	private final DeathVerifier verifier;
 
@@ -63,12 +63,12 @@ public final class GossipHandler {
 	private @Nullable Long leavesMissedSinceNanos;
 
 	public GossipHandler(PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities,
-			RumorDisseminator dissemination, LocalMemberAnnouncer localMember, DeathVerifier verifier,
+			RumorDisseminator disseminator, LocalMemberAnnouncer announcer, DeathVerifier verifier,
 			ForeignClusterFilter clusterFilter, MemberAdmission admission) {
 		this.table = table;
 		this.capabilities = capabilities;
-		this.dissemination = dissemination;
-		this.localMember = localMember;
+		this.disseminator = disseminator;
+		this.announcer = announcer;
 		this.verifier = verifier;
 		this.clusterFilter = clusterFilter;
 		this.admission = admission;
@@ -77,13 +77,13 @@ public final class GossipHandler {
 
 	/** Handles a rumor received from another node. */
 	public void receive(Rumor rumor, Evidence evidence) {
-		if (this.localMember.rejectsAsImplausible(rumor)) {
+		if (this.announcer.rejectsAsImplausible(rumor)) {
 			return;
 		}
 		if (this.table.isSelf(rumor.uri())) {
-			this.localMember.refuteIfWrong(rumor, evidence);
+			this.announcer.refuteIfWrong(rumor, evidence);
 		}
-		else if (!this.clusterFilter.isUnverified(rumor, evidence.reporter())) {
+		else if (!this.clusterFilter.rejectIfUnverified(rumor, evidence.reporter())) {
 			this.table.clearStale(rumor.uri());
 			applyIfVerified(rumor, evidence);
 		}
@@ -91,7 +91,7 @@ public final class GossipHandler {
 
 	/** Applies a rumor. A rumor that reports a death must pass verification first. */
 	public void applyIfVerified(Rumor rumor, Evidence evidence) {
-		if (this.verifier.isNeeded(rumor)) {
+		if (this.verifier.needsVerification(rumor)) {
 			this.verifier.verify(rumor, () -> accept(rumor, evidence));
 		}
 		else {
@@ -107,8 +107,8 @@ public final class GossipHandler {
 	public void originate(MemberUri subject, MemberStatus status, long incarnation, @Nullable Payload payload,
 			Evidence evidence) {
 		int timeToLive = RumorDisseminator.initialTimeToLive(this.table.size());
-		RumorSupplement supplement = this.table.isSelf(subject) ? this.capabilities.ownSupplement()
-				: RumorSupplement.NONE;
+		RumorExtensionFields supplement = this.table.isSelf(subject) ? this.capabilities.ownExtensionFields()
+				: RumorExtensionFields.NONE;
 		applyAndGossip(new Rumor(subject, status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload, timeToLive,
 				supplement), evidence);
 	}
@@ -117,9 +117,9 @@ public final class GossipHandler {
 	public void applyAndGossip(Rumor received, Evidence evidence) {
 		Rumor rumor = withWitnesses(received);
 		Long deadSince = (rumor.isAlive() && !this.table.isTarantoolMode()) ? this.table.deadSince(rumor.uri()) : null;
-		if (this.admission.admits(rumor, evidence) && this.table.apply(rumor, evidence)) {
-			boolean isBack = deadSince != null && rumor.uri().equals(evidence.reporter());
-			this.dissemination.add(isBack ? this.dissemination.withFreshTimeToLive(rumor) : rumor);
+		if (this.admission.tryAdmit(rumor, evidence) && this.table.apply(rumor, evidence)) {
+			boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
+			this.disseminator.add(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);
 			if (deadSince != null) {
 				scheduleLeaveRepeat(deadSince - MAX_DETECTION_DELAY.toNanos());
 			}
@@ -128,7 +128,7 @@ public final class GossipHandler {
 			confirmSuspicion(rumor);
 		}
 		else if (isForwardOnly(rumor) || addsWitnesses(rumor)) {
-			this.dissemination.add(rumor);
+			this.disseminator.add(rumor);
 		}
 	}
 
@@ -148,8 +148,9 @@ public final class GossipHandler {
 		boolean isWitness = rumor.status() == MemberStatus.DEAD && !DeathBroadcast.isCrashReport(rumor)
 				&& this.table.flags(rumor.uri()).isLifelineBroken();
 		Suspicion suspicion = isWitness ? this.table.suspicionOf(rumor.uri()) : null;
-		return (suspicion != null && suspicion.isRefused())
-				? rumor.with(RumorSupplement.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())) : rumor;
+		return (suspicion != null && suspicion.isPortClosed())
+				? rumor.with(RumorExtensionFields.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused()))
+				: rumor;
 	}
 
 	/**
@@ -162,7 +163,7 @@ public final class GossipHandler {
 	 */
 	private boolean addsWitnesses(Rumor rumor) {
 		RumorDisseminator.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
-				? this.dissemination.pendingAbout(rumor.uri()) : null;
+				? this.disseminator.queuedRumorAbout(rumor.uri()) : null;
 		return queued != null && !DeathBroadcast.isCrashReport(queued.rumor()) && !queued.rumor().supersedes(rumor)
 				&& queued.rumor().isGone();
 	}
@@ -173,7 +174,7 @@ public final class GossipHandler {
 	 */
 	private boolean isForwardOnly(Rumor rumor) {
 		return this.table.isTarantoolMode() && this.table.get(rumor.uri()) == null && !this.table.permits(rumor)
-				&& this.dissemination.size() < MAX_UNLISTED;
+				&& this.disseminator.size() < MAX_UNLISTED;
 	}
 
 	/**
@@ -206,8 +207,8 @@ public final class GossipHandler {
 	 * not correct B's list, because anti-entropy compares only alive and suspect members.
 	 */
 	private void repeatLeave(Rumor left) {
-		if (this.dissemination.pendingAbout(left.uri()) == null) {
-			this.dissemination.add(left.withoutPayload());
+		if (this.disseminator.queuedRumorAbout(left.uri()) == null) {
+			this.disseminator.add(left.withoutPayload());
 		}
 	}
 
@@ -221,8 +222,8 @@ public final class GossipHandler {
 		Suspicion suspicion = this.table.suspicionOf(rumor.uri());
 		if (known != null && known.incarnation() == rumor.incarnation() && suspicion != null
 				&& suspicion.confirm(rumor.supplement())) {
-			this.dissemination
-				.add(rumor.with(RumorSupplement.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())));
+			this.disseminator
+				.add(rumor.with(RumorExtensionFields.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())));
 		}
 	}
 
@@ -235,16 +236,16 @@ public final class GossipHandler {
 	public void removeMember(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);
 		if (!this.table.isSelf(uri)) {
-			this.dissemination.remove(this.dissemination.pendingAbout(uri));
+			this.disseminator.remove(this.disseminator.queuedRumorAbout(uri));
 		}
 	}
 
 	/** Adds a member as alive without probing it, or revives a member that has left. */
 	public void addMember(MemberUri uri) {
 		Rumor known = this.table.get(uri);
-		Rumor last = (known != null) ? known : this.table.departed().tombstoneOf(uri);
+		Rumor lastState = (known != null) ? known : this.table.departed().tombstoneOf(uri);
 		if (known == null || known.status() == MemberStatus.LEFT) {
-			originate(uri, MemberStatus.ALIVE, (last != null) ? last.incarnation() + 1 : 1, null,
+			originate(uri, MemberStatus.ALIVE, (lastState != null) ? lastState.incarnation() + 1 : 1, null,
 					Evidence.own(Cause.REQUESTED));
 		}
 	}
@@ -256,7 +257,7 @@ public final class GossipHandler {
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.table.setAllowedMembers(uris);
-		this.dissemination.removeAll((rumor) -> this.table.isTarantoolMode() || this.table.isUnknown(rumor.uri()));
+		this.disseminator.removeAll((rumor) -> this.table.isTarantoolMode() || this.table.isUnknown(rumor.uri()));
 	}
 
 }

@@ -14,12 +14,12 @@ import io.membership.MembershipOptions;
 import io.membership.message.PacketSizeValidator;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.support.Backoff;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ public final class LocalMemberAnnouncer {
 
 	private final Transport transport;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -73,26 +73,26 @@ public final class LocalMemberAnnouncer {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
-	private final DuplicateUriDetector duplicates;
+	private final DuplicateUriDetector duplicateDetector;
 
 	private final Backoff correctionBackoff;
 
 	private boolean irrefutableLogged;
 
-	public LocalMemberAnnouncer(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+	public LocalMemberAnnouncer(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, RumorDisseminator dissemination, DuplicateUriDetector duplicates) {
+			CapabilityNegotiator capabilities, RumorDisseminator disseminator, DuplicateUriDetector duplicateDetector) {
 		this.scheduler = scheduler;
 		this.transport = transport;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.dissemination = dissemination;
-		this.duplicates = duplicates;
+		this.disseminator = disseminator;
+		this.duplicateDetector = duplicateDetector;
 		this.correctionBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(),
 				() -> Duration.ofMinutes(10));
 	}
@@ -144,7 +144,8 @@ public final class LocalMemberAnnouncer {
 	 */
 	public void announceIfChanged() {
 		Rumor self = this.table.self();
-		if (!self.hasSupplement(this.capabilities.ownSupplement()) && self.incarnation() < Rumor.MAX_INCARNATION) {
+		if (!self.hasExtensionFields(this.capabilities.ownExtensionFields())
+				&& self.incarnation() < Rumor.MAX_INCARNATION) {
 			announce(self.status(), self.incarnation() + 1, self.payload(), Evidence.own(Cause.REQUESTED));
 		}
 	}
@@ -159,9 +160,9 @@ public final class LocalMemberAnnouncer {
 			timeToLive = Double.NEGATIVE_INFINITY;
 		}
 		Rumor rumor = new Rumor(this.table.selfUri(), status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload,
-				timeToLive, this.capabilities.ownSupplement());
+				timeToLive, this.capabilities.ownExtensionFields());
 		if (this.table.apply(rumor, evidence)) {
-			this.dissemination.add(rumor);
+			this.disseminator.add(rumor);
 		}
 	}
 
@@ -187,7 +188,7 @@ public final class LocalMemberAnnouncer {
 		if (!rumor.isAlive()) {
 			this.health.degrade();
 		}
-		else if (!this.duplicates.mayRefute(rumor, evidence.reporter())) {
+		else if (!this.duplicateDetector.mayRefute(rumor, evidence.reporter())) {
 			return;
 		}
 		// This process may have been restored from a VM snapshot and be reusing packet
@@ -215,8 +216,8 @@ public final class LocalMemberAnnouncer {
 		}
 		boolean hasWrongPayload = !this.table.isTarantoolMode() && self.isAlive() && rumor.payload() != null
 				&& Payload.hashOf(rumor.payload()) != Payload.hashOf(self.payload());
-		return !rumor.isAlive() || this.duplicates.isFromAnotherProcess(rumor)
-				|| (hasWrongPayload && this.correctionBackoff.isDue());
+		return !rumor.isAlive() || this.duplicateDetector.isFromAnotherProcess(rumor)
+				|| (hasWrongPayload && this.correctionBackoff.tryAcquire());
 	}
 
 	/**
@@ -251,9 +252,9 @@ public final class LocalMemberAnnouncer {
 		Rumor known = (rumor.incarnation() > MAX_INCARNATION_JUMP && this.capabilities.usesBootIds())
 				? this.table.get(rumor.uri()) : null;
 		boolean isImplausible = known != null && rumor.incarnation() - known.incarnation() > MAX_INCARNATION_JUMP
-				&& (this.table.isSelf(rumor.uri()) || known.bootId() != RumorSupplement.UNKNOWN);
+				&& (this.table.isSelf(rumor.uri()) || known.bootId() != RumorExtensionFields.UNKNOWN);
 		if (isImplausible) {
-			this.events.observer().dropped(DropReason.IMPLAUSIBLE);
+			this.output.observer().dropped(DropReason.IMPLAUSIBLE);
 		}
 		return isImplausible;
 	}

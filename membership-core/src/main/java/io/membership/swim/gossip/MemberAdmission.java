@@ -26,7 +26,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,7 +82,7 @@ public final class MemberAdmission {
 
 	private final Scheduler scheduler;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -92,7 +92,7 @@ public final class MemberAdmission {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final Predicate<MemberUri> isSeed;
 
@@ -104,12 +104,12 @@ public final class MemberAdmission {
 	 */
 	private final Map<MemberUri, Evidence> tombstonedReports = new HashMap<>(0);
 
-	private final PingQueue tombstonedPings;
+	private final MissingMemberPinger tombstonedPinger;
 
 	/** The live members that were rejected because the table was full, oldest first. */
 	private final Set<MemberUri> rejected = new LinkedHashSet<>(0);
 
-	private final PingQueue rejectedPings;
+	private final MissingMemberPinger rejectedPinger;
 
 	private long lastRejectedNanos;
 
@@ -140,27 +140,27 @@ public final class MemberAdmission {
 	 * @param onCapabilitiesChanged called when this node starts or stops comparing member
 	 * list digests
 	 */
-	public MemberAdmission(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
+	public MemberAdmission(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
 			Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
 			Runnable onCapabilitiesChanged) {
 		this.scheduler = scheduler;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.isSeed = isSeed;
 		this.onCapabilitiesChanged = onCapabilitiesChanged;
 		Consumer<MemberUri> pingRejected = (uri) -> {
 			Evidence report = this.tombstonedReports.remove(uri);
 			ping.accept(uri, (result) -> onPingResult(uri, (report != null) ? report.reporter() : null, result));
 		};
-		this.tombstonedPings = new PingQueue(scheduler, options, clock, PingQueue.Pace.ONE_PER_PERIOD,
-				this::isStillTombstoned, pingRejected);
-		this.rejectedPings = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED, table::isUnknown,
-				pingRejected);
+		this.tombstonedPinger = new MissingMemberPinger(scheduler, options, clock,
+				MissingMemberPinger.Pace.ONE_PER_PERIOD, this::isStillTombstoned, pingRejected);
+		this.rejectedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
+				table::isUnknown, pingRejected);
 		this.trialBackoff = new Backoff(scheduler::nanoTime, () -> options.get().antiEntropyPeriod(),
 				() -> MAX_TRIAL_PERIOD);
 		this.trialTimer = clock.timer();
@@ -171,16 +171,16 @@ public final class MemberAdmission {
 	 * Returns whether a rumor may be applied to the member table. If the table is full, a
 	 * member that is dead or has left may be evicted to make room.
 	 */
-	public boolean admits(Rumor rumor, Evidence evidence) {
+	public boolean tryAdmit(Rumor rumor, Evidence evidence) {
 		MemberUri uri = rumor.uri();
 		if (!this.table.isUnknown(uri)) {
 			return true;
 		}
-		if (this.table.departed().rejects(rumor)) {
+		if (this.table.departed().rejectIfTombstoned(rumor)) {
 			if (!rumor.isGone()
 					&& (this.tombstonedReports.size() < MAX_REJECTED || this.tombstonedReports.containsKey(uri))) {
 				this.tombstonedReports.putIfAbsent(uri, evidence);
-				this.tombstonedPings.enqueue(uri);
+				this.tombstonedPinger.enqueue(uri);
 			}
 			return false;
 		}
@@ -200,7 +200,7 @@ public final class MemberAdmission {
 				|| this.table.hasRoomForPayload(rumor)) {
 			return rumor;
 		}
-		this.events.observer().dropped(DropReason.OVERSIZED);
+		this.output.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
 			logger.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum "
@@ -219,9 +219,9 @@ public final class MemberAdmission {
 	}
 
 	private void onPingResult(MemberUri target, @Nullable MemberUri reporter, ProbeResult result) {
-		Rumor last = this.table.departed().tombstoneOf(target);
-		if (last != null && reporter != null && result instanceof ProbeResult.NoResponse) {
-			this.addresses.send(reporter, new Message.Leave(this.table.selfUri(), List.of(last.withTimeToLive(1))));
+		Rumor tombstone = this.table.departed().tombstoneOf(target);
+		if (tombstone != null && reporter != null && result instanceof ProbeResult.NoResponse) {
+			this.limiter.send(reporter, new Message.Leave(this.table.selfUri(), List.of(tombstone.withTimeToLive(1))));
 		}
 	}
 
@@ -252,7 +252,7 @@ public final class MemberAdmission {
 	}
 
 	private void reject(Rumor candidate) {
-		this.events.observer().dropped(DropReason.TOO_MANY_MEMBERS);
+		this.output.observer().dropped(DropReason.TOO_MANY_MEMBERS);
 		if (!this.isFull) {
 			this.isFull = true;
 			logger.atWarn()
@@ -323,12 +323,12 @@ public final class MemberAdmission {
 
 	/**
 	 * Pings up to the given number of rejected members. A member that responds announces
-	 * itself, and so passes through {@link #admits} again.
+	 * itself, and so passes through {@link #tryAdmit} again.
 	 */
 	private void pingRejectedMembers(int count) {
 		for (MemberUri uri : this.rejected.stream().limit(count).toList()) {
 			this.rejected.remove(uri);
-			this.rejectedPings.enqueue(uri);
+			this.rejectedPinger.enqueue(uri);
 		}
 	}
 

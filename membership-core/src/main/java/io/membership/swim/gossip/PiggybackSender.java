@@ -35,17 +35,17 @@ public final class PiggybackSender {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
 	public PiggybackSender(LocalHealth health, MemberTable table, CapabilityNegotiator capabilities,
-			AmplificationLimiter addresses, RumorDisseminator dissemination) {
+			AmplificationLimiter limiter, RumorDisseminator disseminator) {
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
-		this.dissemination = dissemination;
+		this.limiter = limiter;
+		this.disseminator = disseminator;
 	}
 
 	public SendResult ping(MemberUri to, ProbeData data) {
@@ -69,10 +69,10 @@ public final class PiggybackSender {
 	 * first, so that the member can refute it.
 	 */
 	public SendResult pingWithRumor(Rumor rumor, ProbeData data) {
-		OutgoingPacket packet = this.dissemination.newPacket(rumor.uri(), pingOf(data));
-		packet.builder().forceAdd(this.dissemination.piggybackCopyOf(rumor).withoutPayload());
+		OutgoingPacket packet = this.disseminator.newPacket(rumor.uri(), pingOf(data));
+		packet.builder().forceAdd(this.disseminator.piggybackCopyOf(rumor).withoutPayload());
 		addLocalState(packet, true);
-		return this.dissemination.send(packet);
+		return this.disseminator.send(packet);
 	}
 
 	/**
@@ -81,14 +81,14 @@ public final class PiggybackSender {
 	 * unreachable.
 	 */
 	public void pingWithoutGossip(MemberUri to, ProbeData data) {
-		this.addresses.send(to, startPacket(to, pingOf(data), true).message());
+		this.limiter.send(to, startPacket(to, pingOf(data), true).message());
 	}
 
 	/**
 	 * Resends a PING without queued rumors, to detect a refusal (ICMP port unreachable).
 	 */
 	public void resendPing(MemberUri to, ProbeData data, Runnable onRefused) {
-		this.addresses.probeRefusal(to, startPacket(to, pingOf(data), true).message(), onRefused);
+		this.limiter.probeRefusal(to, startPacket(to, pingOf(data), true).message(), onRefused);
 	}
 
 	/**
@@ -96,7 +96,7 @@ public final class PiggybackSender {
 	 * case packets from the main port do not reach the recipient.
 	 */
 	public void resendAck(MemberUri to, ProbeData data) {
-		this.addresses.probeRefusal(to, startPacket(to, ackOf(data), true).message(), () -> {
+		this.limiter.probeRefusal(to, startPacket(to, ackOf(data), true).message(), () -> {
 		});
 	}
 
@@ -113,28 +113,29 @@ public final class PiggybackSender {
 	 * @param includeStates whether to include the states of the recipient and of this
 	 * node even if they have not changed
 	 */
-	public SendResult send(MemberUri to, Function<List<Rumor>, Message> envelope, boolean includeStates) {
+	public SendResult send(MemberUri to, Function<List<Rumor>, Message> messageFactory, boolean includeStates) {
 		// In a stable cluster there is nothing to piggyback, so skip the size calculation
-		boolean isBare = !includeStates && this.dissemination.size() == 0
+		boolean hasNothingToPiggyback = !includeStates && this.disseminator.size() == 0
 				&& this.table.aliveCount() == this.table.size() && !this.table.isUnknown(to);
-		return isBare ? this.addresses.send(to, envelope.apply(List.of()))
-				: send(startPacket(to, envelope, includeStates), false);
+		return hasNothingToPiggyback ? this.limiter.send(to, messageFactory.apply(List.of()))
+				: send(startPacket(to, messageFactory, includeStates), false);
 	}
 
 	private SendResult send(OutgoingPacket packet, boolean withFiller) {
-		this.dissemination.addPending(packet);
+		this.disseminator.addQueuedRumors(packet);
 		if (withFiller) {
 			addFiller(packet);
 		}
-		return this.dissemination.send(packet);
+		return this.disseminator.send(packet);
 	}
 
 	/**
 	 * Starts a packet with two states: the recipient's state, so that it can refute a
 	 * suspicion, and this node's state, so that the recipient knows the sender.
 	 */
-	private OutgoingPacket startPacket(MemberUri to, Function<List<Rumor>, Message> envelope, boolean includeStates) {
-		OutgoingPacket packet = this.dissemination.newPacket(to, envelope);
+	private OutgoingPacket startPacket(MemberUri to, Function<List<Rumor>, Message> messageFactory,
+			boolean includeStates) {
+		OutgoingPacket packet = this.disseminator.newPacket(to, messageFactory);
 		addRecipientState(packet, includeStates);
 		if (!this.table.isSelf(to) || packet.builder().isEmpty()) {
 			addLocalState(packet, includeStates);
@@ -155,8 +156,8 @@ public final class PiggybackSender {
 		if (known == null || !(this.health.mayGossip(known) || this.table.isSelf(packet.to()))) {
 			return;
 		}
-		QueuedRumor pending = this.dissemination.pendingAbout(packet.to());
-		boolean isAdded = pending != null && !known.supersedes(pending.rumor()) && addRecipientState(packet, pending);
+		QueuedRumor queued = this.disseminator.queuedRumorAbout(packet.to());
+		boolean isAdded = queued != null && !known.supersedes(queued.rumor()) && addRecipientState(packet, queued);
 		if (!isAdded && (always || !known.isAlive())) {
 			packet.builder().forceAdd(known.withoutPayload());
 		}
@@ -169,16 +170,16 @@ public final class PiggybackSender {
 	 * Tarantool mode means that all protocol extensions are off. In that mode, the
 	 * payload is included if it fits, as Tarantool does.
 	 */
-	private boolean addRecipientState(OutgoingPacket packet, QueuedRumor pending) {
+	private boolean addRecipientState(OutgoingPacket packet, QueuedRumor queued) {
 		boolean withPayload = this.table.isTarantoolMode()
-				&& (this.table.isSelf(packet.to()) || packet.builder().hasRoomFor(pending.rumor(), this.table.self()));
-		return (withPayload && packet.force(pending, true)) || packet.force(pending, false);
+				&& (this.table.isSelf(packet.to()) || packet.builder().hasRoomFor(queued.rumor(), this.table.self()));
+		return (withPayload && packet.forceAdd(queued, true)) || packet.forceAdd(queued, false);
 	}
 
 	private void addLocalState(OutgoingPacket packet, boolean always) {
 		Rumor self = this.table.self();
-		QueuedRumor pending = this.dissemination.pendingAbout(self.uri());
-		boolean isAdded = pending != null && packet.force(pending, true);
+		QueuedRumor queued = this.disseminator.queuedRumorAbout(self.uri());
+		boolean isAdded = queued != null && packet.forceAdd(queued, true);
 		if (!isAdded && (always || !self.isAlive()) && !packet.builder().forceAdd(self)) {
 			packet.builder().forceAdd(self.withoutPayload());
 		}
@@ -204,7 +205,7 @@ public final class PiggybackSender {
 		Set<MemberUri> included = packet.subjects();
 		RandomOrderIterator<Rumor> members = this.table.sample();
 		int skipped = 0;
-		while (members.hasNext() && skipped < this.dissemination.maxSkipped()) {
+		while (members.hasNext() && skipped < this.disseminator.maxSkipped()) {
 			Rumor known = members.next();
 			if (!included.contains(known.uri()) && this.table.mayGossipAbout(known.uri())
 					&& this.health.mayGossip(known) && !packet.builder().add(this.table.forGossip(known))) {

@@ -21,12 +21,12 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.state.Transport;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * There are two retransmission policies:
  * <ul>
- * <li>Tarantool's policy ({@code events.lua}) decrements a rumor's time to live (TTL)
+ * <li>Tarantool's policy ({@code output.lua}) decrements a rumor's time to live (TTL)
  * with each transmission. Each rumor is sent at least once, oldest first. With this
  * policy alone, a rumor misses a quarter of a large cluster.</li>
  * <li>With {@link MembershipExtension#GOSSIP}, each node sends each rumor a fixed number
@@ -101,7 +101,7 @@ public final class RumorDisseminator {
 
 	private final Transport transport;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -111,7 +111,7 @@ public final class RumorDisseminator {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final DeathBroadcast deathBroadcast;
 
@@ -121,7 +121,7 @@ public final class RumorDisseminator {
 
 	private long sequence;
 
-	private long bytes;
+	private long sizeInBytes;
 
 	private final PauseAwareClock.Timer nextRound;
 
@@ -136,17 +136,17 @@ public final class RumorDisseminator {
 	 */
 	private long nextExpediteNanos;
 
-	public RumorDisseminator(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+	public RumorDisseminator(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, AmplificationLimiter addresses) {
+			CapabilityNegotiator capabilities, AmplificationLimiter limiter) {
 		this.scheduler = scheduler;
 		this.transport = transport;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.deathBroadcast = new DeathBroadcast(scheduler, options, clock, health, table, capabilities, this);
 		this.nextRound = clock.timer();
 	}
@@ -168,7 +168,7 @@ public final class RumorDisseminator {
 	 */
 	public void add(Rumor rumor) {
 		if (isGossipEnabled() && this.table.mayGossipAbout(rumor.uri()) && this.deathBroadcast.offer(rumor)) {
-			remove(pendingAbout(rumor.uri()));
+			remove(queuedRumorAbout(rumor.uri()));
 		}
 		else {
 			enqueue(rumor);
@@ -206,16 +206,16 @@ public final class RumorDisseminator {
 		if (!this.table.mayGossipAbout(rumor.uri())) {
 			return;
 		}
-		QueuedRumor before = pendingAbout(rumor.uri());
+		QueuedRumor before = queuedRumorAbout(rumor.uri());
 		remove(before);
 		this.sequence++;
 		boolean gossipEnabled = isGossipEnabled();
-		QueuedRumor pending = new QueuedRumor((gossipEnabled && rumor.isGone()) ? rumor.withoutPayload() : rumor,
+		QueuedRumor queued = new QueuedRumor((gossipEnabled && rumor.isGone()) ? rumor.withoutPayload() : rumor,
 				gossipEnabled && rumor.timeToLive() <= 0, gossipEnabled ? -this.sequence : this.sequence);
-		this.bySubject.put(rumor.uri(), pending);
-		this.queue.add(pending);
-		this.bytes += pending.bytes;
-		while (this.bytes > MAX_BYTES && !this.queue.isEmpty()) {
+		this.bySubject.put(rumor.uri(), queued);
+		this.queue.add(queued);
+		this.sizeInBytes += queued.sizeInBytes;
+		while (this.sizeInBytes > MAX_BYTES && !this.queue.isEmpty()) {
 			remove(this.queue.last());
 		}
 		if ((before != null) ? before.transmissions > 0 && before.rumor.status() != rumor.status()
@@ -243,23 +243,23 @@ public final class RumorDisseminator {
 	 * Moves a rumor behind all rumors with the same transmission count. A rumor that does
 	 * not fit now may never fit, and must not block the others.
 	 */
-	void postpone(QueuedRumor pending) {
-		if (this.queue.remove(pending)) {
-			pending.position = ++this.sequence;
-			this.queue.add(pending);
+	void postpone(QueuedRumor queued) {
+		if (this.queue.remove(queued)) {
+			queued.position = ++this.sequence;
+			this.queue.add(queued);
 		}
 	}
 
 	/** Removes a rumor from the queue. */
-	void remove(@Nullable QueuedRumor pending) {
-		if (pending != null && this.queue.remove(pending)) {
-			removeFromMap(pending);
+	void remove(@Nullable QueuedRumor queued) {
+		if (queued != null && this.queue.remove(queued)) {
+			removeFromMap(queued);
 		}
 	}
 
-	private void removeFromMap(QueuedRumor pending) {
-		this.bySubject.remove(pending.rumor.uri());
-		this.bytes -= pending.bytes;
+	private void removeFromMap(QueuedRumor queued) {
+		this.bySubject.remove(queued.rumor.uri());
+		this.sizeInBytes -= queued.sizeInBytes;
 		if (this.bySubject.isEmpty()) {
 			// Replace the map, because a HashMap never shrinks
 			this.bySubject = new HashMap<>();
@@ -272,15 +272,15 @@ public final class RumorDisseminator {
 
 	/** Returns the queued rumors that match a condition, in priority order. */
 	public List<QueuedRumor> matching(Predicate<Rumor> condition) {
-		return this.queue.stream().filter((pending) -> condition.test(pending.rumor)).toList();
+		return this.queue.stream().filter((queued) -> condition.test(queued.rumor)).toList();
 	}
 
 	/** Removes the extension fields from all queued rumors. */
-	public void clearSupplements() {
-		this.queue.forEach((pending) -> pending.rumor = pending.rumor.with(RumorSupplement.NONE));
+	public void clearExtensionFields() {
+		this.queue.forEach((queued) -> queued.rumor = queued.rumor.with(RumorExtensionFields.NONE));
 	}
 
-	public @Nullable QueuedRumor pendingAbout(MemberUri uri) {
+	public @Nullable QueuedRumor queuedRumorAbout(MemberUri uri) {
 		return this.bySubject.get(uri);
 	}
 
@@ -294,9 +294,9 @@ public final class RumorDisseminator {
 	 * lower limit is 1, because a TTL of 0 marks a rumor as an old state rather than an
 	 * update.
 	 */
-	Rumor piggybackCopyOf(Rumor pending) {
-		double left = pending.timeToLive() - 1;
-		return pending.withTimeToLive(
+	Rumor piggybackCopyOf(Rumor queued) {
+		double left = queued.timeToLive() - 1;
+		return queued.withTimeToLive(
 				isGossipEnabled() ? Math.max(1, Math.min(left, initialTimeToLive(this.table.size()))) : left);
 	}
 
@@ -305,24 +305,24 @@ public final class RumorDisseminator {
 	 * has a TTL of 1, because this node's gossip rounds already send the rumor often
 	 * enough. Tarantool members obey the TTL and forward the rumor once.
 	 */
-	static Rumor gossipCopyOf(Rumor pending) {
-		return pending.withTimeToLive(1);
+	static Rumor gossipCopyOf(Rumor queued) {
+		return queued.withTimeToLive(1);
 	}
 
 	/**
 	 * Counts one transmission of each rumor, and removes the rumors that reach their
 	 * limit.
 	 */
-	void countTransmissions(Iterable<QueuedRumor> copied) {
+	void countTransmissions(Iterable<QueuedRumor> includedRumors) {
 		boolean gossipEnabled = isGossipEnabled();
 		int doublings = initialTimeToLive(this.table.size()) - 1;
-		for (QueuedRumor pending : copied) {
-			if (this.queue.remove(pending)) {
-				if (gossipEnabled ? pending.countTransmission(doublings) : pending.decrementTimeToLive()) {
-					this.queue.add(pending);
+		for (QueuedRumor queued : includedRumors) {
+			if (this.queue.remove(queued)) {
+				if (gossipEnabled ? queued.countTransmission(doublings) : queued.decrementTimeToLive()) {
+					this.queue.add(queued);
 				}
 				else {
-					removeFromMap(pending);
+					removeFromMap(queued);
 				}
 			}
 		}
@@ -402,7 +402,7 @@ public final class RumorDisseminator {
 	private void runRound() {
 		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos();
 		List<Rumor> recipients = isGossipEnabled()
-				? selectRecipients(FANOUT, this.addresses.isValidating(), this::isEligibleRecipient) : List.of();
+				? selectRecipients(FANOUT, this.limiter.isValidating(), this::isEligibleRecipient) : List.of();
 		if (!recipients.isEmpty()) {
 			recipients.forEach((recipient) -> gossip(recipient.uri()));
 			scheduleRound();
@@ -418,7 +418,7 @@ public final class RumorDisseminator {
 	 */
 	List<Rumor> selectRecipients(int count, boolean preferValidated, Predicate<Rumor> condition) {
 		List<Rumor> valid = preferValidated
-				? this.table.sample().take(count, condition.and((member) -> this.addresses.isValid(member.uri())))
+				? this.table.sample().take(count, condition.and((member) -> this.limiter.isValidated(member.uri())))
 				: List.of();
 		return (valid.size() >= count) ? valid : this.table.sample().take(count, condition);
 	}
@@ -429,18 +429,18 @@ public final class RumorDisseminator {
 	 * refute the rumor (memberlist: {@code GossipToTheDeadTime}).
 	 */
 	private boolean isEligibleRecipient(Rumor member) {
-		return !this.table.isSelf(member.uri())
-				&& (!member.isGone() || (member.status() == MemberStatus.DEAD && pendingAbout(member.uri()) != null));
+		return !this.table.isSelf(member.uri()) && (!member.isGone()
+				|| (member.status() == MemberStatus.DEAD && queuedRumorAbout(member.uri()) != null));
 	}
 
 	/** Sends queued rumors to a member, starting with any rumor about that member. */
 	void gossip(MemberUri to) {
 		OutgoingPacket packet = newPacket(to);
-		QueuedRumor aboutRecipient = pendingAbout(to);
+		QueuedRumor aboutRecipient = queuedRumorAbout(to);
 		if (aboutRecipient != null && this.health.mayGossip(aboutRecipient.rumor)) {
-			packet.force(aboutRecipient, false);
+			packet.forceAdd(aboutRecipient, false);
 		}
-		List<QueuedRumor> skipped = addPending(packet);
+		List<QueuedRumor> skipped = addQueuedRumors(packet);
 		if (!packet.builder.isEmpty()) {
 			send(packet);
 			return;
@@ -448,7 +448,7 @@ public final class RumorDisseminator {
 		// A rumor that does not fit into an empty packet can never be sent
 		for (QueuedRumor oversized : skipped) {
 			remove(oversized);
-			this.events.observer().dropped(DropReason.TOO_LARGE);
+			this.output.observer().dropped(DropReason.TOO_LARGE);
 		}
 	}
 
@@ -469,24 +469,23 @@ public final class RumorDisseminator {
 	}
 
 	/** Starts a packet that carries piggybacked rumors. */
-	OutgoingPacket newPacket(MemberUri to, Function<List<Rumor>, Message> envelope) {
-		return new OutgoingPacket(to, envelope, this::piggybackCopyOf);
+	OutgoingPacket newPacket(MemberUri to, Function<List<Rumor>, Message> messageFactory) {
+		return new OutgoingPacket(to, messageFactory, this::piggybackCopyOf);
 	}
 
 	/**
 	 * Fills a packet with queued rumors, and returns the rumors that did not fit and were
 	 * postponed.
 	 */
-	List<QueuedRumor> addPending(OutgoingPacket packet) {
+	List<QueuedRumor> addQueuedRumors(OutgoingPacket packet) {
 		if (size() == 0 || isLoopback(packet)) {
 			return List.of();
 		}
 		Set<MemberUri> included = packet.subjects();
 		List<QueuedRumor> skipped = new ArrayList<>();
-		for (QueuedRumor pending : this.queue) {
-			if (!included.contains(pending.rumor.uri()) && this.health.mayGossip(pending.rumor)
-					&& !packet.add(pending)) {
-				skipped.add(pending);
+		for (QueuedRumor queued : this.queue) {
+			if (!included.contains(queued.rumor.uri()) && this.health.mayGossip(queued.rumor) && !packet.add(queued)) {
+				skipped.add(queued);
 			}
 			if (skipped.size() == maxSkipped()) {
 				break;
@@ -502,9 +501,9 @@ public final class RumorDisseminator {
 
 	/** Sends a packet, and counts the transmission of its rumors. */
 	SendResult send(OutgoingPacket packet) {
-		SendResult result = this.addresses.send(packet.to, packet.message());
+		SendResult result = this.limiter.send(packet.to, packet.message());
 		if (result == SendResult.SENT && !isLoopback(packet)) {
-			countTransmissions(packet.copied);
+			countTransmissions(packet.includedRumors);
 		}
 		return result;
 	}
@@ -526,18 +525,19 @@ public final class RumorDisseminator {
 
 		private final PacketBuilder<Rumor> builder;
 
-		private final Function<List<Rumor>, Message> envelope;
+		private final Function<List<Rumor>, Message> messageFactory;
 
 		private final UnaryOperator<Rumor> copier;
 
-		private final List<QueuedRumor> copied = new ArrayList<>();
+		private final List<QueuedRumor> includedRumors = new ArrayList<>();
 
-		private OutgoingPacket(MemberUri to, Function<List<Rumor>, Message> envelope, UnaryOperator<Rumor> copier) {
+		private OutgoingPacket(MemberUri to, Function<List<Rumor>, Message> messageFactory,
+				UnaryOperator<Rumor> copier) {
 			this.to = to;
-			this.envelope = envelope;
+			this.messageFactory = messageFactory;
 			this.copier = copier;
 			this.builder = new PacketBuilder<>(RumorDisseminator.this.transport,
-					RumorDisseminator.this.options.get().maxPacketSize(), to, envelope.apply(List.of()),
+					RumorDisseminator.this.options.get().maxPacketSize(), to, messageFactory.apply(List.of()),
 					RumorDisseminator.this.transport.format()::sizeOfRumor);
 		}
 
@@ -549,13 +549,13 @@ public final class RumorDisseminator {
 			return this.builder;
 		}
 
-		private boolean add(QueuedRumor pending) {
-			return this.builder.add(this.copier.apply(pending.rumor)) && this.copied.add(pending);
+		private boolean add(QueuedRumor queued) {
+			return this.builder.add(this.copier.apply(queued.rumor)) && this.includedRumors.add(queued);
 		}
 
-		boolean force(QueuedRumor pending, boolean withPayload) {
-			Rumor copy = this.copier.apply(pending.rumor);
-			return this.builder.forceAdd(withPayload ? copy : copy.withoutPayload()) && this.copied.add(pending);
+		boolean forceAdd(QueuedRumor queued, boolean withPayload) {
+			Rumor copy = this.copier.apply(queued.rumor);
+			return this.builder.forceAdd(withPayload ? copy : copy.withoutPayload()) && this.includedRumors.add(queued);
 		}
 
 		/**
@@ -569,7 +569,7 @@ public final class RumorDisseminator {
 		}
 
 		Message message() {
-			return this.envelope.apply(this.builder.items());
+			return this.messageFactory.apply(this.builder.items());
 		}
 
 	}
@@ -583,7 +583,7 @@ public final class RumorDisseminator {
 		/** Whether the rumor arrived with an expired TTL. */
 		private final boolean expiredOnArrival;
 
-		private final int bytes;
+		private final int sizeInBytes;
 
 		private Rumor rumor;
 
@@ -598,7 +598,7 @@ public final class RumorDisseminator {
 		private QueuedRumor(Rumor rumor, boolean expiredOnArrival, long position) {
 			this.rumor = rumor;
 			this.expiredOnArrival = expiredOnArrival;
-			this.bytes = rumor.bytes();
+			this.sizeInBytes = rumor.bytes();
 			this.position = position;
 		}
 

@@ -68,7 +68,7 @@ public final class TarantoolDeathRumorFilter {
 											// it changes nothing
 	public Message apply(MemberUri to, Message message) {
 		if (this.table.isTarantoolMode() || (message.rumors().isEmpty() && message.entries().isEmpty())
-				|| receivesVerdicts(to)) {
+				|| mayReceiveDeathRumors(to)) {
 			return message;
 		}
 		List<Rumor> rumors = filter(to, message.rumors(), true);
@@ -82,7 +82,7 @@ public final class TarantoolDeathRumorFilter {
 	 * a Java member with protocol extensions. It must also be alive, because a Tarantool
 	 * node may have taken over the address of a member that is not alive.
 	 */
-	private boolean receivesVerdicts(MemberUri to) {
+	private boolean mayReceiveDeathRumors(MemberUri to) {
 		return this.table.hasStatus(to, MemberStatus.ALIVE) && this.capabilities.hasExtensions(to);
 	}
 

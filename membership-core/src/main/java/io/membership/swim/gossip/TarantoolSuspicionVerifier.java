@@ -120,7 +120,7 @@ public final class TarantoolSuspicionVerifier {
 
 		void pingSubject() {
 			TarantoolSuspicionVerifier.this.ping.accept(this.subject, () -> this.subjectAnswered = true);
-			TarantoolSuspicionVerifier.this.clock.deadline()
+			TarantoolSuspicionVerifier.this.clock.responseTimer()
 				.schedule(TarantoolSuspicionVerifier.this.options.get().ackTimeout(), this::pingRecipientAgain);
 		}
 

@@ -16,7 +16,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.support.Backoff;
 import io.membership.support.RandomOrderIterator;
-import io.membership.swim.gossip.PingQueue;
+import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -99,9 +99,9 @@ public final class ClusterJoiner {
 
 	private final IntConsumer broadcast;
 
-	private final PingQueue seedQueue;
+	private final MissingMemberPinger seedPinger;
 
-	private final PingQueue contactQueue;
+	private final MissingMemberPinger contactPinger;
 
 	private final Backoff seedBackoff;
 
@@ -130,9 +130,10 @@ public final class ClusterJoiner {
 		this.table = table;
 		this.ping = ping;
 		this.broadcast = broadcast;
-		this.seedQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED, (seed) -> !isAlive(seed),
-				ping);
-		this.contactQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.ONE_BY_ONE, table::isUnknown, ping);
+		this.seedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
+				(seed) -> !isAlive(seed), ping);
+		this.contactPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.ONE_BY_ONE,
+				table::isUnknown, ping);
 		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), () -> MAX_BACKOFF);
 	}
 
@@ -154,7 +155,7 @@ public final class ClusterJoiner {
 	 * progress.
 	 */
 	public void onPeriodStart() {
-		if (!this.seedQueue.isBusy()) {
+		if (!this.seedPinger.isBusy()) {
 			contactSeeds();
 		}
 	}
@@ -186,9 +187,9 @@ public final class ClusterJoiner {
 			this.seedBackoff.reset().next();
 			return;
 		}
-		boolean awaitsName = isAlone && this.resolver.hasUnresolvedSeed(missing);
-		Duration delay = awaitsName ? this.seedBackoff.next(SLOW_BACKOFF_FACTOR) : this.seedBackoff.next();
-		this.seedQueue.startRound(targets, jittered(delay, SEED_JITTER), this::contactSeeds);
+		boolean isAwaitingDns = isAlone && this.resolver.hasUnresolvedSeed(missing);
+		Duration delay = isAwaitingDns ? this.seedBackoff.next(SLOW_BACKOFF_FACTOR) : this.seedBackoff.next();
+		this.seedPinger.startRound(targets, jittered(delay, SEED_JITTER), this::contactSeeds);
 		if (isAlone && this.broadcastPort != 0) {
 			this.broadcast.accept(this.broadcastPort);
 		}
@@ -252,7 +253,7 @@ public final class ClusterJoiner {
 			this.contacts = List.of();
 		}
 		else if (!this.contacts.isEmpty()) {
-			this.contactQueue.startRound(this.contacts, jittered(backoff.next(), CONTACT_JITTER),
+			this.contactPinger.startRound(this.contacts, jittered(backoff.next(), CONTACT_JITTER),
 					() -> startContactRound(rounds - 1, backoff));
 		}
 	}

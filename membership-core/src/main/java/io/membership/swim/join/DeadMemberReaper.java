@@ -78,14 +78,14 @@ public final class DeadMemberReaper {
 		if (this.table.departed().size() + this.table.departed().tombstones() == 0) {
 			return;
 		}
-		for (Rumor last : this.table.departed().olderThan(retention)) {
-			if (this.joiner.isSeed(last.uri()) || this.table.isSelf(last.uri())) {
-				this.table.departed().restartRetention(last.uri());
+		for (Rumor lastState : this.table.departed().olderThan(retention)) {
+			if (this.joiner.isSeed(lastState.uri()) || this.table.isSelf(lastState.uri())) {
+				this.table.departed().restartRetention(lastState.uri());
 			}
 			else {
-				boolean hadExtensions = this.capabilities.hasExtensions(last.uri());
-				this.gossip.removeMember(last.uri(), Evidence.own(Cause.FORGOTTEN));
-				this.table.departed().addTombstone(last, hadExtensions);
+				boolean hadExtensions = this.capabilities.hasExtensions(lastState.uri());
+				this.gossip.removeMember(lastState.uri(), Evidence.own(Cause.FORGOTTEN));
+				this.table.departed().addTombstone(lastState, hadExtensions);
 			}
 		}
 		this.table.departed().expireTombstones(retention);

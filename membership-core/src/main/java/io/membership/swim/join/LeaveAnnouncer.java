@@ -128,15 +128,15 @@ public final class LeaveAnnouncer {
 	 * </ul>
 	 */
 	private List<Message> messages(Rumor left, @Nullable Payload payload) {
-		Message bare = new Message.Leave(left.uri(), List.of(left));
-		Message full = new Message.Leave(left.uri(), List.of(left.withPayload(payload)));
+		Message withoutPayload = new Message.Leave(left.uri(), List.of(left));
+		Message withPayload = new Message.Leave(left.uri(), List.of(left.withPayload(payload)));
 		WireFormat format = this.transport.format();
-		int size = format.sizeOf(full);
+		int size = format.sizeOf(withPayload);
 		if (payload == null || size > format.capacity(this.options.get().maxPacketSize())) {
-			return List.of(bare);
+			return List.of(withoutPayload);
 		}
-		return (this.table.isTarantoolMode() || size <= format.capacity(SAFE_PACKET_SIZE)) ? List.of(full)
-				: List.of(full, bare);
+		return (this.table.isTarantoolMode() || size <= format.capacity(SAFE_PACKET_SIZE)) ? List.of(withPayload)
+				: List.of(withPayload, withoutPayload);
 	}
 
 	/**

@@ -50,7 +50,7 @@ public final class AckHandler {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final InflightProbes probes;
 
@@ -63,7 +63,7 @@ public final class AckHandler {
 	private long roundTripNanos;
 
 	public AckHandler(Scheduler scheduler, Transport transport, AddressResolver resolver, PauseAwareClock clock,
-			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
+			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
 			InflightProbes probes, ProbeRouting routing, IsolationDetector isolation,
 			AntiEntropyScheduler antiEntropy) {
 		this.scheduler = scheduler;
@@ -73,7 +73,7 @@ public final class AckHandler {
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.probes = probes;
 		this.routing = routing;
 		this.isolation = isolation;
@@ -97,7 +97,7 @@ public final class AckHandler {
 		if (probe != null) {
 			markSenderFresh(probe);
 			updateRoute(probe, ack.sender());
-			recordSuccess(probe, ack.data(), this.capabilities.recordTarget(ack.data()));
+			recordSuccess(probe, ack.data(), this.capabilities.recordTargetAnnouncement(ack.data()));
 			if (probe.reason() != Probe.Reason.REQUESTED || !omitsSenderState(ack)) {
 				probe.close();
 			}
@@ -162,7 +162,7 @@ public final class AckHandler {
 		if (probe.target().equals(sender)) {
 			this.resolver.confirmAddress(probe.target());
 			if (probe.isKnownOnlyToTarget()) {
-				this.addresses.trust(probe.target());
+				this.limiter.markValidated(probe.target());
 			}
 		}
 		else if (probe.isDirect()) {
@@ -183,7 +183,7 @@ public final class AckHandler {
 		MemberUri target = probe.target();
 		Duration elapsed = probe.elapsed();
 		if (probe.isDirect() && !probe.isSinglePing()) {
-			this.table.recordPeerData(target, (measurements) -> measurements.withAmbiguousSample(elapsed));
+			this.table.updateMeasurements(target, (measurements) -> measurements.withAmbiguousSample(elapsed));
 		}
 		if (probe.isSinglePing() && !this.table.isSelf(target)) {
 			this.routing.recordRoundTrip(elapsed);
@@ -214,12 +214,13 @@ public final class AckHandler {
 	}
 
 	private boolean isTimestampPlausible(MemberUri member, long micros) {
-		double aheadNanos = 1000.0 * (micros - this.scheduler.nowMicros());
-		if (Math.abs(aheadNanos) <= MAX_TIMESTAMP_ERROR_NANOS) {
+		double clockOffsetNanos = 1000.0 * (micros - this.scheduler.nowMicros());
+		if (Math.abs(clockOffsetNanos) <= MAX_TIMESTAMP_ERROR_NANOS) {
 			return true;
 		}
 		Duration clockDelta = this.table.measurements(member).clockDelta();
-		return clockDelta != null && Math.abs(aheadNanos - (double) clockDelta.toNanos()) <= MAX_TIMESTAMP_ERROR_NANOS;
+		return clockDelta != null
+				&& Math.abs(clockOffsetNanos - (double) clockDelta.toNanos()) <= MAX_TIMESTAMP_ERROR_NANOS;
 	}
 
 }

@@ -75,7 +75,7 @@ public final class EventReplayProtection {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final LongSupplier roundTripNanos;
 
@@ -85,7 +85,7 @@ public final class EventReplayProtection {
 	private final Map<MemberUri, Challenge> challenges = new BoundedMap<>(MAX_CHALLENGES);
 
 	public EventReplayProtection(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
+			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
 			LongSupplier roundTripNanos) {
 		this.scheduler = scheduler;
 		this.transport = transport;
@@ -93,7 +93,7 @@ public final class EventReplayProtection {
 		this.clock = clock;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.roundTripNanos = roundTripNanos;
 		this.startNanos = clock.nanoTime();
 	}
@@ -143,13 +143,13 @@ public final class EventReplayProtection {
 			return false;
 		}
 		this.transport.format().markSenderFresh(sentNanos);
-		this.capabilities.recordTarget(data);
-		Challenge last = this.challenges.get(sender);
-		if (last == null || last.clockLagNanos != null) {
+		this.capabilities.recordTargetAnnouncement(data);
+		Challenge lastChallenge = this.challenges.get(sender);
+		if (lastChallenge == null || lastChallenge.clockLagNanos != null) {
 			return false;
 		}
 		long clockLag = TimeUnit.MICROSECONDS.toNanos(Math.max(0, data.sentAt() - data.answeredAt()));
-		this.challenges.put(sender, new Challenge(this.scheduler.nanoTime(), clockLag, last.isRetry));
+		this.challenges.put(sender, new Challenge(this.scheduler.nanoTime(), clockLag, lastChallenge.isRetry));
 		return true;
 	}
 
@@ -159,8 +159,9 @@ public final class EventReplayProtection {
 	 */
 	public void challenge(MemberUri member) {
 		long now = this.scheduler.nanoTime();
-		Challenge last = this.challenges.get(member);
-		if (last != null && last.clockLagNanos == null && now - last.nanos < retryInterval().toNanos()) {
+		Challenge lastChallenge = this.challenges.get(member);
+		if (lastChallenge != null && lastChallenge.clockLagNanos == null
+				&& now - lastChallenge.nanos < retryInterval().toNanos()) {
 			return;
 		}
 		this.challenges.put(member, new Challenge(now, null, isChallengePending(member)));
@@ -169,9 +170,9 @@ public final class EventReplayProtection {
 		token.put(UPTIME_KEY, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.startNanos));
 		ProbeData data = new ProbeData(this.table.selfUri(), member, this.scheduler.nowMicros(), ProbeData.UNKNOWN,
 				token);
-		Message ping = new Message.Ping(this.table.selfUri(), this.capabilities.withIntroduction(data), List.of());
-		if (this.addresses.hasCreditFor(member, ping)) {
-			this.addresses.send(member, ping);
+		Message ping = new Message.Ping(this.table.selfUri(), this.capabilities.withAnnouncement(data), List.of());
+		if (this.limiter.hasCreditFor(member, ping)) {
+			this.limiter.send(member, ping);
 		}
 	}
 
@@ -182,14 +183,14 @@ public final class EventReplayProtection {
 
 	/** Returns whether a challenge to the member is still unanswered. */
 	public boolean isChallengePending(MemberUri member) {
-		Challenge last = this.challenges.get(member);
-		return last != null && last.clockLagNanos == null;
+		Challenge lastChallenge = this.challenges.get(member);
+		return lastChallenge != null && lastChallenge.clockLagNanos == null;
 	}
 
 	/** Returns whether the member answered its last challenge on the first attempt. */
 	public boolean answeredFirstAttempt(MemberUri member) {
-		Challenge last = this.challenges.get(member);
-		return last != null && last.clockLagNanos != null && !last.isRetry;
+		Challenge lastChallenge = this.challenges.get(member);
+		return lastChallenge != null && lastChallenge.clockLagNanos != null && !lastChallenge.isRetry;
 	}
 
 	/**
@@ -234,12 +235,12 @@ public final class EventReplayProtection {
 				|| absence.nanos() <= marginNanos - undetectedPauseNanos) {
 			return Verdict.FRESH;
 		}
-		Challenge last = this.challenges.get(sender);
-		if (last == null || last.clockLagNanos == null
-				|| absence.untilNanos() - last.nanos > this.clock.maxUndetectedPauseNanos()) {
+		Challenge lastChallenge = this.challenges.get(sender);
+		if (lastChallenge == null || lastChallenge.clockLagNanos == null
+				|| absence.untilNanos() - lastChallenge.nanos > this.clock.maxUndetectedPauseNanos()) {
 			return Verdict.UNPROVEN;
 		}
-		return (last.clockLagNanos <= marginNanos) ? Verdict.FRESH : Verdict.STALE;
+		return (lastChallenge.clockLagNanos <= marginNanos) ? Verdict.FRESH : Verdict.STALE;
 	}
 
 	/** The result of a freshness check. */

@@ -41,7 +41,7 @@ public final class FailureDetector implements Probe.Listener {
 
 	private final DeathVerifier verifier;
 
-	private final IcmpRefusalFilter refusals;
+	private final IcmpRefusalFilter refusalFilter;
 
 	private final ClusterJoiner joiner;
 
@@ -51,11 +51,11 @@ public final class FailureDetector implements Probe.Listener {
 
 	private final SelfReachabilityCheck selfCheck;
 
-	private final HostFailureDetector hostFailures;
+	private final SameHostCrashProber sameHostProber;
 
 	private final FailureReporter reporter;
 
-	private final PauseAwareClock.Timer nextPeriod;
+	private final PauseAwareClock.Timer periodTimer;
 
 	/**
 	 * The members for which a failed call was reported within the last ack timeout, with
@@ -84,22 +84,22 @@ public final class FailureDetector implements Probe.Listener {
 
 	public FailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			LocalHealth health, MemberTable table, InflightProbes probes, DeathVerifier verifier,
-			IcmpRefusalFilter refusals, ClusterJoiner joiner, IsolationDetector isolation, ProbeSchedule schedule,
-			SelfReachabilityCheck selfCheck, HostFailureDetector hostFailures, FailureReporter reporter) {
+			IcmpRefusalFilter refusalFilter, ClusterJoiner joiner, IsolationDetector isolation, ProbeSchedule schedule,
+			SelfReachabilityCheck selfCheck, SameHostCrashProber sameHostProber, FailureReporter reporter) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.probes = probes;
 		this.verifier = verifier;
-		this.refusals = refusals;
+		this.refusalFilter = refusalFilter;
 		this.joiner = joiner;
 		this.isolation = isolation;
 		this.schedule = schedule;
 		this.selfCheck = selfCheck;
-		this.hostFailures = hostFailures;
+		this.sameHostProber = sameHostProber;
 		this.reporter = reporter;
-		this.nextPeriod = clock.deadline();
+		this.periodTimer = clock.responseTimer();
 		this.slowUntilNanos = scheduler.nanoTime();
 	}
 
@@ -126,7 +126,7 @@ public final class FailureDetector implements Probe.Listener {
 		Duration period = this.health.scale(this.options.get().protocolPeriod());
 		this.periodStartNanos = this.scheduler.nanoTime();
 		this.periodNanos = period.toNanos();
-		this.nextPeriod.schedule(period, this::startPeriod);
+		this.periodTimer.schedule(period, this::startPeriod);
 		if (this.periodicProbe != null && !this.periodicProbe.isCompleted()) {
 			this.periodicProbe.onPeriodEnd();
 		}
@@ -178,9 +178,9 @@ public final class FailureDetector implements Probe.Listener {
 	 * @param otherWatcher a third member that also had a lifeline to {@code member}, or
 	 * {@code null}
 	 */
-	public void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
+	public void onLifelineBroken(MemberUri member, @Nullable MemberUri otherWatcher) {
 		if (this.table.isAliveOrSuspect(member)) {
-			this.refusals.lifelineBroke(member);
+			this.refusalFilter.lifelineBroke(member);
 			probeAfterLifelineBreak(member, otherWatcher);
 			this.verifier.onLifelineBroken(member);
 		}
@@ -223,7 +223,7 @@ public final class FailureDetector implements Probe.Listener {
 	@Override
 	public void onRefused(Probe probe) {
 		if (probe.reason() != Probe.Reason.LIFELINE_BROKEN) {
-			this.hostFailures.probeHostOf(probe.target(), true);
+			this.sameHostProber.probeHostOf(probe.target(), true);
 		}
 	}
 
@@ -262,7 +262,7 @@ public final class FailureDetector implements Probe.Listener {
 		if (indirect.allSentNack() || indirect.areRefusalsConclusive(probe.target(), this.table.witnessQuorum())
 				|| this.reporter.isCrashProven(probe)) {
 			if (!indirect.hasRefusal()) {
-				this.hostFailures.probeHostOf(probe.target(), false);
+				this.sameHostProber.probeHostOf(probe.target(), false);
 			}
 			this.reporter.reportFailure(probe);
 		}
@@ -300,7 +300,7 @@ public final class FailureDetector implements Probe.Listener {
 	 * Tarantool node does. Does nothing unless this node is in Tarantool mode. In that
 	 * mode, all protocol extensions are off.
 	 */
-	public void allowedMembersChanged() {
+	public void onAllowedMembersChanged() {
 		if (this.table.isTarantoolMode()) {
 			this.schedule.endRound();
 		}

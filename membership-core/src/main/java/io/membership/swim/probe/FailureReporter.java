@@ -11,7 +11,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.gossip.RumorDisseminator;
@@ -55,7 +55,7 @@ public final class FailureReporter {
 
 	private final PiggybackSender piggyback;
 
-	private final IcmpRefusalFilter refusals;
+	private final IcmpRefusalFilter refusalFilter;
 
 	private final SelfReachabilityCheck selfCheck;
 
@@ -68,7 +68,7 @@ public final class FailureReporter {
 
 	public FailureReporter(Scheduler scheduler, Supplier<MembershipOptions> options, LocalHealth health,
 			MemberTable table, CapabilityNegotiator capabilities, GossipHandler gossip, PiggybackSender piggyback,
-			IcmpRefusalFilter refusals, SelfReachabilityCheck selfCheck) {
+			IcmpRefusalFilter refusalFilter, SelfReachabilityCheck selfCheck) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.health = health;
@@ -76,7 +76,7 @@ public final class FailureReporter {
 		this.capabilities = capabilities;
 		this.gossip = gossip;
 		this.piggyback = piggyback;
-		this.refusals = refusals;
+		this.refusalFilter = refusalFilter;
 		this.selfCheck = selfCheck;
 	}
 
@@ -129,25 +129,25 @@ public final class FailureReporter {
 	void suspect(Probe probe) {
 		Rumor known = this.table.get(probe.target());
 		if (known == null || known.isGone() || probe.isSupersededBy(known) || !this.table.self().isAlive()
-				|| !this.options.get().suspicionEnabled() || this.selfCheck.exempts(probe.target())) {
+				|| !this.options.get().suspicionEnabled() || this.selfCheck.isExemptFromSuspicion(probe.target())) {
 			return;
 		}
 		IndirectProbe indirect = probe.indirect();
 		int timeToLive = RumorDisseminator.initialTimeToLive(this.table.size());
 		boolean namesSuspectingMembers = this.capabilities.reportsSuspectingMembers();
-		RumorSupplement proof = namesSuspectingMembers ? proofOfCrash(probe) : null;
+		RumorExtensionFields proof = namesSuspectingMembers ? proofOfCrash(probe) : null;
 		if (proof != null) {
 			this.gossip.applyIfVerified(
 					new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null, timeToLive, proof),
 					indirect.evidence());
 			return;
 		}
-		RumorSupplement suspectingMembers = namesSuspectingMembers ? indirect.suspectingMembers(this.table.selfUri())
-				: RumorSupplement.NONE;
+		RumorExtensionFields suspectingMembers = namesSuspectingMembers
+				? indirect.suspectingMembers(this.table.selfUri()) : RumorExtensionFields.NONE;
 		boolean needsConfirmation = this.capabilities.has(Capability.NEGATIVE_ACKS)
 				&& this.options.get().indirectProbes() > 0;
 		Rumor rumor = new Rumor(known.uri(), MemberStatus.SUSPECT, known.incarnation(), null, 0, suspectingMembers);
-		if (!needsConfirmation || indirect.isConfirmed()) {
+		if (!needsConfirmation || indirect.mayGossipSuspicion()) {
 			this.gossip.applyAndGossip(rumor.withTimeToLive(timeToLive), indirect.evidence());
 		}
 		else if (this.table.apply(rumor, indirect.evidence())) {
@@ -168,10 +168,12 @@ public final class FailureReporter {
 	 * target's UDP port was found closed. With this proof, the target is reported as dead
 	 * without being suspected first.
 	 */
-	private @Nullable RumorSupplement proofOfCrash(Probe probe) {
-		return (probe.reason() == Probe.Reason.LIFELINE_BROKEN && this.refusals.mayShortenSuspicion(probe.target()))
-				? probe.indirect().proofOfCrash(this.table.selfUri(), probe.target(), this.table.witnessQuorum())
-				: null;
+	private @Nullable RumorExtensionFields proofOfCrash(Probe probe) {
+		return (probe.reason() == Probe.Reason.LIFELINE_BROKEN
+				&& this.refusalFilter.mayShortenSuspicion(probe.target()))
+						? probe.indirect()
+							.proofOfCrash(this.table.selfUri(), probe.target(), this.table.witnessQuorum())
+						: null;
 	}
 
 	public void declareDead(MemberUri suspect) {

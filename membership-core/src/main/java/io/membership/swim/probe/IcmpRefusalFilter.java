@@ -46,7 +46,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	 */
 	static final int LOCAL_FAULT_THRESHOLD = 3;
 
-	private static final int MAX_REMEMBERED = 64;
+	private static final int MAX_TRACKED_REFUSALS = 64;
 
 	private static final Logger logger = LoggerFactory.getLogger(IcmpRefusalFilter.class);
 
@@ -65,7 +65,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	private final LifelineMonitor lifelines;
 
 	/** The latest refusals from members that were alive or suspect at the time. */
-	private final Map<MemberUri, Refusal> refusals = new BoundedMap<>(MAX_REMEMBERED);
+	private final Map<MemberUri, Refusal> refusals = new BoundedMap<>(MAX_TRACKED_REFUSALS);
 
 	/**
 	 * The members whose lifelines broke within the last protocol period, with the time of
@@ -131,7 +131,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	 * Callers use a recent refusal instead of checking the port again. A second check
 	 * might get no answer, because the member's host limits the rate of ICMP errors.
 	 */
-	boolean isRecent(MemberUri member) {
+	boolean hasRecentRefusal(MemberUri member) {
 		Refusal refusal = this.refusals.get(member);
 		Rumor known = this.table.get(member);
 		return refusal != null && known != null && known.incarnation() == refusal.incarnation()

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.CrashWitnessQuorum;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,7 @@ final class IndirectProbe {
 	 * {@link CrashWitnessQuorum}.
 	 */
 	boolean areRefusalsConclusive(MemberUri target, CrashWitnessQuorum witnesses) {
-		return witnesses.areConclusive(target, List.of(), this.refusalWitnesses);
+		return witnesses.confirmsClosedPort(target, List.of(), this.refusalWitnesses);
 	}
 
 	/** Returns whether any member found the target's port closed. */
@@ -98,8 +98,8 @@ final class IndirectProbe {
 	 * Returns the list of suspecting members to gossip with the suspicion. It contains
 	 * the member that started the probe, and every indirect prober that sent a NACK.
 	 */
-	RumorSupplement suspectingMembers(MemberUri prober) {
-		return RumorSupplement.ofSuspicion(Stream.concat(Stream.of(prober), this.nackSenders.stream()).toList(),
+	RumorExtensionFields suspectingMembers(MemberUri prober) {
+		return RumorExtensionFields.ofSuspicion(Stream.concat(Stream.of(prober), this.nackSenders.stream()).toList(),
 				List.copyOf(this.refusalWitnesses));
 	}
 
@@ -115,11 +115,11 @@ final class IndirectProbe {
 	 * @param target the probed member
 	 * @param witnesses decides whether the witnesses are sufficient
 	 */
-	@Nullable RumorSupplement proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
+	@Nullable RumorExtensionFields proofOfCrash(MemberUri prober, MemberUri target, CrashWitnessQuorum witnesses) {
 		if (areRefusalsConclusive(target, witnesses)) {
-			return RumorSupplement.ofSuspicion(List.of(), witnesses.pairOf(this.refusalWitnesses));
+			return RumorExtensionFields.ofSuspicion(List.of(), witnesses.selectTwoWitnesses(this.refusalWitnesses));
 		}
-		return witnesses.areConclusive(target, List.of(prober), this.refusalWitnesses) ? RumorSupplement
+		return witnesses.confirmsClosedPort(target, List.of(prober), this.refusalWitnesses) ? RumorExtensionFields
 			.ofSuspicion(List.of(prober, this.refusalWitnesses.get(0)), List.of(this.refusalWitnesses.get(0))) : null;
 	}
 
@@ -147,7 +147,7 @@ final class IndirectProbe {
 	 * until a refusal arrives. That does no harm, because there is then no member to
 	 * gossip to either.
 	 */
-	boolean isConfirmed() {
+	boolean mayGossipSuspicion() {
 		return !this.nackSenders.isEmpty() || !this.refusalWitnesses.isEmpty()
 				|| (!this.probers.isEmpty() && !this.probers.containsValue(true));
 	}
@@ -165,8 +165,8 @@ final class IndirectProbe {
 	 */
 	int healthPenalty(long nowNanos, Duration nackTimeout) {
 		int missedNacks = missedNacks();
-		boolean hadTime = nowNanos - this.askedNanos >= nackTimeout.toNanos();
-		if (this.probers.containsValue(true) && (hadTime || missedNacks == 0)) {
+		boolean areNacksOverdue = nowNanos - this.askedNanos >= nackTimeout.toNanos();
+		if (this.probers.containsValue(true) && (areNacksOverdue || missedNacks == 0)) {
 			return missedNacks;
 		}
 		return this.refusalWitnesses.isEmpty() ? 1 : 0;

@@ -40,7 +40,7 @@ public final class InflightProbes {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final Probe.Factory factory;
 
@@ -53,11 +53,11 @@ public final class InflightProbes {
 	private int lastSequence = -1;
 
 	public InflightProbes(Scheduler scheduler, MemberTable table, CapabilityNegotiator capabilities,
-			AmplificationLimiter addresses, Probe.Factory factory) {
+			AmplificationLimiter limiter, Probe.Factory factory) {
 		this.scheduler = scheduler;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.factory = factory;
 	}
 
@@ -65,7 +65,7 @@ public final class InflightProbes {
 	 * Creates and registers a probe. The caller must {@linkplain Probe#start start} it.
 	 */
 	public Probe create(Probe.Reason reason, MemberUri target, Probe.Listener listener) {
-		ProbeData data = this.capabilities.withIntroduction(newProbeData(target));
+		ProbeData data = this.capabilities.withAnnouncement(newProbeData(target));
 		Probe probe = this.factory.create(reason, data, listener);
 		this.byTimestamp.put(data.sentAt(), probe);
 		return probe;
@@ -78,7 +78,7 @@ public final class InflightProbes {
 	 */
 	ProbeData newProbeData(MemberUri target) {
 		long now = Math.max(this.scheduler.nowMicros(), 2L * SEQUENCE_RANGE);
-		long timestamp = this.addresses.isValid(target) ? Math.max(now, this.lastTimestamp + 1)
+		long timestamp = this.limiter.isValidated(target) ? Math.max(now, this.lastTimestamp + 1)
 				: now - 1 - this.scheduler.random().nextInt(SEQUENCE_RANGE);
 		while (this.byTimestamp.containsKey(timestamp)) {
 			timestamp--;
@@ -94,7 +94,7 @@ public final class InflightProbes {
 			// may still arrive, and they should not match the new probes.
 			this.lastSequence = this.scheduler.random().nextInt(SEQUENCE_RANGE);
 		}
-		boolean isValid = this.addresses.isValid(probe.target());
+		boolean isValid = this.limiter.isValidated(probe.target());
 		int sequence = isValid ? this.lastSequence : this.scheduler.random().nextInt(SEQUENCE_RANGE);
 		do {
 			sequence = (sequence + 1) % SEQUENCE_RANGE;

@@ -53,7 +53,7 @@ public final class LifelineMonitor {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final BiConsumer<MemberUri, @Nullable MemberUri> onBroken;
 
@@ -71,13 +71,13 @@ public final class LifelineMonitor {
 	 * that member, or {@code null} if there is none.
 	 */
 	public LifelineMonitor(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter addresses,
+			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
 			BiConsumer<MemberUri, @Nullable MemberUri> onBroken) {
 		this.transport = transport;
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.onBroken = onBroken;
 		this.selectionTimer = clock.timer();
 	}
@@ -147,7 +147,7 @@ public final class LifelineMonitor {
 			public void opened() {
 				LifelineMonitor.this.intact.add(member);
 				LifelineMonitor.this.table.updateFlags(member, (flags) -> flags.setLifelineBroken(false));
-				LifelineMonitor.this.addresses.trust(member);
+				LifelineMonitor.this.limiter.markValidated(member);
 			}
 
 			@Override

@@ -25,7 +25,7 @@ public final class OneShotPinger {
 
 	private final MemberTable table;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final ProtocolRunState runState;
 
@@ -33,11 +33,11 @@ public final class OneShotPinger {
 
 	private final PiggybackSender piggyback;
 
-	public OneShotPinger(AddressResolver resolver, MemberTable table, AmplificationLimiter addresses,
+	public OneShotPinger(AddressResolver resolver, MemberTable table, AmplificationLimiter limiter,
 			ProtocolRunState runState, InflightProbes probes, PiggybackSender piggyback) {
 		this.resolver = resolver;
 		this.table = table;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.runState = runState;
 		this.probes = probes;
 		this.piggyback = piggyback;
@@ -45,7 +45,7 @@ public final class OneShotPinger {
 
 	/** Pings an address, and passes the result to the callback within the ack timeout. */
 	public void ping(MemberUri uri, Consumer<ProbeResult> callback) {
-		if (!this.runState.enter()) {
+		if (!this.runState.tickIfRunning()) {
 			callback.accept(NOT_RUNNING);
 			return;
 		}
@@ -57,8 +57,8 @@ public final class OneShotPinger {
 	 * traffic limit for addresses that have never answered does not apply.
 	 */
 	public void pingTrusted(MemberUri uri, Consumer<ProbeResult> callback) {
-		this.runState.enter();
-		this.addresses.trust(uri);
+		this.runState.tickIfRunning();
+		this.limiter.markValidated(uri);
 		ping(uri, callback);
 	}
 
@@ -80,7 +80,7 @@ public final class OneShotPinger {
 	 * @param onAnswered runs if the member answers
 	 */
 	public void pingVia(MemberUri uri, MemberUri via, Runnable onAnswered) {
-		if (this.runState.enter()) {
+		if (this.runState.tickIfRunning()) {
 			this.probes.create(Probe.Reason.REACHABILITY_CHECK, uri, (probe, result) -> {
 				if (result instanceof ProbeResult.Alive) {
 					onAnswered.run();
@@ -105,12 +105,12 @@ public final class OneShotPinger {
 	 * @return the number of networks to which the ping was sent
 	 */
 	public int broadcast(int port) {
-		if (!this.runState.enter()) {
+		if (!this.runState.tickIfRunning()) {
 			return 0;
 		}
 		int networks = 0;
 		for (MemberUri address : this.resolver.broadcastAddresses(port)) {
-			this.addresses.trust(address);
+			this.limiter.markValidated(address);
 			if (this.piggyback.ping(address, this.probes.newProbeData(this.table.selfUri())) == SendResult.SENT) {
 				networks++;
 			}

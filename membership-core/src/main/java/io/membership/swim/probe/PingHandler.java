@@ -19,7 +19,7 @@ import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.AntiEntropyScheduler;
@@ -73,7 +73,7 @@ public final class PingHandler {
 
 	private final Scheduler scheduler;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -103,11 +103,11 @@ public final class PingHandler {
 
 	private long windowStartNanos;
 
-	public PingHandler(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options,
+	public PingHandler(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options,
 			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, PiggybackSender piggyback,
 			ProbeRouting routing, AntiEntropyScheduler antiEntropy, InflightProbes probes) {
 		this.scheduler = scheduler;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
@@ -123,7 +123,7 @@ public final class PingHandler {
 		MemberUri sender = ping.sender();
 		MemberUri target = ping.data().target();
 		if (target == null || sender == null) {
-			this.events.observer().dropped(DropReason.INCOMPLETE);
+			this.output.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
@@ -167,7 +167,7 @@ public final class PingHandler {
 	 * would not even see that error, because it forwards from an unconnected socket.
 	 */
 	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
-		PauseAwareClock.Timer timer = this.clock.deadline();
+		PauseAwareClock.Timer timer = this.clock.responseTimer();
 		this.pendingNacks.put(ping, timer);
 		if (this.routing.wasRecentlyRefused(target)) {
 			sendNack(sender, ping, true);
@@ -188,7 +188,7 @@ public final class PingHandler {
 	 * network may be dropping packets from this node's main port.
 	 */
 	private void answer(ProbeData ping, MemberUri sender) {
-		Long digest = this.capabilities.recordSource(ping);
+		Long digest = this.capabilities.recordSourceAnnouncement(ping);
 		if (digest != null && ping.source() != null) {
 			this.antiEntropy.recordDigest(ping.source(), digest);
 		}
@@ -208,7 +208,7 @@ public final class PingHandler {
 	public void answer(Message.ShortPing ping) {
 		MemberUri source = ping.sender();
 		if (source == null) {
-			this.events.observer().dropped(DropReason.INCOMPLETE);
+			this.output.observer().dropped(DropReason.INCOMPLETE);
 			return;
 		}
 		long digest = this.table.digest();
@@ -232,15 +232,15 @@ public final class PingHandler {
 		if (sender == null || (this.table.get(to) == null && !allowNonMember)) {
 			return drop(DropReason.FORWARD_REFUSED);
 		}
-		return isWithinLimit(sender) || drop(DropReason.FORWARD_LIMITED);
+		return tryAcquireForwardPermit(sender) || drop(DropReason.FORWARD_LIMITED);
 	}
 
 	private boolean drop(DropReason reason) {
-		this.events.observer().dropped(reason);
+		this.output.observer().dropped(reason);
 		return false;
 	}
 
-	private boolean isWithinLimit(MemberUri source) {
+	private boolean tryAcquireForwardPermit(MemberUri source) {
 		long now = this.scheduler.nanoTime();
 		if (now - this.windowStartNanos >= this.options.get().protocolPeriod().toNanos()) {
 			this.windowStartNanos = now;
@@ -262,7 +262,7 @@ public final class PingHandler {
 	 * health score.
 	 */
 	private void scheduleNack(ProbeData ping, MemberUri sender, MemberUri target) {
-		PauseAwareClock.Timer timer = this.clock.deadline();
+		PauseAwareClock.Timer timer = this.clock.responseTimer();
 		timer.schedule(percentOfAckTimeout(
 				this.probes.has(Probe.Reason.CALL_FAILED, target) ? 0 : REFUSAL_PROBE_DELAY_PERCENT), () -> {
 					timer.schedule(percentOfAckTimeout(NACK_DELAY_PERCENT - REFUSAL_PROBE_DELAY_PERCENT),

@@ -22,7 +22,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.AntiEntropyScheduler;
@@ -49,7 +49,7 @@ public final class Probe {
 
 	private final AddressResolver resolver;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -59,7 +59,7 @@ public final class Probe {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final PiggybackSender piggyback;
 
@@ -118,19 +118,19 @@ public final class Probe {
 
 	private @Nullable ProbeResult result;
 
-	public Probe(Scheduler scheduler, AddressResolver resolver, ProtocolEventSink events,
+	public Probe(Scheduler scheduler, AddressResolver resolver, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, AmplificationLimiter addresses, PiggybackSender piggyback,
+			CapabilityNegotiator capabilities, AmplificationLimiter limiter, PiggybackSender piggyback,
 			ProbeRouting routing, AntiEntropyScheduler antiEntropy, InflightProbes probes, Reason reason,
 			ProbeData data, Listener listener) {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
+		this.limiter = limiter;
 		this.piggyback = piggyback;
 		this.routing = routing;
 		this.antiEntropy = antiEntropy;
@@ -140,11 +140,11 @@ public final class Probe {
 		this.listener = listener;
 		this.target = Objects.requireNonNull(data.target());
 		this.initialState = table.get(this.target);
-		this.timeoutTimer = (reason.suspectsOnFailure() || reason == Reason.FINAL_PING) ? clock.deadline()
+		this.timeoutTimer = (reason.suspectsOnFailure() || reason == Reason.FINAL_PING) ? clock.responseTimer()
 				: clock.timer();
 		this.connectionDelay = this.routing.connectionDelay(this.target);
 		this.startNanos = scheduler.nanoTime();
-		this.stepTimer = clock.deadline();
+		this.stepTimer = clock.responseTimer();
 	}
 
 	/**
@@ -184,7 +184,7 @@ public final class Probe {
 			case REQUESTED, FINAL_PING -> onSendResult(sendFullPing());
 			case REACHABILITY_CHECK ->
 				this.piggyback.pingWithoutGossip(Objects.requireNonNullElse(this.via, this.target), this.data);
-			case VALIDATION -> this.addresses.send(this.target, minimalPing());
+			case VALIDATION -> this.limiter.send(this.target, minimalPing());
 		}
 	}
 
@@ -442,7 +442,7 @@ public final class Probe {
 	void markAnswered() {
 		Duration elapsed = elapsed();
 		this.result = new ProbeResult.Alive(elapsed);
-		this.events.observer().probed(isDirect() ? ProbeOutcome.DIRECT : ProbeOutcome.INDIRECT, elapsed);
+		this.output.observer().probed(isDirect() ? ProbeOutcome.DIRECT : ProbeOutcome.INDIRECT, elapsed);
 	}
 
 	/**
@@ -456,7 +456,7 @@ public final class Probe {
 					: new ProbeResult.NotSent(this.sendResult.reason());
 			if (this.initialState != null && !this.initialState.isGone()
 					&& (this.reason.suspectsOnFailure() || this.reason == Reason.REQUESTED)) {
-				this.events.observer().probed(ProbeOutcome.FAILED, elapsed());
+				this.output.observer().probed(ProbeOutcome.FAILED, elapsed());
 			}
 		}
 		this.stepTimer.cancel();
@@ -576,7 +576,7 @@ public final class Probe {
 		/**
 		 * This node checks whether the target's port is closed. The target either shares
 		 * a host with a failed member or is already suspect. See
-		 * {@link HostFailureDetector}.
+		 * {@link SameHostCrashProber}.
 		 */
 		SAME_HOST(true),
 

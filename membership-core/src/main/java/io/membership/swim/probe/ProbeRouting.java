@@ -79,20 +79,20 @@ public final class ProbeRouting {
 
 	private final PiggybackSender piggyback;
 
-	private final IcmpRefusalFilter refusals;
+	private final IcmpRefusalFilter refusalFilter;
 
 	private final RecentDurations roundTrips = new RecentDurations();
 
 	public ProbeRouting(Transport transport, AddressResolver resolver, Supplier<MembershipOptions> options,
 			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, PiggybackSender piggyback,
-			IcmpRefusalFilter refusals) {
+			IcmpRefusalFilter refusalFilter) {
 		this.transport = transport;
 		this.resolver = resolver;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.refusals = refusals;
+		this.refusalFilter = refusalFilter;
 		this.piggyback = piggyback;
 	}
 
@@ -106,7 +106,7 @@ public final class ProbeRouting {
 		Duration timeout = this.options.get().ackTimeout();
 		PeerMeasurements measurements = this.table.measurements(member);
 		if (measurements.roundTripTime() != null && this.options.get().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
-				&& this.capabilities.isCapable(member)) {
+				&& this.capabilities.hasAnyCapability(member)) {
 			timeout = Durations.shorter(timeout, Durations.longer(MIN_TIMEOUT, measurements.timeout()));
 		}
 		return this.health.scale(timeout);
@@ -117,7 +117,8 @@ public final class ProbeRouting {
 	 * indirect probing and can therefore start earlier.
 	 */
 	Duration refusalProbeDelay(MemberUri member) {
-		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !this.capabilities.isCapable(member)) {
+		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE)
+				|| !this.capabilities.hasAnyCapability(member)) {
 			return timeout(member);
 		}
 		Duration late = Durations.longer(MIN_REFUSAL_PROBE_DELAY, this.table.measurements(member).timeout());
@@ -203,7 +204,7 @@ public final class ProbeRouting {
 			return false;
 		}
 		this.piggyback.resendPing(target, ping, () -> {
-			if (this.refusals.record(target)) {
+			if (this.refusalFilter.record(target)) {
 				onRefused.run();
 			}
 		});
@@ -215,7 +216,7 @@ public final class ProbeRouting {
 	 * not check again.
 	 */
 	boolean wasRecentlyRefused(MemberUri target) {
-		return this.refusals.isRecent(target);
+		return this.refusalFilter.hasRecentRefusal(target);
 	}
 
 	/**
@@ -314,14 +315,16 @@ public final class ProbeRouting {
 	 * cluster. A random choice would rarely find one of those few members.
 	 */
 	private @Nullable MemberUri lastRelay(MemberUri target) {
-		List<MemberUri> unreached = this.table.membersWithFlags((flags) -> flags.via() != null);
-		return this.table.flags((unreached.isEmpty() || unreached.contains(target)) ? target : unreached.get(0)).via();
+		List<MemberUri> relayedMembers = this.table.membersWithFlags((flags) -> flags.via() != null);
+		return this.table
+			.flags((relayedMembers.isEmpty() || relayedMembers.contains(target)) ? target : relayedMembers.get(0))
+			.via();
 	}
 
 	private Supplier<@Nullable MemberUri> inRandomOrder(MemberUri target, @Nullable MemberUri except) {
 		boolean hostMayBeDown = this.table.size() <= SMALL_CLUSTER_SIZE
 				&& this.capabilities.has(Capability.NEGATIVE_ACKS)
-				&& !HostFailureDetector.shareHost(target, this.table.selfUri());
+				&& !SameHostCrashProber.shareHost(target, this.table.selfUri());
 		RandomOrderIterator<Rumor> members = this.table.sample();
 		Queue<MemberUri> sameHost = new ArrayDeque<>(0);
 		return () -> {
@@ -330,7 +333,7 @@ public final class ProbeRouting {
 				if (!canProbeIndirectly(other, target) || other.uri().equals(except)) {
 					continue;
 				}
-				if (!hostMayBeDown || !HostFailureDetector.shareHost(other.uri(), target)) {
+				if (!hostMayBeDown || !SameHostCrashProber.shareHost(other.uri(), target)) {
 					return other.uri();
 				}
 				sameHost.add(other.uri());

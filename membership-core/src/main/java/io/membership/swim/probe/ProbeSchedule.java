@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProbeSchedule {
 
 	/** At most one in this many probes goes to a dead member. */
-	private static final int PROBES_PER_DEAD = 5;
+	private static final int PROBES_PER_DEAD_PROBE = 5;
 
 	/**
 	 * The number of protocol periods after which the probe rate of a dead member stops
@@ -56,7 +56,7 @@ public final class ProbeSchedule {
 
 	private final MemberTable table;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	/**
 	 * The members of the current round. Those from index {@link #position} on have not
@@ -69,15 +69,15 @@ public final class ProbeSchedule {
 	/** Dead members whose probe was postponed by the rate limit. */
 	private final Queue<MemberUri> postponed = new ArrayDeque<>(0);
 
-	private int probesSinceDead = PROBES_PER_DEAD;
+	private int probesSinceDead = PROBES_PER_DEAD_PROBE;
 
 	public ProbeSchedule(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options,
-			MemberTable table, AmplificationLimiter addresses) {
+			MemberTable table, AmplificationLimiter limiter) {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
 		this.options = options;
 		this.table = table;
-		this.addresses = addresses;
+		this.limiter = limiter;
 	}
 
 	/** Returns the next member to probe, or {@code null} if there is none. */
@@ -126,7 +126,7 @@ public final class ProbeSchedule {
 		this.round = new ArrayList<>(this.table.size());
 		this.position = 0;
 		this.table.forEach((known) -> {
-			if (isProbed(known) && (withDead || !isDead(known))) {
+			if (isProbeCandidate(known) && (withDead || !isDead(known))) {
 				this.round.add(known.uri());
 			}
 		});
@@ -154,7 +154,7 @@ public final class ProbeSchedule {
 					this.scheduler.random().nextInt(this.position, this.round.size()));
 			MemberUri next = this.round.get(this.position++);
 			Rumor known = this.table.get(next);
-			if (known != null && (isProbed(known) || this.table.isTarantoolMode()) && !skipOrPostpone(known)) {
+			if (known != null && (isProbeCandidate(known) || this.table.isTarantoolMode()) && !skipOrPostpone(known)) {
 				return next;
 			}
 		}
@@ -181,8 +181,8 @@ public final class ProbeSchedule {
 	 * member are skipped:
 	 * <ul>
 	 * <li>a member that has never answered, because it may never have existed</li>
-	 * <li>a member whose probes would {@linkplain #wastesRefusals use up the ICMP rate
-	 * limit of its host}</li>
+	 * <li>a member whose probes would {@linkplain #wastesIcmpRateLimit use up the ICMP
+	 * rate limit of its host}</li>
 	 * </ul>
 	 * The longer the member has been dead, the less often it is probed, down to one round
 	 * in sixty. Probing never stops, because the member may be this node's only way back
@@ -191,7 +191,7 @@ public final class ProbeSchedule {
 	private boolean shouldSkip(MemberUri dead) {
 		Long since = this.table.departed().departedAtNanos(dead);
 		double periodNanos = this.options.get().protocolPeriod().toNanos();
-		return since != null && (!this.addresses.isValid(dead) || wastesRefusals(dead))
+		return since != null && (!this.limiter.isValidated(dead) || wastesIcmpRateLimit(dead))
 				&& this.scheduler.random().nextDouble()
 						* Math.min((this.scheduler.nanoTime() - since) / periodNanos, MAX_BACKOFF_PERIODS) > 2;
 	}
@@ -207,7 +207,7 @@ public final class ProbeSchedule {
 	 * The result is therefore {@code true} if the dead member's port was found closed,
 	 * and its host is a remote host that still runs other members.
 	 */
-	private boolean wastesRefusals(MemberUri dead) {
+	private boolean wastesIcmpRateLimit(MemberUri dead) {
 		Evidence evidence = this.table.flags(dead).evidence();
 		return evidence != null && !evidence.refused().isEmpty()
 				&& !this.resolver.isSameHost(dead, this.table.selfUri())
@@ -215,7 +215,7 @@ public final class ProbeSchedule {
 	}
 
 	private boolean isDeadProbeDue() {
-		return this.probesSinceDead >= PROBES_PER_DEAD || !areDeadProbesLimited();
+		return this.probesSinceDead >= PROBES_PER_DEAD_PROBE || !areDeadProbesLimited();
 	}
 
 	/**
@@ -226,7 +226,7 @@ public final class ProbeSchedule {
 		return this.options.get().uses(MembershipExtension.FORGETTING) && this.table.hasAlivePeer();
 	}
 
-	private static boolean isProbed(Rumor known) {
+	private static boolean isProbeCandidate(Rumor known) {
 		return known.status() != MemberStatus.LEFT;
 	}
 

@@ -42,7 +42,7 @@ public final class SelfReachabilityCheck {
 	 * Returns whether the target stays unsuspected even if a probe of it fails. This is
 	 * true only if the target is this node and at least one protocol extension is on.
 	 */
-	boolean exempts(MemberUri target) {
+	boolean isExemptFromSuspicion(MemberUri target) {
 		return this.table.isSelf(target) && !this.table.isTarantoolMode();
 	}
 

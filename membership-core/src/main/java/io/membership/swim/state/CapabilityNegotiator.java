@@ -10,7 +10,7 @@ import io.membership.message.CapabilityAnnouncement;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public final class CapabilityNegotiator {
 		this.resolver = resolver;
 		this.options = options;
 		this.table = table;
-		this.bootId = scheduler.random().nextLong(1, RumorSupplement.MAX_BOOT_ID + 1);
+		this.bootId = scheduler.random().nextLong(1, RumorExtensionFields.MAX_BOOT_ID + 1);
 	}
 
 	/**
@@ -79,7 +79,7 @@ public final class CapabilityNegotiator {
 	 */
 	public boolean has(Capability capability) {
 		return capability.isAllowedBy(this.options.get()) && switch (capability) {
-			case VIEW_DIGEST -> !this.table.isRestricted() && !this.rejectsLiveMembers;
+			case VIEW_DIGEST -> !this.table.hasAllowList() && !this.rejectsLiveMembers;
 			case LIFELINES -> this.acceptsLifelines;
 			default -> true;
 		};
@@ -120,15 +120,15 @@ public final class CapabilityNegotiator {
 	 * Returns the extension fields, such as capabilities and boot id, that this node adds
 	 * when it gossips its own state.
 	 */
-	public RumorSupplement ownSupplement() {
+	public RumorExtensionFields ownExtensionFields() {
 		if (this.table.isTarantoolMode()) {
-			return RumorSupplement.NONE;
+			return RumorExtensionFields.NONE;
 		}
 		int capabilities = ownCapabilities();
 		boolean identified = this.options.get().uses(MembershipExtension.IDENTITY);
-		return RumorSupplement
-			.ofSelf((capabilities != 0) ? capabilities : RumorSupplement.UNKNOWN,
-					identified ? this.bootId : RumorSupplement.UNKNOWN)
+		return RumorExtensionFields
+			.ofSelf((capabilities != 0) ? capabilities : RumorExtensionFields.UNKNOWN,
+					identified ? this.bootId : RumorExtensionFields.UNKNOWN)
 			.withKeys(this.transport.keys())
 			.withAddress(identified ? this.resolver.ownAddress() : 0);
 	}
@@ -138,7 +138,7 @@ public final class CapabilityNegotiator {
 	 * node's protocol extensions are off.
 	 */
 	public Rumor stripUnsupportedFields(Rumor rumor) {
-		return this.table.isTarantoolMode() ? rumor.with(RumorSupplement.NONE) : rumor;
+		return this.table.isTarantoolMode() ? rumor.with(RumorExtensionFields.NONE) : rumor;
 	}
 
 	/**
@@ -149,7 +149,7 @@ public final class CapabilityNegotiator {
 	}
 
 	/** Returns whether a member is known to have at least one capability. */
-	public boolean isCapable(MemberUri member) {
+	public boolean hasAnyCapability(MemberUri member) {
 		return this.table.capabilities(member) > 0;
 	}
 
@@ -181,9 +181,9 @@ public final class CapabilityNegotiator {
 			return this.table.departed().hadExtensions(member);
 		}
 		if (!usesBootIds()) {
-			return isCapable(member);
+			return hasAnyCapability(member);
 		}
-		return (known.bootId() != RumorSupplement.UNKNOWN) ? !this.table.flags(member).isBootIdOutdated()
+		return (known.bootId() != RumorExtensionFields.UNKNOWN) ? !this.table.flags(member).isBootIdOutdated()
 				: this.table.measurements(member).capabilities() > 0;
 	}
 
@@ -200,8 +200,8 @@ public final class CapabilityNegotiator {
 	 * introduction contains the capabilities, the member list digest, and a tag that
 	 * identifies the cluster.
 	 */
-	public ProbeData withIntroduction(ProbeData ping) {
-		return sendsClusterTag() ? addIntroduction(ProbeData.SOURCE_ANNOUNCEMENT, ping) : ping;
+	public ProbeData withAnnouncement(ProbeData ping) {
+		return sendsClusterTag() ? addAnnouncement(ProbeData.SOURCE_ANNOUNCEMENT, ping) : ping;
 	}
 
 	/**
@@ -220,11 +220,11 @@ public final class CapabilityNegotiator {
 	 */
 	public ProbeData ackDataFor(ProbeData ping) {
 		ProbeData ack = ping.withAnsweredAt(this.scheduler.nowMicros());
-		boolean isIntroduced = CapabilityAnnouncement.ofSource(ping) != null;
-		return (isIntroduced && ownCapabilities() != 0) ? addIntroduction(ProbeData.TARGET_ANNOUNCEMENT, ack) : ack;
+		boolean hasAnnouncement = CapabilityAnnouncement.ofSource(ping) != null;
+		return (hasAnnouncement && ownCapabilities() != 0) ? addAnnouncement(ProbeData.TARGET_ANNOUNCEMENT, ack) : ack;
 	}
 
-	private ProbeData addIntroduction(String key, ProbeData data) {
+	private ProbeData addAnnouncement(String key, ProbeData data) {
 		return data.with(key,
 				new CapabilityAnnouncement(ownCapabilities(), digest(), this.transport.cluster()).toValue());
 	}
@@ -234,9 +234,9 @@ public final class CapabilityNegotiator {
 	 * @return the digest of the probing member's list, or {@code null} if the PING has no
 	 * digest
 	 */
-	public @Nullable Long recordSource(ProbeData ping) {
-		CapabilityAnnouncement introduction = CapabilityAnnouncement.ofSource(ping);
-		return (introduction != null) ? recordIntroduction(ping.source(), introduction) : null;
+	public @Nullable Long recordSourceAnnouncement(ProbeData ping) {
+		CapabilityAnnouncement announcement = CapabilityAnnouncement.ofSource(ping);
+		return (announcement != null) ? recordAnnouncement(ping.source(), announcement) : null;
 	}
 
 	/**
@@ -247,18 +247,18 @@ public final class CapabilityNegotiator {
 	 * @return the digest of the answering member's list, or {@code null} if the ACK has
 	 * no digest
 	 */
-	public @Nullable Long recordTarget(ProbeData ack) {
+	public @Nullable Long recordTargetAnnouncement(ProbeData ack) {
 		MemberUri target = ack.extra().containsKey(ProbeData.SOURCE_ANNOUNCEMENT) ? ack.target() : null;
-		return recordIntroduction(target,
+		return recordAnnouncement(target,
 				Objects.requireNonNullElse(CapabilityAnnouncement.ofTarget(ack), NO_CAPABILITIES));
 	}
 
-	private @Nullable Long recordIntroduction(@Nullable MemberUri member, CapabilityAnnouncement introduction) {
+	private @Nullable Long recordAnnouncement(@Nullable MemberUri member, CapabilityAnnouncement announcement) {
 		if (member != null && !this.table.isSelf(member)
-				&& recordedCapabilities(member) != introduction.capabilities()) {
-			this.table.recordPeerData(member, introduction.capabilities());
+				&& recordedCapabilities(member) != announcement.capabilities()) {
+			this.table.updateMeasurements(member, announcement.capabilities());
 		}
-		return introduction.digest();
+		return announcement.digest();
 	}
 
 	/**
@@ -276,8 +276,8 @@ public final class CapabilityNegotiator {
 	 */
 	private int recordedCapabilities(MemberUri member) {
 		Rumor known = this.table.get(member);
-		boolean needsExchange = usesBootIds() && known != null && known.bootId() == RumorSupplement.UNKNOWN;
-		return needsExchange ? this.table.measurements(member).capabilities() : this.table.capabilities(member);
+		boolean needsDirectReport = usesBootIds() && known != null && known.bootId() == RumorExtensionFields.UNKNOWN;
+		return needsDirectReport ? this.table.measurements(member).capabilities() : this.table.capabilities(member);
 	}
 
 }

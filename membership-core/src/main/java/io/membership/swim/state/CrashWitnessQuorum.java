@@ -20,7 +20,7 @@ import io.membership.message.Rumor;
 public final class CrashWitnessQuorum {
 
 	/** The minimum number of members that must have failed to reach the target. */
-	static final int REQUIRED = 2;
+	static final int MIN_WITNESSES = 2;
 
 	private final AddressResolver resolver;
 
@@ -47,7 +47,7 @@ public final class CrashWitnessQuorum {
 	 * @param suspectingMembers the members that got no response
 	 * @param refused the members that received a refusal
 	 */
-	public boolean areConclusive(MemberUri target, List<MemberUri> suspectingMembers, List<MemberUri> refused) {
+	public boolean confirmsClosedPort(MemberUri target, List<MemberUri> suspectingMembers, List<MemberUri> refused) {
 		if (refused.isEmpty() || refused.stream().noneMatch((member) -> isEligibleWitness(member, target))) {
 			return false;
 		}
@@ -55,7 +55,7 @@ public final class CrashWitnessQuorum {
 			.filter((member) -> isEligibleWitness(member, target))
 			.distinct()
 			.toList();
-		if (all.size() < REQUIRED) {
+		if (all.size() < MIN_WITNESSES) {
 			return false;
 		}
 		MemberUri first = all.get(0);
@@ -92,7 +92,7 @@ public final class CrashWitnessQuorum {
 	 * Returns two of the witnesses, from different hosts if possible. A death report
 	 * names only two witnesses, so that many reports fit into one packet.
 	 */
-	public List<MemberUri> pairOf(List<MemberUri> witnesses) {
+	public List<MemberUri> selectTwoWitnesses(List<MemberUri> witnesses) {
 		MemberUri first = witnesses.get(0);
 		return List.of(first,
 				witnesses.stream()

@@ -127,9 +127,10 @@ public final class DepartedMembers {
 	}
 
 	private @Nullable Absence absence(MemberUri uri) {
-		DepartureRecord entry = entriesContaining(uri).get(uri);
+		DepartureRecord departure = entriesContaining(uri).get(uri);
 		long now = this.nanoTime.getAsLong();
-		return (entry != null) ? new Absence(entry.restarted() ? Long.MAX_VALUE : now - entry.nanos(), now) : null;
+		return (departure != null) ? new Absence(departure.restarted() ? Long.MAX_VALUE : now - departure.nanos(), now)
+				: null;
 	}
 
 	/**
@@ -157,17 +158,17 @@ public final class DepartedMembers {
 	// Tombstones
 
 	/** Creates a tombstone for a member that is not in the member list. */
-	public void addTombstone(Rumor last) {
-		addTombstone(last, false);
+	public void addTombstone(Rumor lastState) {
+		addTombstone(lastState, false);
 	}
 
 	/**
 	 * Creates a tombstone that also records whether the member supported protocol
 	 * extensions.
 	 */
-	public void addTombstone(Rumor last, boolean hadExtensions) {
-		this.tombstones.put(last.uri(),
-				new DepartureRecord(last.as(last.status()), this.nanoTime.getAsLong(), false, hadExtensions));
+	public void addTombstone(Rumor lastState, boolean hadExtensions) {
+		this.tombstones.put(lastState.uri(),
+				new DepartureRecord(lastState.as(lastState.status()), this.nanoTime.getAsLong(), false, hadExtensions));
 	}
 
 	/**
@@ -192,7 +193,7 @@ public final class DepartedMembers {
 	 * Returns whether a rumor is outdated according to the member's tombstone. If the
 	 * rumor is outdated, this method also restarts the tombstone's lifetime.
 	 */
-	public boolean rejects(Rumor rumor) {
+	public boolean rejectIfTombstoned(Rumor rumor) {
 		Rumor last = tombstoneOf(rumor.uri());
 		if (last == null || rumor.supersedes(last)) {
 			return false;

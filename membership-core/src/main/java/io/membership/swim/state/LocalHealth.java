@@ -22,7 +22,7 @@ public final class LocalHealth {
 
 	private final Scheduler scheduler;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -30,9 +30,9 @@ public final class LocalHealth {
 
 	private long lastReceivedNanos;
 
-	public LocalHealth(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options) {
+	public LocalHealth(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options) {
 		this.scheduler = scheduler;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.lastReceivedNanos = scheduler.nanoTime();
 	}
@@ -93,7 +93,7 @@ public final class LocalHealth {
 		int before = multiplier();
 		this.score = this.options.get().uses(MembershipExtension.LOCAL_HEALTH) ? newScore : 0;
 		if (multiplier() != before) {
-			this.events.observer().healthChanged(multiplier());
+			this.output.observer().healthChanged(multiplier());
 		}
 	}
 

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ public record MemberSnapshot(Rumor state, long timestampMicros, PeerMeasurements
 		long bootId = this.state.bootId();
 		return new Member(this.state.uri(), this.state.status(), this.state.incarnation(), this.state.content(),
 				timestamp, this.measurements.clockDelta(), this.measurements.roundTripTime(), this.evidence,
-				(bootId != RumorSupplement.UNKNOWN) ? bootId : null);
+				(bootId != RumorExtensionFields.UNKNOWN) ? bootId : null);
 	}
 
 }

@@ -25,11 +25,11 @@ import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.message.ExtensionFieldsInterner;
 import io.membership.message.MemberListDigest;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
-import io.membership.message.SupplementInterner;
+import io.membership.message.RumorExtensionFields;
 import io.membership.message.TarantoolMode;
 import io.membership.support.RandomOrderIterator;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +68,13 @@ public final class MemberTable {
 
 	private final Scheduler scheduler;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
-	private final CompactMemberStorage members;
+	private final CompactMemberStorage storage;
 
-	private final SupplementInterner supplements = new SupplementInterner();
+	private final ExtensionFieldsInterner interner = new ExtensionFieldsInterner();
 
 	/** One entry for each member with the status SUSPECT, oldest first. */
 	private final Map<MemberUri, Suspicion> suspicions = new LinkedHashMap<>();
@@ -99,18 +99,18 @@ public final class MemberTable {
 
 	private MemberUri self;
 
-	public MemberTable(Scheduler scheduler, AddressResolver resolver, ProtocolEventSink events,
-			Supplier<MembershipOptions> options, PauseAwareClock clock, CompactMemberStorage members, MemberUri self,
+	public MemberTable(Scheduler scheduler, AddressResolver resolver, ProtocolOutput output,
+			Supplier<MembershipOptions> options, PauseAwareClock clock, CompactMemberStorage storage, MemberUri self,
 			Listener listener, Suspicion.Listener suspicionListener) {
 		this.scheduler = scheduler;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.newSuspicion = (suspect) -> new Suspicion(scheduler, resolver, options, clock, this, suspect,
 				suspicionListener);
 		this.departed = new DepartedMembers(scheduler::nanoTime);
 		this.witnessQuorum = new CrashWitnessQuorum(resolver, this);
 		this.listener = listener;
-		this.members = members;
+		this.storage = storage;
 		this.self = self;
 	}
 
@@ -152,8 +152,8 @@ public final class MemberTable {
 
 	/** Returns the state of a member, or {@code null} for a non-member. */
 	public @Nullable Rumor get(@Nullable MemberUri uri) {
-		int slot = (uri != null) ? this.members.find(uri) : CompactMemberStorage.ABSENT;
-		return (slot != CompactMemberStorage.ABSENT) ? this.members.at(slot) : null;
+		int slot = (uri != null) ? this.storage.find(uri) : CompactMemberStorage.ABSENT;
+		return (slot != CompactMemberStorage.ABSENT) ? this.storage.at(slot) : null;
 	}
 
 	/** Returns whether a URI belongs to a member with the given status. */
@@ -174,23 +174,23 @@ public final class MemberTable {
 	}
 
 	public int size() {
-		return this.members.size();
+		return this.storage.size();
 	}
 
 	/** Returns the digest (hash) of the member list, see {@link MemberListDigest}. */
 	public long digest() {
-		return this.members.digest();
+		return this.storage.digest();
 	}
 
 	/** Returns the states of all members, in no particular order. */
 	public Stream<Rumor> all() {
-		return IntStream.range(0, this.members.size()).mapToObj(this.members::at);
+		return IntStream.range(0, this.storage.size()).mapToObj(this.storage::at);
 	}
 
 	/** Calls an action with the state of each member, in no particular order. */
 	public void forEach(Consumer<Rumor> action) {
-		for (int slot = 0; slot < this.members.size(); slot++) {
-			action.accept(this.members.at(slot));
+		for (int slot = 0; slot < this.storage.size(); slot++) {
+			action.accept(this.storage.at(slot));
 		}
 	}
 
@@ -294,18 +294,18 @@ public final class MemberTable {
 	 */
 	public @Nullable Rumor stateToReportTo(MemberUri uri) {
 		Rumor known = get(uri);
-		Rumor last = (known == null) ? this.departed.tombstoneOf(uri) : null;
-		return (last != null) ? last.as(MemberStatus.DEAD) : known;
+		Rumor tombstone = (known == null) ? this.departed.tombstoneOf(uri) : null;
+		return (tombstone != null) ? tombstone.as(MemberStatus.DEAD) : known;
 	}
 
 	/** Returns the alive and suspect members in hash order. */
 	public MemberRing ring() {
-		return this.members.ring();
+		return this.storage.ring();
 	}
 
 	/** Returns the number of alive members. */
 	public int aliveCount() {
-		return this.members.aliveCount();
+		return this.storage.aliveCount();
 	}
 
 	/** Returns whether any member other than this node is alive. */
@@ -320,7 +320,7 @@ public final class MemberTable {
 	public Rumor forGossip(Rumor known) {
 		MemberFlags flags = isTarantoolMode() ? MemberFlags.EMPTY : flags(known.uri());
 		Rumor result = flags.isPayloadOutdated() ? known.withoutPayload() : known;
-		return flags.isBootIdOutdated() ? result.withBootId(RumorSupplement.UNKNOWN) : result;
+		return flags.isBootIdOutdated() ? result.withBootId(RumorExtensionFields.UNKNOWN) : result;
 	}
 
 	/** Returns a snapshot of the states that this node may gossip, for anti-entropy. */
@@ -332,7 +332,7 @@ public final class MemberTable {
 	 * Returns a random sample of the members, which is valid until the table changes.
 	 */
 	public RandomOrderIterator<Rumor> sample() {
-		return new RandomOrderIterator<>(this.scheduler.random(), this.members.size(), this.members::at);
+		return new RandomOrderIterator<>(this.scheduler.random(), this.storage.size(), this.storage::at);
 	}
 
 	/** Returns the members that match a condition, in random order. */
@@ -345,9 +345,9 @@ public final class MemberTable {
 	 * {@link #MAX_EXCESS_PAYLOAD_BYTES}.
 	 */
 	public boolean hasRoomForPayload(Rumor rumor) {
-		int more = CompactMemberStorage.excessPayloadBytesOf(rumor)
+		int extraBytes = CompactMemberStorage.excessPayloadBytesOf(rumor)
 				- CompactMemberStorage.excessPayloadBytesOf(get(rumor.uri()));
-		return more <= 0 || this.members.excessPayloadBytes() + more <= MAX_EXCESS_PAYLOAD_BYTES;
+		return extraBytes <= 0 || this.storage.excessPayloadBytes() + extraBytes <= MAX_EXCESS_PAYLOAD_BYTES;
 	}
 
 	/**
@@ -366,7 +366,7 @@ public final class MemberTable {
 			return !isTarantoolMode() && rumor.incarnation() == before.incarnation()
 					&& fillMissingFields(before, rumor, evidence);
 		}
-		if (before == null && !isSelf(rumor.uri()) && this.departed.rejects(rumor)) {
+		if (before == null && !isSelf(rumor.uri()) && this.departed.rejectIfTombstoned(rumor)) {
 			return false;
 		}
 		if (!isSelf(rumor.uri()) && !permits(rumor)) {
@@ -376,10 +376,10 @@ public final class MemberTable {
 			}
 			return wasMember;
 		}
-		Rumor known = this.events.intern(rumor.mergeInto(before, this.supplements));
+		Rumor known = this.output.intern(rumor.mergeInto(before, this.interner));
 		Evidence fullEvidence = enrichEvidence(rumor, before, evidence);
-		int slot = this.members.put(known);
-		this.members.touch(slot, this.scheduler.nowMicros());
+		int slot = this.storage.put(known);
+		this.storage.touch(slot, this.scheduler.nowMicros());
 		if (before != null && rumor.incarnation() > before.incarnation()) {
 			preferAnnouncedCapabilities(slot, rumor, before);
 		}
@@ -412,9 +412,9 @@ public final class MemberTable {
 		}
 		Rumor known = addsPayload ? before.withPayload(rumor.payload()) : before;
 		if (addsBootId) {
-			known = known.with(rumor.supplement()).withBootId(rumor.bootId()).mergeInto(before, this.supplements);
+			known = known.with(rumor.supplement()).withBootId(rumor.bootId()).mergeInto(before, this.interner);
 		}
-		int slot = this.members.put(this.events.intern(known));
+		int slot = this.storage.put(this.output.intern(known));
 		if (addsBootId) {
 			preferAnnouncedCapabilities(slot, rumor, before);
 		}
@@ -437,10 +437,10 @@ public final class MemberTable {
 	 */
 	private void preferAnnouncedCapabilities(int slot, Rumor rumor, Rumor before) {
 		int announced = rumor.supplement().capabilities();
-		if (announced != RumorSupplement.UNKNOWN
+		if (announced != RumorExtensionFields.UNKNOWN
 				&& (hasBootId(rumor) || announced != before.supplement().capabilities())) {
-			this.members.setMeasurements(slot,
-					this.members.measurements(slot).withCapabilities(RumorSupplement.UNKNOWN));
+			this.storage.setMeasurements(slot,
+					this.storage.measurements(slot).withCapabilities(RumorExtensionFields.UNKNOWN));
 		}
 	}
 
@@ -479,7 +479,7 @@ public final class MemberTable {
 	}
 
 	private static boolean hasBootId(@Nullable Rumor rumor) {
-		return rumor != null && rumor.bootId() != RumorSupplement.UNKNOWN;
+		return rumor != null && rumor.bootId() != RumorExtensionFields.UNKNOWN;
 	}
 
 	/**
@@ -521,11 +521,11 @@ public final class MemberTable {
 	 * Removes all data that protocol extensions have added to the members, such as their
 	 * capabilities.
 	 */
-	public void clearSupplements() {
-		for (int slot = 0; slot < this.members.size(); slot++) {
-			this.members.put(this.events.intern(this.members.at(slot).with(RumorSupplement.NONE)));
-			this.members.setMeasurements(slot,
-					this.members.measurements(slot).withCapabilities(RumorSupplement.UNKNOWN));
+	public void clearExtensionFields() {
+		for (int slot = 0; slot < this.storage.size(); slot++) {
+			this.storage.put(this.output.intern(this.storage.at(slot).with(RumorExtensionFields.NONE)));
+			this.storage.setMeasurements(slot,
+					this.storage.measurements(slot).withCapabilities(RumorExtensionFields.UNKNOWN));
 		}
 	}
 
@@ -534,18 +534,18 @@ public final class MemberTable {
 	 * the round-trip time.
 	 */
 	public PeerMeasurements measurements(MemberUri uri) {
-		int slot = this.members.find(uri);
-		return (slot != CompactMemberStorage.ABSENT) ? this.members.measurements(slot) : PeerMeasurements.NONE;
+		int slot = this.storage.find(uri);
+		return (slot != CompactMemberStorage.ABSENT) ? this.storage.measurements(slot) : PeerMeasurements.NONE;
 	}
 
 	/**
 	 * Returns a member's capabilities (supported protocol extensions), or
-	 * {@link RumorSupplement#UNKNOWN}. Capabilities from a direct PING or ACK take
+	 * {@link RumorExtensionFields#UNKNOWN}. Capabilities from a direct PING or ACK take
 	 * precedence over gossiped ones.
 	 */
 	public int capabilities(MemberUri uri) {
 		int reported = measurements(uri).capabilities();
-		Rumor known = (reported == RumorSupplement.UNKNOWN) ? get(uri) : null;
+		Rumor known = (reported == RumorExtensionFields.UNKNOWN) ? get(uri) : null;
 		return (known != null) ? known.supplement().capabilities() : reported;
 	}
 
@@ -553,17 +553,17 @@ public final class MemberTable {
 	 * Stores the capabilities that a member reported directly. Does nothing for a
 	 * non-member.
 	 */
-	public void recordPeerData(MemberUri uri, int capabilities) {
-		if (recordPeerData(uri, (measurements) -> measurements.withCapabilities(capabilities))) {
+	public void updateMeasurements(MemberUri uri, int capabilities) {
+		if (updateMeasurements(uri, (measurements) -> measurements.withCapabilities(capabilities))) {
 			this.listener.onMemberChanged();
 		}
 	}
 
 	/** Updates a member's measurements, and returns whether the member is known. */
-	public boolean recordPeerData(MemberUri uri, UnaryOperator<PeerMeasurements> update) {
-		int slot = this.members.find(uri);
+	public boolean updateMeasurements(MemberUri uri, UnaryOperator<PeerMeasurements> update) {
+		int slot = this.storage.find(uri);
 		if (slot != CompactMemberStorage.ABSENT) {
-			this.members.setMeasurements(slot, update.apply(this.members.measurements(slot)));
+			this.storage.setMeasurements(slot, update.apply(this.storage.measurements(slot)));
 		}
 		return slot != CompactMemberStorage.ABSENT;
 	}
@@ -580,38 +580,38 @@ public final class MemberTable {
 		if (flags(uri).isLifelineBroken()) {
 			updateFlags(uri, (flags) -> flags.setLifelineBroken(false));
 		}
-		int slot = this.members.find(uri);
+		int slot = this.storage.find(uri);
 		if (slot != CompactMemberStorage.ABSENT) {
-			this.members.setMeasurements(slot, this.members.measurements(slot).withSample(clockDelta, roundTrip));
+			this.storage.setMeasurements(slot, this.storage.measurements(slot).withSample(clockDelta, roundTrip));
 			Suspicion suspicion = suspicionOf(uri);
 			if (suspicion != null) {
 				suspicion.restartTimeout();
 			}
-			this.members.touch(slot, this.scheduler.nowMicros());
-			this.events.publishMember(snapshot(slot));
+			this.storage.touch(slot, this.scheduler.nowMicros());
+			this.output.publishMember(snapshot(slot));
 		}
 	}
 
 	private MemberSnapshot snapshot(int slot) {
-		Rumor known = this.members.at(slot);
-		return new MemberSnapshot(known, this.members.timestampMicros(slot), this.members.measurements(slot),
+		Rumor known = this.storage.at(slot);
+		return new MemberSnapshot(known, this.storage.timestampMicros(slot), this.storage.measurements(slot),
 				flags(known.uri()).evidence());
 	}
 
 	/** Removes a member other than this node, and returns whether it was removed. */
 	public boolean remove(MemberUri uri, Evidence evidence) {
-		int slot = this.members.find(uri);
+		int slot = this.storage.find(uri);
 		if (isSelf(uri) || slot == CompactMemberStorage.ABSENT) {
 			return false;
 		}
-		MemberSnapshot last = snapshot(slot);
-		this.members.remove(slot);
+		MemberSnapshot removed = snapshot(slot);
+		this.storage.remove(slot);
 		endSuspicion(uri);
 		this.departed.remove(uri);
 		this.flags.remove(uri);
-		this.evidenceBytes -= bytesOf(last.evidence());
-		this.events.unpublishMember(uri);
-		this.events.notifyChange(() -> new MemberRemovedEvent(last.toMember(), evidence));
+		this.evidenceBytes -= bytesOf(removed.evidence());
+		this.output.unpublishMember(uri);
+		this.output.notifyChange(() -> new MemberRemovedEvent(removed.toMember(), evidence));
 		this.listener.onMemberChanged();
 		return true;
 	}
@@ -626,12 +626,12 @@ public final class MemberTable {
 		others.forEach((uri) -> remove(uri, Evidence.own(Cause.NOT_ALLOWED)));
 	}
 
-	boolean isRestricted() {
+	boolean hasAllowList() {
 		return !this.allowed.isEmpty();
 	}
 
 	public boolean isAllowed(MemberUri uri) {
-		return !isRestricted() || this.allowed.contains(uri);
+		return !hasAllowList() || this.allowed.contains(uri);
 	}
 
 	/**
@@ -651,18 +651,18 @@ public final class MemberTable {
 	private void publishChange(@Nullable Rumor before, MemberSnapshot after, Evidence fullEvidence) {
 		Rumor known = after.state();
 		MemberStatus previous = (before != null) ? before.status() : null;
-		this.events.publishMember(after);
+		this.output.publishMember(after);
 		if (previous != known.status()) {
-			this.events.observer().statusChanged(previous, known.status());
-			this.events.notifyChange(() -> new MemberStatusChangedEvent(after.toMember(), previous, fullEvidence));
+			this.output.observer().statusChanged(previous, known.status());
+			this.output.notifyChange(() -> new MemberStatusChangedEvent(after.toMember(), previous, fullEvidence));
 		}
 		if (before != null && hasDifferentPayload(before, known)) {
-			this.events
+			this.output
 				.notifyChange(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), fullEvidence));
 		}
 		else if (before != null && previous == known.status()
 				&& (known.supersedes(before) || fullEvidence.restarted())) {
-			this.events.notifyChange(
+			this.output.notifyChange(
 					() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), fullEvidence));
 		}
 		this.listener.onMemberChanged();

@@ -65,7 +65,7 @@ public final class PauseAwareClock {
 
 	private final Scheduler scheduler;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -73,7 +73,7 @@ public final class PauseAwareClock {
 
 	private final Listener listener;
 
-	private final Set<Timer> pending = new LinkedHashSet<>();
+	private final Set<Timer> scheduledTimers = new LinkedHashSet<>();
 
 	private boolean stopped;
 
@@ -101,10 +101,10 @@ public final class PauseAwareClock {
 
 	private long loggedAtNanos;
 
-	public PauseAwareClock(Scheduler scheduler, ProtocolEventSink events, Supplier<MembershipOptions> options,
+	public PauseAwareClock(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options,
 			LocalHealth health, Listener listener) {
 		this.scheduler = scheduler;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.health = health;
 		this.listener = listener;
@@ -126,7 +126,7 @@ public final class PauseAwareClock {
 	 * paused, the timeout is extended by the length of the pause. The extension is
 	 * granted only once, and is never longer than the original delay.
 	 */
-	public Timer deadline() {
+	public Timer responseTimer() {
 		return new Timer(true);
 	}
 
@@ -151,7 +151,7 @@ public final class PauseAwareClock {
 	/** Cancels all timers, and ignores any that are scheduled later. */
 	public void stop() {
 		this.stopped = true;
-		List.copyOf(this.pending).forEach(Timer::cancel);
+		List.copyOf(this.scheduledTimers).forEach(Timer::cancel);
 	}
 
 	// Measuring the age of packets and events. These methods may overestimate an age, but
@@ -189,8 +189,8 @@ public final class PauseAwareClock {
 		long nanos = this.scheduler.nanoTime();
 		long micros = this.scheduler.nowMicros();
 		long idle = nanos - this.tickNanos;
-		long ahead = TimeUnit.MICROSECONDS.toNanos(micros - this.tickMicros);
-		long suspended = (ahead > idle + CLOCK_TOLERANCE_NANOS) ? ahead - idle : 0;
+		long wallClockElapsed = TimeUnit.MICROSECONDS.toNanos(micros - this.tickMicros);
+		long suspended = (wallClockElapsed > idle + CLOCK_TOLERANCE_NANOS) ? wallClockElapsed - idle : 0;
 		this.tickNanos = nanos;
 		this.tickMicros = micros;
 		recordElapsed(idle, Math.min(suspended, MAX_SUSPENSION_NANOS));
@@ -243,10 +243,10 @@ public final class PauseAwareClock {
 	private void compensate(long nanos) {
 		if (this.options.get().uses(MembershipExtension.PAUSE_AWARENESS)) {
 			Duration pause = Duration.ofNanos(nanos);
-			this.events.observer().paused(pause);
+			this.output.observer().paused(pause);
 			this.health.degrade();
 			this.listener.onPause(pause);
-			List.copyOf(this.pending).forEach((timer) -> timer.extend(pause));
+			List.copyOf(this.scheduledTimers).forEach((timer) -> timer.extend(pause));
 		}
 	}
 
@@ -272,7 +272,7 @@ public final class PauseAwareClock {
 	 */
 	public final class Timer implements Cancellable {
 
-		private final boolean isDeadline;
+		private final boolean awaitsResponse;
 
 		private @Nullable Runnable task;
 
@@ -286,19 +286,19 @@ public final class PauseAwareClock {
 
 		private boolean executing;
 
-		private Timer(boolean isDeadline) {
-			this.isDeadline = isDeadline;
+		private Timer(boolean awaitsResponse) {
+			this.awaitsResponse = awaitsResponse;
 		}
 
 		/** Schedules a task, replacing any task that is already scheduled. */
 		public void schedule(Duration newDelay, Runnable newTask) {
 			if (!PauseAwareClock.this.stopped) {
-				PauseAwareClock.this.pending.add(this);
+				PauseAwareClock.this.scheduledTimers.add(this);
 				arm(newDelay);
 				this.task = newTask;
 				this.delay = newDelay;
 				this.dueNanos = PauseAwareClock.this.scheduler.nanoTime() + newDelay.toNanos();
-				this.extendable = this.isDeadline;
+				this.extendable = this.awaitsResponse;
 				this.executing = false;
 			}
 		}
@@ -312,7 +312,7 @@ public final class PauseAwareClock {
 		public void cancel() {
 			replace(null);
 			this.task = null;
-			PauseAwareClock.this.pending.remove(this);
+			PauseAwareClock.this.scheduledTimers.remove(this);
 		}
 
 		private void extend(Duration pause) {
@@ -333,10 +333,10 @@ public final class PauseAwareClock {
 		 * OutOfMemoryError}.
 		 */
 		private void replace(@Nullable Cancellable next) {
-			Cancellable last = this.scheduled;
+			Cancellable previous = this.scheduled;
 			this.scheduled = next;
-			if (last != null) {
-				last.cancel();
+			if (previous != null) {
+				previous.cancel();
 			}
 		}
 

@@ -2,7 +2,7 @@ package io.membership.swim.state;
 
 import java.time.Duration;
 
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * longer times.
  *
  * @param capabilities the capabilities that the member reported directly, or
- * {@link RumorSupplement#UNKNOWN}
+ * {@link RumorExtensionFields#UNKNOWN}
  * @param clockDeltaNanos how far the member's clock is ahead, or {@link #UNKNOWN_CLOCK}
  * @param smoothedNanos the smoothed round-trip time (RFC 6298 §2), or
  * {@link #UNKNOWN_TIME}
@@ -47,7 +47,7 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 	private static final int TIMEOUT_DEVIATIONS = 4;
 
 	/** The value for a member without measurements. */
-	public static final PeerMeasurements NONE = new PeerMeasurements(RumorSupplement.UNKNOWN, UNKNOWN_CLOCK,
+	public static final PeerMeasurements NONE = new PeerMeasurements(RumorExtensionFields.UNKNOWN, UNKNOWN_CLOCK,
 			UNKNOWN_TIME, 0);
 
 	/** Returns whether the member has ever answered a probe of this node. */

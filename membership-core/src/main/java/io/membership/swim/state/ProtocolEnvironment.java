@@ -6,6 +6,6 @@ package io.membership.swim.state;
  * interface. Each protocol class receives only the superinterfaces that it uses. All
  * calls and all scheduled tasks run on one thread.
  */
-public interface ProtocolEnvironment extends Scheduler, Transport, AddressResolver, ProtocolEventSink {
+public interface ProtocolEnvironment extends Scheduler, Transport, AddressResolver, ProtocolOutput {
 
 }

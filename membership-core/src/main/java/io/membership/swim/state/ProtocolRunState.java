@@ -3,9 +3,9 @@ package io.membership.swim.state;
 /**
  * Tracks whether the protocol is running.
  * <p>
- * The protocol calls {@link #enter} before it handles a received packet or a call from
- * the application. If this process was paused, the protocol therefore detects the pause
- * before it handles the packet or call.
+ * The protocol calls {@link #tickIfRunning} before it handles a received packet or a call
+ * from the application. If this process was paused, the protocol therefore detects the
+ * pause before it handles the packet or call.
  */
 public final class ProtocolRunState {
 
@@ -33,7 +33,7 @@ public final class ProtocolRunState {
 	 * Returns whether the protocol is running. If it is running, this method also updates
 	 * the clock, which detects and handles any pause of this process.
 	 */
-	public boolean enter() {
+	public boolean tickIfRunning() {
 		if (this.running) {
 			this.clock.tick();
 		}

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.support.Durations;
 
 /**
@@ -79,12 +79,12 @@ public final class Suspicion {
 		this.options = options;
 		this.table = table;
 		this.suspect = suspect;
-		this.timer = clock.deadline();
+		this.timer = clock.responseTimer();
 		this.listener = listener;
 	}
 
 	/** Starts the suspicion, or restarts it for a new incarnation. */
-	void start(RumorSupplement report) {
+	void start(RumorExtensionFields report) {
 		this.startNanos = this.scheduler.nanoTime();
 		this.timeoutStartNanos = this.startNanos;
 		this.suspectingMembers = List.of();
@@ -105,18 +105,18 @@ public final class Suspicion {
 	 * suspect thus still has time to refute.
 	 * @return whether a suspecting member or a refusal was added
 	 */
-	public boolean confirm(RumorSupplement report) {
+	public boolean confirm(RumorExtensionFields report) {
 		int before = this.suspectingMembers.size() + this.refused.size();
-		boolean wasRefused = isRefused();
+		boolean wasPortClosed = isPortClosed();
 		MemberUri self = this.table.selfUri();
 		this.isSuspectedLocally |= report.suspectedBy().contains(self) || report.refused().contains(self);
-		this.refused = merge(this.refused, report.refused(), CrashWitnessQuorum.REQUIRED);
+		this.refused = merge(this.refused, report.refused(), CrashWitnessQuorum.MIN_WITNESSES);
 		this.suspectingMembers = merge(this.suspectingMembers, report.suspectedBy(), MAX_CONFIRMATIONS + 1);
 		this.suspectingMembers = merge(this.suspectingMembers, this.refused, Integer.MAX_VALUE);
 		if (this.suspectingMembers.size() + this.refused.size() == before) {
 			return false;
 		}
-		if (isRefused() && !wasRefused) {
+		if (isPortClosed() && !wasPortClosed) {
 			this.timeoutStartNanos = this.scheduler.nanoTime();
 		}
 		setTimer();
@@ -287,7 +287,7 @@ public final class Suspicion {
 		MembershipOptions current = this.options.get();
 		double scale = current.suspicionScaling() ? Math.max(1, Math.log10(this.table.size())) : 1;
 		Duration base = Duration.ofNanos(Math.round(current.suspectTimeout().toNanos() * scale));
-		if (uses(MembershipExtension.REFUSAL_PROBE) && isRefused()) {
+		if (uses(MembershipExtension.REFUSAL_PROBE) && isPortClosed()) {
 			return Durations.shorter(current.refusedTimeout(), base);
 		}
 		boolean isDynamic = uses(MembershipExtension.DYNAMIC_SUSPICION) && this.table.aliveCount() > MAX_CONFIRMATIONS;
@@ -315,9 +315,9 @@ public final class Suspicion {
 	 * have received a refusal. A second refusal is not required, because hosts limit the
 	 * rate of ICMP errors and may never send a second one.
 	 */
-	public boolean isRefused() {
+	public boolean isPortClosed() {
 		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)
-				&& this.table.witnessQuorum().areConclusive(this.suspect, this.suspectingMembers, this.refused);
+				&& this.table.witnessQuorum().confirmsClosedPort(this.suspect, this.suspectingMembers, this.refused);
 	}
 
 	public Duration age() {

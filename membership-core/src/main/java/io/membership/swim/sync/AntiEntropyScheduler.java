@@ -21,7 +21,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public final class AntiEntropyScheduler {
 
 	private final Transport transport;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -66,9 +66,9 @@ public final class AntiEntropyScheduler {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final BiConsumer<Rumor, Evidence> gossip;
+	private final BiConsumer<Rumor, Evidence> applyRumor;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
 	private final PushPullExchange pushPull;
 
@@ -83,7 +83,7 @@ public final class AntiEntropyScheduler {
 	private final Backoff rangeBackoff;
 
 	/** The range exchange in progress, if any. */
-	private @Nullable RangeExchange current;
+	private @Nullable RangeExchange rangeExchange;
 
 	/** The start time of the last range exchange. */
 	private @Nullable Long lastStartNanos;
@@ -112,21 +112,21 @@ public final class AntiEntropyScheduler {
 
 	/**
 	 * Creates the anti-entropy scheduler of one node.
-	 * @param gossip applies a member state received from a peer
+	 * @param applyRumor applies a member state received from a peer
 	 */
-	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, RumorDisseminator dissemination, PushPullExchange pushPull,
-			MemberListDivergenceTracker divergence, BiConsumer<Rumor, Evidence> gossip) {
+			CapabilityNegotiator capabilities, RumorDisseminator disseminator, PushPullExchange pushPull,
+			MemberListDivergenceTracker divergence, BiConsumer<Rumor, Evidence> applyRumor) {
 		this.scheduler = scheduler;
 		this.transport = transport;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.dissemination = dissemination;
-		this.gossip = gossip;
+		this.disseminator = disseminator;
+		this.applyRumor = applyRumor;
 		this.pushPull = pushPull;
 		this.divergence = divergence;
 		this.fullStateTimer = clock.timer();
@@ -144,7 +144,7 @@ public final class AntiEntropyScheduler {
 	 * which may no longer be valid.
 	 */
 	public void cancelExchanges() {
-		this.current = null;
+		this.rangeExchange = null;
 		this.pushPull.stop();
 		this.divergence.stop();
 	}
@@ -171,7 +171,7 @@ public final class AntiEntropyScheduler {
 	 */
 	private boolean apply(@Nullable MemberUri sender, Rumor entry) {
 		Rumor before = this.table.get(entry.uri());
-		this.gossip.accept(entry.withTimeToLive(this.dissemination.timeToLiveOfFullState()),
+		this.applyRumor.accept(entry.withTimeToLive(this.disseminator.timeToLiveOfFullState()),
 				Evidence.reported(Evidence.Cause.SYNC, sender));
 		return !Objects.equals(before, this.table.get(entry.uri()));
 	}
@@ -286,14 +286,15 @@ public final class AntiEntropyScheduler {
 		if (matchesLocalDigest(digest)) {
 			this.neverCompared = false;
 			this.differingSinceNanos = null;
-			this.dissemination.onMatchingDigest();
+			this.disseminator.onMatchingDigest();
 			return;
 		}
 		this.differingSinceNanos = Objects.requireNonNullElse(this.differingSinceNanos, now);
-		if (this.current == null && (this.neverCompared || isDue(now, now - this.differingSinceNanos))) {
-			this.current = new RangeExchange(peer, this.table.gossipSnapshot(), now, false, false);
+		if (this.rangeExchange == null
+				&& (this.neverCompared || isRangeExchangeDue(now, now - this.differingSinceNanos))) {
+			this.rangeExchange = new RangeExchange(peer, this.table.gossipSnapshot(), now, false, false);
 			this.lastStartNanos = now;
-			this.pushPull.requestRanges(peer, this.current.localList);
+			this.pushPull.requestRanges(peer, this.rangeExchange.localList);
 		}
 	}
 
@@ -307,12 +308,12 @@ public final class AntiEntropyScheduler {
 			this.lastListChangeNanos = now;
 			this.rangeBackoff.reset().next();
 		}
-		if (this.current != null && now - this.current.lastActivityNanos >= period().toNanos() / 2) {
-			if (this.current.answered) {
-				this.lastExchangeUseful = this.current.useful;
+		if (this.rangeExchange != null && now - this.rangeExchange.lastActivityNanos >= period().toNanos() / 2) {
+			if (this.rangeExchange.answered) {
+				this.lastExchangeUseful = this.rangeExchange.useful;
 				nextDelay(this.lastExchangeUseful, this.rangeBackoff);
 			}
-			this.current = null;
+			this.rangeExchange = null;
 		}
 	}
 
@@ -328,11 +329,11 @@ public final class AntiEntropyScheduler {
 	 * <li>The difference has lasted for two protocol periods.</li>
 	 * </ul>
 	 */
-	private boolean isDue(long now, long differingNanos) {
+	private boolean isRangeExchangeDue(long now, long differingNanos) {
 		long period = period().toNanos();
 		long delay = this.rangeBackoff.currentDelay().toNanos() + (this.health.multiplier() - 1) * period;
 		boolean backoffElapsed = this.lastStartNanos == null || now - this.lastStartNanos >= delay;
-		return backoffElapsed && !this.dissemination.isBroadcastingDeaths() && (this.lastExchangeUseful
+		return backoffElapsed && !this.disseminator.isBroadcastingDeaths() && (this.lastExchangeUseful
 				|| now - this.lastListChangeNanos >= period || differingNanos >= 2 * period);
 	}
 
@@ -340,7 +341,7 @@ public final class AntiEntropyScheduler {
 	public void receive(Message.SyncDigests request) {
 		MemberUri sender = request.sender();
 		if (sender == null || this.table.get(sender) == null) {
-			this.events.observer().dropped(DropReason.INCOMPLETE);
+			this.output.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (!this.table.isSelf(sender)) {
 			this.pushPull.respondWithinLimits(sender, request, () -> this.pushPull.respond(sender, request));
@@ -357,15 +358,16 @@ public final class AntiEntropyScheduler {
 			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
 			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}
-		RangeExchange last = this.current;
-		if (last != null && last.peer.equals(range.sender())) {
-			boolean corrected = range.complete() && this.pushPull.pushNewerStates(last.peer, range, last.localList);
+		RangeExchange exchange = this.rangeExchange;
+		if (exchange != null && exchange.peer.equals(range.sender())) {
+			boolean corrected = range.complete()
+					&& this.pushPull.pushNewerStates(exchange.peer, range, exchange.localList);
 			boolean useful = corrected || this.table.digest() != before;
 			if (useful) {
-				this.divergence.clearMismatch(last.peer);
+				this.divergence.clearMismatch(exchange.peer);
 			}
-			this.current = new RangeExchange(last.peer, last.localList, this.scheduler.nanoTime(), true,
-					last.useful || useful);
+			this.rangeExchange = new RangeExchange(exchange.peer, exchange.localList, this.scheduler.nanoTime(), true,
+					exchange.useful || useful);
 			this.neverCompared = false;
 		}
 	}

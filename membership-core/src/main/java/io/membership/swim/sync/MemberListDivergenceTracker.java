@@ -91,7 +91,7 @@ public final class MemberListDivergenceTracker {
 	}
 
 	/** Records whether the digest of a peer's member list matches this node's digest. */
-	void recordDigest(MemberUri peer, boolean isSame) {
+	void recordDigest(MemberUri peer, boolean digestMatches) {
 		long now = this.scheduler.nanoTime();
 		if (this.table.digest() != this.lastDigest) {
 			this.lastDigest = this.table.digest();
@@ -105,7 +105,7 @@ public final class MemberListDivergenceTracker {
 			}
 			this.lastListChangeNanos = now;
 		}
-		if (isSame) {
+		if (digestMatches) {
 			clearMismatch(peer);
 		}
 		else if (now - this.lastListChangeNanos >= gracePeriodNanos()
@@ -181,12 +181,13 @@ public final class MemberListDivergenceTracker {
 	/**
 	 * Handles the result of the probe that the caller sent after
 	 * {@link #requestDifferences}.
-	 * @param isSame whether the digest in the member's ACK equals this node's digest
+	 * @param digestMatches whether the digest in the member's ACK equals this node's
+	 * digest
 	 */
-	public void onProbeCompleted(MemberUri peer, boolean isSame) {
+	public void onProbeCompleted(MemberUri peer, boolean digestMatches) {
 		PendingComparison comparison = this.comparisons.get(peer);
 		if (comparison != null) {
-			comparison.agrees = isSame && supportsDigests(peer);
+			comparison.agrees = digestMatches && supportsDigests(peer);
 			comparison.send();
 			comparison.restartIdleTimer();
 		}

@@ -11,7 +11,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.swim.gossip.PingQueue;
+import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
@@ -67,13 +67,13 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 
 	private final MemberTable table;
 
-	private final RumorDisseminator dissemination;
+	private final RumorDisseminator disseminator;
 
 	private final AntiEntropyScheduler antiEntropy;
 
 	private final Consumer<MemberUri> ping;
 
-	private final PingQueue pingQueue;
+	private final MissingMemberPinger pinger;
 
 	private boolean draining;
 
@@ -82,15 +82,15 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 	 * @param ping pings one URI
 	 */
 	public PauseRecovery(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			LocalHealth health, MemberTable table, RumorDisseminator dissemination, AntiEntropyScheduler antiEntropy,
+			LocalHealth health, MemberTable table, RumorDisseminator disseminator, AntiEntropyScheduler antiEntropy,
 			Consumer<MemberUri> ping) {
 		this.options = options;
 		this.health = health;
 		this.table = table;
-		this.dissemination = dissemination;
+		this.disseminator = disseminator;
 		this.antiEntropy = antiEntropy;
 		this.ping = ping;
-		this.pingQueue = new PingQueue(scheduler, options, clock, PingQueue.Pace.BATCHED,
+		this.pinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
 				(member) -> !table.mayGossipAbout(member), ping);
 	}
 
@@ -109,7 +109,7 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 
 	@Override
 	public void onMissedPeriod() {
-		this.dissemination.removeAll((rumor) -> rumor.status() == MemberStatus.SUSPECT);
+		this.disseminator.removeAll((rumor) -> rumor.status() == MemberStatus.SUSPECT);
 		this.table.suspicions()
 			.stream()
 			.limit(MAX_SUSPECTS_PINGED / this.health.multiplier())
@@ -124,9 +124,9 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 		this.draining = true;
 		this.table.forEach((known) -> this.table.updateFlags(known.uri(),
 				(flags) -> flags.setStale(!this.table.isSelf(known.uri()))));
-		this.dissemination.removeAll((rumor) -> !this.table.isSelf(rumor.uri()));
+		this.disseminator.removeAll((rumor) -> !this.table.isSelf(rumor.uri()));
 		this.antiEntropy.cancelExchanges();
-		this.pingQueue.startRound(List.of(), DRAIN_TIME, () -> pingStaleMembers(ROUNDS));
+		this.pinger.startRound(List.of(), DRAIN_TIME, () -> pingStaleMembers(ROUNDS));
 	}
 
 	private void pingStaleMembers(int rounds) {
@@ -135,7 +135,7 @@ public final class PauseRecovery implements PauseAwareClock.Listener {
 			.filter((known) -> !known.isGone() && !this.table.mayGossipAbout(known.uri()))
 			.toList();
 		if (rounds > 0) {
-			this.pingQueue.startRound(stale.stream().map(Rumor::uri).toList(), this.options.get().protocolPeriod(),
+			this.pinger.startRound(stale.stream().map(Rumor::uri).toList(), this.options.get().protocolPeriod(),
 					() -> pingStaleMembers(rounds - 1));
 		}
 		else {

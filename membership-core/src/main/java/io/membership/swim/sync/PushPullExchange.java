@@ -29,7 +29,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolEventSink;
+import io.membership.swim.state.ProtocolOutput;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ public final class PushPullExchange {
 
 	private final Transport transport;
 
-	private final ProtocolEventSink events;
+	private final ProtocolOutput output;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -91,7 +91,7 @@ public final class PushPullExchange {
 
 	private final CapabilityNegotiator capabilities;
 
-	private final AmplificationLimiter addresses;
+	private final AmplificationLimiter limiter;
 
 	private final PacedSender pacedSender;
 
@@ -99,18 +99,18 @@ public final class PushPullExchange {
 
 	private final RecentlyChangedMembers recentUpdates = new RecentlyChangedMembers();
 
-	public PushPullExchange(Scheduler scheduler, Transport transport, ProtocolEventSink events,
+	public PushPullExchange(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, AmplificationLimiter addresses) {
+			CapabilityNegotiator capabilities, AmplificationLimiter limiter) {
 		this.scheduler = scheduler;
 		this.transport = transport;
-		this.events = events;
+		this.output = output;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
-		this.addresses = addresses;
-		this.pacedSender = new PacedSender(clock, addresses::send);
+		this.limiter = limiter;
+		this.pacedSender = new PacedSender(clock, limiter::send);
 		this.busyUntilNanos = scheduler.nanoTime();
 	}
 
@@ -141,7 +141,7 @@ public final class PushPullExchange {
 	 * </ul>
 	 */
 	void respondWithinLimits(MemberUri sender, Message request, Runnable response) {
-		this.addresses.whenValid(sender, request, () -> {
+		this.limiter.whenValidated(sender, request, () -> {
 			if (tryAcquireScan(Math.max(this.table.size(), this.recentUpdates.size()))) {
 				response.run();
 			}
@@ -155,7 +155,7 @@ public final class PushPullExchange {
 	public boolean tryAcquireScan(int count) {
 		long now = this.scheduler.nanoTime();
 		if (SCAN_LIMIT.isExhausted(this.busyUntilNanos, now)) {
-			this.events.observer().dropped(DropReason.FORWARD_LIMITED);
+			this.output.observer().dropped(DropReason.FORWARD_LIMITED);
 			return false;
 		}
 		this.busyUntilNanos = SCAN_LIMIT.consume(this.busyUntilNanos, now, count, Long.MAX_VALUE);
@@ -165,15 +165,15 @@ public final class PushPullExchange {
 	// Full-state exchange
 
 	void requestFullState(MemberUri peer) {
-		this.addresses.send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
+		this.limiter.send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
 		sendUpdates(peer, recentUpdates(null, (known) -> true));
 	}
 
 	void respond(MemberUri peer, Message.SyncRequest request) {
 		Map<MemberUri, Rumor> theirs = byMember(request.entries());
-		Predicate<Rumor> isUnknown = (known) -> known.supersedes(theirs.get(known.uri()));
-		Queue<Rumor> updates = recentUpdates(peer, isUnknown);
-		this.addresses.send(peer, pack(peer, this::syncAck, updates, isUnknown));
+		Predicate<Rumor> peerLacksState = (known) -> known.supersedes(theirs.get(known.uri()));
+		Queue<Rumor> updates = recentUpdates(peer, peerLacksState);
+		this.limiter.send(peer, pack(peer, this::syncAck, updates, peerLacksState));
 		sendUpdates(peer, updates);
 	}
 
@@ -212,10 +212,10 @@ public final class PushPullExchange {
 	/**
 	 * Fills one packet with updates taken from the queue, and then with random members.
 	 */
-	private Message pack(MemberUri to, Function<List<Rumor>, Message> envelope, Queue<Rumor> updates,
+	private Message pack(MemberUri to, Function<List<Rumor>, Message> messageFactory, Queue<Rumor> updates,
 			Predicate<Rumor> wanted) {
 		PacketBuilder<Rumor> packet = new PacketBuilder<>(this.transport, this.options.get().maxPacketSize(), to,
-				envelope.apply(List.of()), this.transport.format()::sizeOfEntry);
+				messageFactory.apply(List.of()), this.transport.format()::sizeOfEntry);
 		while (!updates.isEmpty() && offer(packet, updates.element())) {
 			updates.remove();
 		}
@@ -225,7 +225,7 @@ public final class PushPullExchange {
 			Rumor known = members.next();
 			hasRoom = !wanted.test(known) || offer(packet, known);
 		}
-		return envelope.apply(packet.items());
+		return messageFactory.apply(packet.items());
 	}
 
 	/**
@@ -258,7 +258,7 @@ public final class PushPullExchange {
 		addFirstEntry(packet, self);
 		int maxRanges = Math.min(MAX_RANGES, 1 + packet.roomFor(DIGEST_BYTES));
 		int ranges = Integer.highestOneBit(Math.min(maxRanges, Math.max(1, localList.size() / MEMBERS_PER_RANGE)));
-		this.addresses.send(peer, new Message.SyncDigests(self.uri(), localList.digests(ranges), packet.items()));
+		this.limiter.send(peer, new Message.SyncDigests(self.uri(), localList.digests(ranges), packet.items()));
 	}
 
 	void respond(MemberUri peer, Message.SyncDigests request) {

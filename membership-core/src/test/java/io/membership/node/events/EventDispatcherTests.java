@@ -85,7 +85,7 @@ class EventDispatcherTests {
 
 	@AfterEach
 	void stop() {
-		this.dispatcher.release().await(TIMEOUT);
+		this.dispatcher.shutdown().await(TIMEOUT);
 	}
 
 	@Nested
@@ -235,7 +235,7 @@ class EventDispatcherTests {
 			this.isThreadRefused = isRefused;
 			this.tasksToLose.set(2);
 			subscribeAndPublish(1, 3);
-			this.starvedDispatcher.release().await(TIMEOUT);
+			this.starvedDispatcher.shutdown().await(TIMEOUT);
 			assertThat(incarnations()).containsExactly(1L, 2L, 3L);
 		}
 
@@ -247,7 +247,7 @@ class EventDispatcherTests {
 			subscribeAndPublish(1, 1);
 			this.starvedDispatcher.checkProgress();
 			this.starvedDispatcher.checkProgress();
-			this.starvedDispatcher.release().await(TIMEOUT);
+			this.starvedDispatcher.shutdown().await(TIMEOUT);
 			assertThat(incarnations()).containsExactly(1L);
 		}
 
@@ -525,7 +525,7 @@ class EventDispatcherTests {
 			publish(1, 8);
 			blocked.awaitEvent();
 			Thread.currentThread().interrupt();
-			ListenerThread.Termination ending = EventDispatcherTests.this.dispatcher.release();
+			ListenerThread.Termination ending = EventDispatcherTests.this.dispatcher.shutdown();
 			blocked.release();
 			ending.await(TIMEOUT);
 			assertThat(Thread.interrupted()).isTrue();
@@ -556,7 +556,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 5);
 			blocked.awaitEvent();
-			EventDispatcherTests.this.dispatcher.release().await(Duration.ofMillis(1));
+			EventDispatcherTests.this.dispatcher.shutdown().await(Duration.ofMillis(1));
 			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isZero();
 			blocked.release();
 		}
@@ -568,7 +568,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 5);
 			blocked.awaitEvent();
-			EventDispatcherTests.this.dispatcher.release().await(Duration.ofMillis(1));
+			EventDispatcherTests.this.dispatcher.shutdown().await(Duration.ofMillis(1));
 			blocked.release();
 			blocked.thread.join();
 			assertThat(blocked.incarnations()).containsExactly(1L);
@@ -623,7 +623,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 3);
 			blocked.awaitEvent();
-			ListenerThread.Termination ending = EventDispatcherTests.this.dispatcher.release();
+			ListenerThread.Termination ending = EventDispatcherTests.this.dispatcher.shutdown();
 			start();
 			publish(4, 6);
 			ending.await(Duration.ofMillis(1));
@@ -640,7 +640,7 @@ class EventDispatcherTests {
 				order.add(event.member().incarnation());
 				if (event.member().incarnation() == 1) {
 					publish(2, 5);
-					EventDispatcherTests.this.dispatcher.release().await(TIMEOUT);
+					EventDispatcherTests.this.dispatcher.shutdown().await(TIMEOUT);
 					start();
 					publish(6, 9);
 				}
@@ -661,7 +661,7 @@ class EventDispatcherTests {
 				maxConcurrent.accumulateAndGet(activeCalls.incrementAndGet(), Math::max);
 				if (event.member().incarnation() == 1) {
 					publish(2, 9);
-					EventDispatcherTests.this.dispatcher.release().await(TIMEOUT);
+					EventDispatcherTests.this.dispatcher.shutdown().await(TIMEOUT);
 					start();
 					awaitBriefly(all);
 				}
@@ -681,7 +681,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 5);
 			blocked.awaitEvent();
-			EventDispatcherTests.this.dispatcher.release().await(Duration.ofMillis(1));
+			EventDispatcherTests.this.dispatcher.shutdown().await(Duration.ofMillis(1));
 			start();
 			publish(6, 7);
 			blocked.release();

@@ -8,7 +8,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.MemberSnapshots;
 import io.membership.swim.state.MemberSnapshot;
 import org.junit.jupiter.api.Test;
@@ -117,7 +117,7 @@ class ReadableMemberListTests {
 
 	@Test
 	void returnsKeyFingerprintsOfMembersThatPublishThem() {
-		RumorSupplement supplement = RumorSupplement.NONE.withKeys(List.of(0x1a2b3c4d, 0x55667788));
+		RumorExtensionFields supplement = RumorExtensionFields.NONE.withKeys(List.of(0x1a2b3c4d, 0x55667788));
 		this.view.put(sighting(ME, 1));
 		this.view.put(MemberSnapshots.of(new Rumor(OTHER, MemberStatus.ALIVE, 1, null, 0, supplement), 0));
 		assertThat(this.view.keyFingerprints()).isEqualTo(Map.of(OTHER, List.of("1a2b3c4d", "55667788")));

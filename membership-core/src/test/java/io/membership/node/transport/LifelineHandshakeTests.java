@@ -14,7 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.net.LifelinePort;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.swim.Cancellable;
@@ -196,8 +196,8 @@ class LifelineHandshakeTests {
 	}
 
 	private static MemberSnapshot process(MemberUri uri, long bootId) {
-		return MemberSnapshots.of(new Rumor(uri, MemberStatus.ALIVE, 1, null, 0, RumorSupplement.ofSelf(32, bootId)),
-				0);
+		return MemberSnapshots
+			.of(new Rumor(uri, MemberStatus.ALIVE, 1, null, 0, RumorExtensionFields.ofSelf(32, bootId)), 0);
 	}
 
 	/** Creates an instance whose timers never fire. */

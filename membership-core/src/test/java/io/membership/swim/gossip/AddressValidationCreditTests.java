@@ -77,15 +77,15 @@ class AddressValidationCreditTests {
 	@Test
 	void receivingNeverValidatesAnAddress() {
 		IntStream.range(0, 100).forEach((i) -> this.addresses.onPacketReceived(PEER, 1400));
-		assertThat(this.addresses.isValid(PEER)).isFalse();
+		assertThat(this.addresses.isValidated(PEER)).isFalse();
 		assertThat(this.addresses.hasCreditFor(PEER, gossip(1400))).isTrue();
 	}
 
 	@Test
 	void validAddressNeedsNoCredit() {
-		this.addresses.trust(PEER);
+		this.addresses.markValidated(PEER);
 		List<String> answers = new ArrayList<>();
-		this.addresses.whenValid(PEER, gossip(100), () -> answers.add("answer"));
+		this.addresses.whenValidated(PEER, gossip(100), () -> answers.add("answer"));
 		assertThat(answers).hasSize(1);
 		assertThat(this.addresses.hasCreditFor(PEER, gossip(40_000))).isTrue();
 	}
@@ -136,11 +136,11 @@ class AddressValidationCreditTests {
 	@ValueSource(booleans = { true, false })
 	void updatesCutFromAPingFollowItsAnswerInAFormThatTheMemberReads(boolean readsGossip) {
 		addMember();
-		this.context.table().recordPeerData(PEER, readsGossip ? Capability.GOSSIP.bit() : 0);
+		this.context.table().updateMeasurements(PEER, readsGossip ? Capability.GOSSIP.bit() : 0);
 		List<Rumor> updates = List.of(SwimTestData.alive(9));
 		this.addresses.send(PEER, ping(updates));
 		assertThat(this.pinged).as("the PING itself validates").isEmpty();
-		this.addresses.trust(PEER);
+		this.addresses.markValidated(PEER);
 		assertThat(this.sent).last()
 			.isEqualTo(readsGossip ? new Message.Gossip(SELF, updates) : new Message.Leave(SELF, updates));
 	}
@@ -173,7 +173,7 @@ class AddressValidationCreditTests {
 			assertThat(IntStream.rangeClosed(0, capacity)
 				.filter((i) -> this.addresses.send(peer, gossip(512)) == SendResult.SENT)
 				.count()).isEqualTo(capacity);
-			this.addresses.trust(peer);
+			this.addresses.markValidated(peer);
 		}
 	}
 
@@ -188,7 +188,7 @@ class AddressValidationCreditTests {
 	@Test
 	void answerEndsThePings() {
 		hold();
-		this.addresses.trust(PEER);
+		this.addresses.markValidated(PEER);
 		this.environment.time().advance(PERIOD);
 		assertThat(this.pinged).hasSize(1);
 	}
@@ -198,14 +198,14 @@ class AddressValidationCreditTests {
 	void answerAfterThePeriodReleasesNothingEvenIfTheTimerIsLate(long nanosLate, int released) {
 		hold();
 		this.environment.time().freeze(PERIOD.plusNanos(nanosLate));
-		this.addresses.trust(PEER);
+		this.addresses.markValidated(PEER);
 		assertThat(this.sent).hasSize(released);
 	}
 
 	@Test
 	void leavingReleasesWaitingMessages() {
 		hold();
-		this.addresses.trustAll();
+		this.addresses.disableValidation();
 		assertThat(this.sent).hasSize(1);
 	}
 
@@ -219,7 +219,7 @@ class AddressValidationCreditTests {
 
 	@Test
 	void onlyGossipThatTheVerdictFilterEmptiedIsOmitted() {
-		this.addresses.trust(PEER);
+		this.addresses.markValidated(PEER);
 		List<Rumor> withheld = List.of(SwimTestData.rumor(uri(9), MemberStatus.DEAD, 1));
 		Message emptyLeave = new Message.Leave(SELF, List.of());
 		List.of(new Message.Gossip(SELF, withheld), new Message.Leave(SELF, withheld), ping(withheld), emptyLeave)

@@ -15,7 +15,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.publication.EventBroadcaster;
 import io.membership.swim.FakePeer;
 import io.membership.swim.LifelineListener;
@@ -76,7 +76,7 @@ class AmplificationLimiterTests {
 	void rumorCausesLittleAndDecreasingTrafficToItsSubject(MemberStatus status) {
 		List<VirtualNode> nodes = this.cluster.star(20, MembershipOptions.DEFAULTS);
 		this.cluster.advance(Duration.ofSeconds(5));
-		this.sender.gossip(uri(2), rumor(THIRD, status, 1).with(RumorSupplement.ofSelf(23, 1)));
+		this.sender.gossip(uri(2), rumor(THIRD, status, 1).with(RumorExtensionFields.ofSelf(23, 1)));
 		this.cluster.advance(Duration.ofMillis(500));
 		EventBroadcaster.of(nodes.get(3).protocol()).publish(PacketCodec.encodeEvent("long", LONG));
 		nodes.get(4).protocol().setPayload(Map.of("long", LONG));
@@ -102,7 +102,8 @@ class AmplificationLimiterTests {
 		VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS);
 		Map<MemberUri, LifelineListener> lifelines = node.environment().withLifelines();
 		node.begin().protocol().setPayload(Map.of("long", LONG));
-		this.sender.gossip(node.uri(), alive(99).with(RumorSupplement.ofSelf(Message.Capability.LIFELINES.bit(), 1)));
+		this.sender.gossip(node.uri(),
+				alive(99).with(RumorExtensionFields.ofSelf(Message.Capability.LIFELINES.bit(), 1)));
 		this.cluster.until("a lifeline is requested", Duration.ofSeconds(2), () -> lifelines.containsKey(THIRD));
 		lifelines.get(THIRD).over(false);
 		assertThat(this.third.sizes()).isNotEmpty().allMatch((size) -> size < LONG.length());

@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.SwimTestData;
@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * evidence in the rumor. A witness is a member that the rumor lists as having failed to
  * reach the target.
  */
-class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
+class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	private static final MemberUri TARGET = uri(2);
 
@@ -39,7 +39,8 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	private static final Rumor PLAIN = rumor(TARGET, MemberStatus.DEAD, 1);
 
-	private static final RumorSupplement TWO_HOSTS = RumorSupplement.ofSuspicion(List.of(), List.of(uri(3), uri(4)));
+	private static final RumorExtensionFields TWO_HOSTS = RumorExtensionFields.ofSuspicion(List.of(),
+			List.of(uri(3), uri(4)));
 
 	private static final Rumor CONCLUSIVE = PLAIN.with(TWO_HOSTS);
 
@@ -79,24 +80,24 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@ParameterizedTest
 	@MethodSource
-	void anInconclusiveReportGetsTheFullProbe(RumorSupplement witnesses) {
+	void anInconclusiveReportGetsTheFullProbe(RumorExtensionFields witnesses) {
 		verify(PLAIN.with(witnesses));
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
 		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
 
-	static Stream<RumorSupplement> anInconclusiveReportGetsTheFullProbe() {
-		return Stream.of(RumorSupplement.NONE,
+	static Stream<RumorExtensionFields> anInconclusiveReportGetsTheFullProbe() {
+		return Stream.of(RumorExtensionFields.NONE,
 				// One witness
-				RumorSupplement.ofSuspicion(List.of(), List.of(uri(3))),
-				RumorSupplement.ofSuspicion(List.of(), List.of(uri(2, 1))),
+				RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(3))),
+				RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(2, 1))),
 				// One witness that is named twice
-				RumorSupplement.ofSuspicion(List.of(), List.of(uri(2, 1), uri(2, 1))),
-				RumorSupplement.ofSuspicion(List.of(uri(2, 1)), List.of(uri(2, 1))),
+				RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(2, 1), uri(2, 1))),
+				RumorExtensionFields.ofSuspicion(List.of(uri(2, 1)), List.of(uri(2, 1))),
 				// Two witnesses on one host
-				RumorSupplement.ofSuspicion(List.of(), List.of(uri(3), uri(3, 1))),
+				RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(3), uri(3, 1))),
 				// No witness has received ICMP port unreachable
-				RumorSupplement.ofSuspicion(List.of(uri(3), uri(4)), List.of()));
+				RumorExtensionFields.ofSuspicion(List.of(uri(3), uri(4)), List.of()));
 	}
 
 	@Test
@@ -211,8 +212,8 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		List<MemberUri> self = List.of(FailureDetectorFixture.SELF);
 		Suspicion suspicion = this.fixture.suspect(TARGET, List.of(uri(2, 1), uri(3), uri(3, 1), uri(4)),
 				TWO_HOSTS.refused());
-		suspicion.confirm(wasRefused ? RumorSupplement.ofSuspicion(List.of(), self)
-				: RumorSupplement.ofSuspicion(self, List.of()));
+		suspicion.confirm(wasRefused ? RumorExtensionFields.ofSuspicion(List.of(), self)
+				: RumorExtensionFields.ofSuspicion(self, List.of()));
 		assertThat(suspicion.suspectingMembers()).doesNotContain(FailureDetectorFixture.SELF);
 		this.fixture.advance(ACK_TIMEOUT);
 		verify(PLAIN);
@@ -231,7 +232,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	@Test
 	void anInconclusiveReportAboutARefusedSuspectIsPingedButNotBroadcast() {
 		this.fixture.suspect(TARGET, List.of(), TWO_HOSTS.refused());
-		verify(PLAIN.with(RumorSupplement.ofSuspicion(List.of(), List.of(uri(3)))));
+		verify(PLAIN.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(3)))));
 		assertThat(this.steps).containsExactly(Step.FULL_PING);
 		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
@@ -254,7 +255,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@Test
 	void theFirstOfTwoReportsWithWitnessesIsAccepted() {
-		Rumor second = PLAIN.with(RumorSupplement.ofSuspicion(List.of(), List.of(uri(4), uri(3, 1))));
+		Rumor second = PLAIN.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(4), uri(3, 1))));
 		assertThat(acceptedOf(CONCLUSIVE, second)).containsExactly(CONCLUSIVE);
 	}
 

@@ -14,7 +14,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FakePeer;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualNode;
@@ -230,8 +230,8 @@ class DeathVerifierTests {
 		private void reportSuspect(List<MemberUri> suspecters, List<MemberUri> refused) {
 			this.node.begin(subject(), witness(), cluster().peer(6).answering(), cluster().peer(7).answering());
 			run(MOMENT);
-			witness().gossip(this.node.uri(),
-					subject().rumor(MemberStatus.SUSPECT, 1).with(RumorSupplement.ofSuspicion(suspecters, refused)));
+			witness().gossip(this.node.uri(), subject().rumor(MemberStatus.SUSPECT, 1)
+				.with(RumorExtensionFields.ofSuspicion(suspecters, refused)));
 			run(OPTIONS.ackTimeout());
 		}
 
@@ -368,8 +368,8 @@ class DeathVerifierTests {
 	 * Sends a rumor about the subject that lists the node among the suspecting members.
 	 */
 	private void report(MemberStatus status) {
-		this.witness.gossip(this.node.uri(),
-				this.subject.rumor(status, 1).with(RumorSupplement.ofSuspicion(List.of(this.node.uri()), List.of())));
+		this.witness.gossip(this.node.uri(), this.subject.rumor(status, 1)
+			.with(RumorExtensionFields.ofSuspicion(List.of(this.node.uri()), List.of())));
 		run(MOMENT);
 	}
 

@@ -11,7 +11,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.VirtualEnvironment;
@@ -84,7 +84,7 @@ class DuplicateUriDetectorTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void ownOrUnknownBootIdIsNotADuplicate(boolean named) {
-		long bootId = named ? this.context.capabilities().bootId() : RumorSupplement.UNKNOWN;
+		long bootId = named ? this.context.capabilities().bootId() : RumorExtensionFields.UNKNOWN;
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayRefute(bootId)).isTrue();
 		}
@@ -151,7 +151,7 @@ class DuplicateUriDetectorTests {
 	@Test
 	void backoffAlsoAppliesToRumorsWithoutABootId() {
 		detectDuplicate();
-		assertThat(mayRefute(RumorSupplement.UNKNOWN)).isFalse();
+		assertThat(mayRefute(RumorExtensionFields.UNKNOWN)).isFalse();
 	}
 
 	@Test
@@ -185,7 +185,8 @@ class DuplicateUriDetectorTests {
 	}
 
 	private static Rumor aboutSelf(long bootId) {
-		return rumor(SELF, MemberStatus.ALIVE, 5).with(RumorSupplement.ofSelf(RumorSupplement.UNKNOWN, bootId));
+		return rumor(SELF, MemberStatus.ALIVE, 5)
+			.with(RumorExtensionFields.ofSelf(RumorExtensionFields.UNKNOWN, bootId));
 	}
 
 }

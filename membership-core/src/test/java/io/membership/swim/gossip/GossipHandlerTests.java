@@ -273,7 +273,7 @@ class GossipHandlerTests {
 	}
 
 	private Rumor pending(int number) {
-		RumorDisseminator.QueuedRumor pending = this.dissemination.pendingAbout(uri(number));
+		RumorDisseminator.QueuedRumor pending = this.dissemination.queuedRumorAbout(uri(number));
 		return (pending != null) ? pending.rumor() : null;
 	}
 

@@ -13,7 +13,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.SwimTestData;
@@ -78,7 +78,7 @@ class GossipRoundsTests {
 		List<Boolean> due = new ArrayList<>();
 		for (Runnable step : List.<Runnable>of(() -> this.dissemination.add(alive(1)),
 				() -> this.dissemination.add(alive(2)),
-				() -> this.dissemination.postpone(this.dissemination.pendingAbout(SELF)))) {
+				() -> this.dissemination.postpone(this.dissemination.queuedRumorAbout(SELF)))) {
 			step.run();
 			due.add(this.dissemination.isRoundDue());
 			advance(this.options.gossipPeriod());
@@ -220,7 +220,7 @@ class GossipRoundsTests {
 
 	@Test
 	void capableMemberReceivesAGossipMessage() {
-		addMember(alive(2).with(RumorSupplement.ofSelf(Capability.GOSSIP.bit(), 7)));
+		addMember(alive(2).with(RumorExtensionFields.ofSelf(Capability.GOSSIP.bit(), 7)));
 		enqueue(alive(2));
 		advance(INSTANT);
 		assertThat(this.sent).containsExactly(new Message.Gossip(SELF, List.of(alive(2).withTimeToLive(1))));
@@ -259,7 +259,7 @@ class GossipRoundsTests {
 		enqueue(dead);
 		advance(INSTANT);
 		assertThat(this.recipients).containsExactly(uri(2));
-		this.dissemination.remove(this.dissemination.pendingAbout(uri(2)));
+		this.dissemination.remove(this.dissemination.queuedRumorAbout(uri(2)));
 		enqueue(alive(3));
 		advance(Duration.ofMinutes(1));
 		assertThat(this.recipients).hasSize(1);

@@ -68,7 +68,7 @@ class LocalMemberAnnouncerTests {
 
 	@Test
 	void startupQueuesAnAliveRumor() {
-		assertThat(this.dissemination.pendingAbout(SELF).rumor())
+		assertThat(this.dissemination.queuedRumorAbout(SELF).rumor())
 			.isEqualTo(new Rumor(SELF, MemberStatus.ALIVE, 1, EMPTY, Double.NEGATIVE_INFINITY));
 	}
 
@@ -82,7 +82,7 @@ class LocalMemberAnnouncerTests {
 	void payloadChangeQueuesARumorWithTheWholePayload() {
 		set("k", "v");
 		set("l", 1);
-		assertThat(this.dissemination.pendingAbout(SELF).rumor())
+		assertThat(this.dissemination.queuedRumorAbout(SELF).rumor())
 			.isEqualTo(new Rumor(SELF, MemberStatus.ALIVE, 3, payload("k", "v").with("l", 1), 2));
 	}
 

@@ -8,7 +8,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.SwimTestData;
@@ -47,8 +47,8 @@ class LocalMemberIncarnationTests {
 	@BeforeEach
 	void addMembers() {
 		this.table.apply(rumor(uri(1), MemberStatus.ALIVE, LOCAL_INCARNATION), EVIDENCE);
-		this.table.apply(rumor(uri(2), MemberStatus.ALIVE, 3).with(RumorSupplement.ofSelf(RumorSupplement.UNKNOWN, 99)),
-				EVIDENCE);
+		this.table.apply(rumor(uri(2), MemberStatus.ALIVE, 3)
+			.with(RumorExtensionFields.ofSelf(RumorExtensionFields.UNKNOWN, 99)), EVIDENCE);
 		this.table.apply(rumor(uri(3), MemberStatus.ALIVE, 3), EVIDENCE);
 	}
 

@@ -227,7 +227,7 @@ class PiggybackSenderTests {
 			pending(pending);
 			PiggybackSenderTests.this.result = SendResult.UNRESOLVABLE;
 			pingPeer();
-			assertThat(PiggybackSenderTests.this.dissemination.pendingAbout(uri(9)).rumor()).isEqualTo(pending);
+			assertThat(PiggybackSenderTests.this.dissemination.queuedRumorAbout(uri(9)).rumor()).isEqualTo(pending);
 		}
 
 		@Test
@@ -235,7 +235,7 @@ class PiggybackSenderTests {
 			Rumor pending = rumor(uri(9), MemberStatus.DEAD, 1, payloadOfSize(1450)).withTimeToLive(2);
 			pending(pending);
 			pingPeer();
-			assertThat(PiggybackSenderTests.this.dissemination.pendingAbout(uri(9)).rumor()).isEqualTo(pending);
+			assertThat(PiggybackSenderTests.this.dissemination.queuedRumorAbout(uri(9)).rumor()).isEqualTo(pending);
 		}
 
 		@Test

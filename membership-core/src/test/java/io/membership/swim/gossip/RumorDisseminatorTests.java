@@ -13,7 +13,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.VirtualEnvironment;
@@ -68,7 +68,7 @@ class RumorDisseminatorTests {
 		assertThat(sendUntilEmpty()).hasSize(200);
 		assertThat(this.dissemination.size()).isZero();
 		this.dissemination.add(alive(1).withTimeToLive(3));
-		assertThat(this.dissemination.pendingAbout(uri(1))).isNotNull();
+		assertThat(this.dissemination.queuedRumorAbout(uri(1))).isNotNull();
 		assertThat(sendUntilEmpty()).hasSize(3);
 	}
 
@@ -118,7 +118,7 @@ class RumorDisseminatorTests {
 	void copyingDoesNotCountAsSending() {
 		this.dissemination.add(alive(1));
 		this.dissemination.piggybackCopyOf(alive(1));
-		assertThat(this.dissemination.pendingAbout(uri(1))).isNotNull();
+		assertThat(this.dissemination.queuedRumorAbout(uri(1))).isNotNull();
 	}
 
 	@Test
@@ -148,8 +148,8 @@ class RumorDisseminatorTests {
 
 	@Test
 	void supplementsCanBeRemoved() {
-		this.dissemination.add(alive(1).with(RumorSupplement.ofSelf(1, 2)));
-		this.dissemination.clearSupplements();
+		this.dissemination.add(alive(1).with(RumorExtensionFields.ofSelf(1, 2)));
+		this.dissemination.clearExtensionFields();
 		assertThat(this.dissemination.matching((any) -> true)).extracting(RumorDisseminator.QueuedRumor::rumor)
 			.containsExactly(alive(1));
 	}
@@ -157,7 +157,7 @@ class RumorDisseminatorTests {
 	@Test
 	void lookupOfAnotherMemberReturnsNull() {
 		this.dissemination.add(alive(1));
-		assertThat(this.dissemination.pendingAbout(uri(2))).isNull();
+		assertThat(this.dissemination.queuedRumorAbout(uri(2))).isNull();
 	}
 
 	@Nested
@@ -354,7 +354,7 @@ class RumorDisseminatorTests {
 	}
 
 	private RumorDisseminator.QueuedRumor about(int number) {
-		return Objects.requireNonNull(this.dissemination.pendingAbout(uri(number)));
+		return Objects.requireNonNull(this.dissemination.queuedRumorAbout(uri(number)));
 	}
 
 }

@@ -160,7 +160,7 @@ class TombstoneProbeTests {
 
 	private void claimAlive(int number) {
 		this.tombstones.addTombstone(rumor(uri(number), MemberStatus.DEAD, 1));
-		this.admission.admits(SwimTestData.alive(number), Evidence.reported(Cause.RUMOR, REPORTER));
+		this.admission.tryAdmit(SwimTestData.alive(number), Evidence.reported(Cause.RUMOR, REPORTER));
 	}
 
 	private void run(Duration duration) {

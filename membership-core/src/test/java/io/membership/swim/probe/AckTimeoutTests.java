@@ -10,7 +10,7 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FakePeer;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
@@ -52,7 +52,8 @@ class AckTimeoutTests {
 
 	@BeforeEach
 	void addJavaAndTarantoolMembers() {
-		RumorSupplement capable = RumorSupplement.ofSelf(Capability.GOSSIP.bit(), RumorSupplement.UNKNOWN);
+		RumorExtensionFields capable = RumorExtensionFields.ofSelf(Capability.GOSSIP.bit(),
+				RumorExtensionFields.UNKNOWN);
 		this.table.apply(alive(1), EVIDENCE);
 		this.table.apply(alive(2).with(capable), EVIDENCE);
 		this.table.apply(alive(3), EVIDENCE);
@@ -95,7 +96,7 @@ class AckTimeoutTests {
 	@Test
 	void memberThatLosesItsCapabilitiesGetsTheFullTimeout() {
 		answeredAfter(2, 1);
-		this.table.recordPeerData(uri(2), 0);
+		this.table.updateMeasurements(uri(2), 0);
 		assertThat(this.routing.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}
 
@@ -134,7 +135,7 @@ class AckTimeoutTests {
 	@Test
 	void ambiguousAckDelaysTheNextSecondPing() {
 		withSecondPing();
-		this.table.recordPeerData(uri(2), (contact) -> contact.withAmbiguousSample(Duration.ofMillis(80)));
+		this.table.updateMeasurements(uri(2), (contact) -> contact.withAmbiguousSample(Duration.ofMillis(80)));
 		assertThat(this.routing.refusalProbeDelay(uri(2))).isEqualTo(Duration.ofMillis(80));
 		assertThat(this.routing.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}

@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FakePeer;
 import io.membership.swim.ScriptedCluster;
 import io.membership.swim.VirtualNode;
@@ -127,7 +127,7 @@ class FailureDetectorCrashTests {
 		this.cluster.openLifeline(this.target);
 		this.target.stopAnswering();
 		this.prober.gossip(this.node.uri(), this.target.rumor(MemberStatus.SUSPECT, 1)
-			.with(RumorSupplement.ofSuspicion(List.of(), List.of(this.prober.uri(), this.proberOnOwnHost.uri()))));
+			.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(this.prober.uri(), this.proberOnOwnHost.uri()))));
 		this.cluster.advance(MOMENT);
 		this.cluster.breakLifeline(this.target);
 		assertThat(this.cluster.until(this.target, MemberStatus.DEAD)).isCloseTo(OPTIONS.refusedTimeout(), MOMENT);

@@ -50,7 +50,7 @@ class IcmpRefusalFilterTests {
 	void aRefusalIsIgnoredWhileTheLifelineIsIntact() {
 		this.fixture.openLifeline(TARGET);
 		assertThat(this.refusals.record(TARGET)).isFalse();
-		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 		this.fixture.breakLifeline(TARGET);
 		assertThat(this.refusals.record(TARGET)).isTrue();
 	}
@@ -70,33 +70,33 @@ class IcmpRefusalFilterTests {
 
 	@Test
 	void aRefusalIsRecentForOneAckTimeout() {
-		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 		this.refusals.record(TARGET);
 		this.fixture.advance(OPTIONS.ackTimeout().minus(NANOSECOND));
-		assertThat(this.refusals.isRecent(TARGET)).isTrue();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isTrue();
 		this.fixture.advance(NANOSECOND);
-		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void anAckOutdatesARefusal() {
 		this.refusals.record(TARGET);
 		this.refusals.onAck(TARGET);
-		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void aRefusalDoesNotApplyToTheNextIncarnation() {
 		this.refusals.record(TARGET);
 		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
-		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void aRefusalDoesNotApplyToARemovedMember() {
 		this.refusals.record(TARGET);
 		this.fixture.table.remove(TARGET, EVIDENCE);
-		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
@@ -104,7 +104,7 @@ class IcmpRefusalFilterTests {
 		assertThat(this.refusals.record(uri(3))).isTrue();
 		assertThat(this.refusals.record(uri(4))).isTrue();
 		assertThat(this.refusals.record(uri(5))).isFalse();
-		assertThat(this.refusals.isRecent(uri(3))).isFalse();
+		assertThat(this.refusals.hasRecentRefusal(uri(3))).isFalse();
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
 	}
 
@@ -179,7 +179,7 @@ class IcmpRefusalFilterTests {
 
 	@Test
 	void whereLifelinesWorkOnlyABrokenOneShortensTheSuspicion() {
-		this.fixture.table.recordPeerData(TARGET, Capability.LIFELINES.bit());
+		this.fixture.table.updateMeasurements(TARGET, Capability.LIFELINES.bit());
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
 		this.fixture.openLifeline(uri(3));
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();

@@ -3,7 +3,7 @@ package io.membership.swim.probe;
 import java.util.List;
 
 import io.membership.MemberUri;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,13 +30,13 @@ class IndirectProbeProofOfCrashTests {
 	@Test
 	void theProofNamesTwoRefusedMembersOnDifferentHosts() {
 		List.of(PROBER, uri(1, 1), uri(3)).forEach(this.indirectProbe::recordRefusal);
-		assertProof(RumorSupplement.ofSuspicion(List.of(), List.of(PROBER, uri(3))));
+		assertProof(RumorExtensionFields.ofSuspicion(List.of(), List.of(PROBER, uri(3))));
 	}
 
 	@Test
 	void theProberIsAWitnessWithoutARefusalOfItsOwn() {
 		this.indirectProbe.recordRefusal(uri(3));
-		assertProof(RumorSupplement.ofSuspicion(List.of(PROBER, uri(3)), List.of(uri(3))));
+		assertProof(RumorExtensionFields.ofSuspicion(List.of(PROBER, uri(3)), List.of(uri(3))));
 	}
 
 	@Test
@@ -53,7 +53,7 @@ class IndirectProbeProofOfCrashTests {
 		assertNoProof();
 	}
 
-	private void assertProof(RumorSupplement expected) {
+	private void assertProof(RumorExtensionFields expected) {
 		assertThat(this.indirectProbe.proofOfCrash(PROBER, TARGET, this.fixture.table.witnessQuorum()))
 			.isEqualTo(expected);
 	}

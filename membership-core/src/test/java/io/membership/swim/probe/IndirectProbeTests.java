@@ -71,14 +71,14 @@ class IndirectProbeTests {
 		for (int i = 1; i <= nacks; i++) {
 			this.indirectProbe.recordNack(uri(i), false);
 		}
-		assertThat(this.indirectProbe.isConfirmed()).isEqualTo(expected);
+		assertThat(this.indirectProbe.mayGossipSuspicion()).isEqualTo(expected);
 	}
 
 	@Test
 	void refusalConfirmsTheFailure() {
 		ask(3, 0);
 		this.indirectProbe.recordRefusal(uri(9));
-		assertThat(this.indirectProbe.isConfirmed()).isTrue();
+		assertThat(this.indirectProbe.mayGossipSuspicion()).isTrue();
 	}
 
 	@Test

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,8 +61,9 @@ class ProbeSchedulePortUnreachableTests {
 
 	private long probesOfDead(MemberUri member, List<MemberUri> refused) {
 		this.fixture.add(member);
-		this.fixture.table
-			.apply(rumor(member, MemberStatus.DEAD, 1).with(RumorSupplement.ofSuspicion(List.of(), refused)), EVIDENCE);
+		this.fixture.table.apply(
+				rumor(member, MemberStatus.DEAD, 1).with(RumorExtensionFields.ofSuspicion(List.of(), refused)),
+				EVIDENCE);
 		this.fixture.advance(Duration.ofMinutes(5));
 		ProbeSchedule schedule = this.fixture.context.newProbeSchedule();
 		return Stream.generate(schedule::next).limit(PROBES).filter(member::equals).count();

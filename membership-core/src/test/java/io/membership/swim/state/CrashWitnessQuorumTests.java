@@ -81,9 +81,9 @@ class CrashWitnessQuorumTests {
 		FailureDetectorFixture twoHosts = new FailureDetectorFixture();
 		List<MemberUri> refused = List.of(FailureDetectorFixture.SELF, uri(1, 1));
 		twoHosts.add(uri(1, 1), TARGET, uri(2, 1));
-		assertThat(twoHosts.table.witnessQuorum().areConclusive(TARGET, List.of(), refused)).isTrue();
+		assertThat(twoHosts.table.witnessQuorum().confirmsClosedPort(TARGET, List.of(), refused)).isTrue();
 		twoHosts.add(ON_THIRD_HOST);
-		assertThat(twoHosts.table.witnessQuorum().areConclusive(TARGET, List.of(), refused)).isFalse();
+		assertThat(twoHosts.table.witnessQuorum().confirmsClosedPort(TARGET, List.of(), refused)).isFalse();
 	}
 
 	@Test
@@ -103,20 +103,20 @@ class CrashWitnessQuorumTests {
 
 	@Test
 	void aMemberThatSendsNoNackDoesNotCountAsAThirdHost() {
-		this.fixture.table.recordPeerData(ON_THIRD_HOST, 0);
+		this.fixture.table.updateMeasurements(ON_THIRD_HOST, 0);
 		assertThat(isOnThirdHost(ON_THIRD_HOST)).isFalse();
 	}
 
 	@Test
 	void aPairSpansTwoHostsIfPossible() {
-		assertThat(this.witnesses.pairOf(List.of(WITNESS, ON_WITNESS_HOST, ON_THIRD_HOST))).containsExactly(WITNESS,
-				ON_THIRD_HOST);
-		assertThat(this.witnesses.pairOf(List.of(WITNESS, ON_WITNESS_HOST, uri(3, 2)))).containsExactly(WITNESS,
-				ON_WITNESS_HOST);
+		assertThat(this.witnesses.selectTwoWitnesses(List.of(WITNESS, ON_WITNESS_HOST, ON_THIRD_HOST)))
+			.containsExactly(WITNESS, ON_THIRD_HOST);
+		assertThat(this.witnesses.selectTwoWitnesses(List.of(WITNESS, ON_WITNESS_HOST, uri(3, 2))))
+			.containsExactly(WITNESS, ON_WITNESS_HOST);
 	}
 
 	private boolean areConclusive(List<MemberUri> suspectingMembers, List<MemberUri> refused) {
-		return this.witnesses.areConclusive(TARGET, suspectingMembers, refused);
+		return this.witnesses.confirmsClosedPort(TARGET, suspectingMembers, refused);
 	}
 
 	private boolean isOnThirdHost(MemberUri member) {

@@ -14,7 +14,7 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MembershipEvent;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.node.MemberChangeLogger;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
@@ -97,8 +97,8 @@ class MemberTableLogTests {
 
 	@Test
 	void restartWithoutAStatusChangeIsLogged() {
-		this.table.apply(rumor(uri(2), MemberStatus.ALIVE, 2).with(RumorSupplement.ofSelf(0, 7)), EVIDENCE);
-		this.table.apply(rumor(uri(2), MemberStatus.ALIVE, 3).with(RumorSupplement.ofSelf(0, 8)), EVIDENCE);
+		this.table.apply(rumor(uri(2), MemberStatus.ALIVE, 2).with(RumorExtensionFields.ofSelf(0, 7)), EVIDENCE);
+		this.table.apply(rumor(uri(2), MemberStatus.ALIVE, 3).with(RumorExtensionFields.ofSelf(0, 8)), EVIDENCE);
 		assertThat(line().getFormattedMessage())
 			.isEqualTo("member=" + uri(2) + " restarted incarnation=3 evidence=\"restart notice from " + uri(3) + "\"");
 		assertThat(fields()).containsEntry("membership.restarted", true).containsEntry("membership.status", "alive");

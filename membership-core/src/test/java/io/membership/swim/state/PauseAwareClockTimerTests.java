@@ -43,7 +43,7 @@ class PauseAwareClockTimerTests {
 	@Test
 	void stoppingTheClockCancelsAllTimers() {
 		this.timer.schedule(SECOND, () -> this.log.add("timer"));
-		this.clock.deadline().schedule(SECOND, () -> this.log.add("deadline"));
+		this.clock.responseTimer().schedule(SECOND, () -> this.log.add("deadline"));
 		this.clock.stop();
 		this.clock.runAfter(SECOND, () -> this.log.add("later"));
 		this.time.advance(SECOND);

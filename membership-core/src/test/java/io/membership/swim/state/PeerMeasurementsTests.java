@@ -3,7 +3,7 @@ package io.membership.swim.state;
 import java.time.Duration;
 
 import io.membership.message.ProbeData;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ class PeerMeasurementsTests {
 	void allValuesAreInitiallyUnknown() {
 		assertThat(PeerMeasurements.NONE.clockDelta()).isNull();
 		assertThat(PeerMeasurements.NONE.roundTripTime()).isNull();
-		assertThat(PeerMeasurements.NONE.capabilities()).isEqualTo(RumorSupplement.UNKNOWN);
+		assertThat(PeerMeasurements.NONE.capabilities()).isEqualTo(RumorExtensionFields.UNKNOWN);
 	}
 
 	@Test

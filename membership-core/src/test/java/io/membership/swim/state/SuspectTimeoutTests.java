@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.SwimTestData;
@@ -115,7 +115,7 @@ class SuspectTimeoutTests {
 
 	private Duration timeout(int suspectingMembers, int refused) {
 		Suspicion suspicion = this.context.newSuspicion(uri(5000));
-		suspicion.start(RumorSupplement.ofSuspicion(uris(suspectingMembers), uris(refused)));
+		suspicion.start(RumorExtensionFields.ofSuspicion(uris(suspectingMembers), uris(refused)));
 		return suspicion.timeout();
 	}
 

@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.VirtualSwimCluster;
@@ -145,7 +145,7 @@ class SuspicionExpiryTests extends NoOpListeners {
 	@Test
 	void aFullListOfRefusalsOnOneHostAdmitsOneMoreHost() {
 		Suspicion suspicion = this.fixture.suspect(SUSPECT, List.of(), ONE_HOST);
-		suspicion.confirm(RumorSupplement.ofSuspicion(List.of(), List.of(uri(4), uri(5))));
+		suspicion.confirm(RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(4), uri(5))));
 		assertThat(suspicion.refused()).containsExactly(uri(3, 1), uri(3, 2), uri(4));
 		assertThat(suspicion.timeout()).isEqualTo(OPTIONS.refusedTimeout());
 	}
@@ -153,7 +153,7 @@ class SuspicionExpiryTests extends NoOpListeners {
 	@Test
 	void fullListOfSuspectingMembersOnOneHostAdmitsOneMoreHost() {
 		Suspicion suspicion = this.fixture.suspect(SUSPECT, ONE_HOST, List.of(uri(3, 1)));
-		suspicion.confirm(RumorSupplement.ofSuspicion(List.of(uri(4), uri(5)), List.of()));
+		suspicion.confirm(RumorExtensionFields.ofSuspicion(List.of(uri(4), uri(5)), List.of()));
 		assertThat(suspicion.suspectingMembers()).containsExactly(uri(3, 1), uri(3, 2), uri(3, 3), uri(3, 4), uri(4));
 		assertThat(suspicion.timeout()).isEqualTo(OPTIONS.refusedTimeout());
 	}
@@ -161,7 +161,7 @@ class SuspicionExpiryTests extends NoOpListeners {
 	@Test
 	void aRepeatedRefusalIsNotAConfirmation() {
 		Suspicion suspicion = this.fixture.suspect(SUSPECT, List.of(), List.of(uri(4)));
-		assertThat(suspicion.confirm(RumorSupplement.ofSuspicion(List.of(), List.of(uri(4))))).isFalse();
+		assertThat(suspicion.confirm(RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(4))))).isFalse();
 	}
 
 	@Test

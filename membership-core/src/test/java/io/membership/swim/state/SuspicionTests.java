@@ -10,7 +10,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.SwimTestData;
@@ -191,7 +191,7 @@ class SuspicionTests extends NoOpListeners {
 	@ParameterizedTest
 	@CsvSource({ "0, false", "1, false", "2, true", "3, true" })
 	void refusalRequiresTwoWitnesses(int refused, boolean expected) {
-		assertThat(begin(NO_MEMBERS, uris(refused)).isRefused()).isEqualTo(expected);
+		assertThat(begin(NO_MEMBERS, uris(refused)).isPortClosed()).isEqualTo(expected);
 	}
 
 	@Test
@@ -261,12 +261,12 @@ class SuspicionTests extends NoOpListeners {
 
 	private Suspicion begin(List<MemberUri> suspectingMembers, List<MemberUri> refused) {
 		this.table.apply(rumor(SUSPECT, MemberStatus.SUSPECT, ++this.incarnation)
-			.with(RumorSupplement.ofSuspicion(suspectingMembers, refused)), EVIDENCE);
+			.with(RumorExtensionFields.ofSuspicion(suspectingMembers, refused)), EVIDENCE);
 		return this.table.suspicionOf(SUSPECT);
 	}
 
 	private boolean confirm(List<MemberUri> suspectingMembers, List<MemberUri> refused) {
-		return this.table.suspicionOf(SUSPECT).confirm(RumorSupplement.ofSuspicion(suspectingMembers, refused));
+		return this.table.suspicionOf(SUSPECT).confirm(RumorExtensionFields.ofSuspicion(suspectingMembers, refused));
 	}
 
 	private void suspectOneEachSecond(int... members) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.membership.MemberStatus;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,25 +33,26 @@ class TombstonesTests {
 			"LEFT, 5, false", "NON_DECRYPTABLE, 5, false", "ALIVE, 6, false", "DEAD, 6, false" })
 	void onlyNewerRumorsAreAccepted(MemberStatus status, long incarnation, boolean refused) {
 		at(0).addTombstone(rumor(uri(2), MemberStatus.DEAD, 5));
-		assertThat(at(0).rejects(rumor(uri(2), status, incarnation))).isEqualTo(refused);
+		assertThat(at(0).rejectIfTombstoned(rumor(uri(2), status, incarnation))).isEqualTo(refused);
 	}
 
 	@Test
 	void rumorsAboutOtherMembersAreAccepted() {
 		at(0).addTombstone(rumor(uri(2), MemberStatus.DEAD, 5));
-		assertThat(at(0).rejects(rumor(uri(3), MemberStatus.ALIVE, 1))).isFalse();
+		assertThat(at(0).rejectIfTombstoned(rumor(uri(3), MemberStatus.ALIVE, 1))).isFalse();
 	}
 
 	@Test
 	void tombstoneKeepsStatusAndIncarnation() {
 		at(0).addTombstone(rumor(uri(2), MemberStatus.LEFT, 5));
 		assertThat(this.departed.tombstoneOf(uri(2))).isEqualTo(rumor(uri(2), MemberStatus.LEFT, 5));
-		assertThat(this.departed.rejects(rumor(uri(2), MemberStatus.ALIVE, 6))).isFalse();
+		assertThat(this.departed.rejectIfTombstoned(rumor(uri(2), MemberStatus.ALIVE, 6))).isFalse();
 	}
 
 	@Test
 	void tombstoneDropsPayloadAndSupplement() {
-		at(0).addTombstone(new Rumor(uri(2), MemberStatus.DEAD, 5, payload("k", "v"), 7, RumorSupplement.ofSelf(1, 2)));
+		at(0).addTombstone(
+				new Rumor(uri(2), MemberStatus.DEAD, 5, payload("k", "v"), 7, RumorExtensionFields.ofSelf(1, 2)));
 		assertThat(this.departed.tombstoneOf(uri(2))).isEqualTo(rumor(uri(2), MemberStatus.DEAD, 5));
 	}
 
@@ -70,7 +71,7 @@ class TombstonesTests {
 	void rejectingARumorRenewsTheTombstone() {
 		at(0).addTombstone(rumor(uri(2), MemberStatus.DEAD, 5));
 		at(0).addTombstone(rumor(uri(3), MemberStatus.DEAD, 5));
-		at(8).rejects(rumor(uri(2), MemberStatus.DEAD, 5));
+		at(8).rejectIfTombstoned(rumor(uri(2), MemberStatus.DEAD, 5));
 		at(17).expireTombstones(LIFETIME);
 		assertThat(this.departed.tombstoneOf(uri(2))).isNotNull();
 		assertThat(this.departed.tombstoneOf(uri(3))).isNull();
@@ -91,7 +92,7 @@ class TombstonesTests {
 		for (int i = 0; i < DepartedMembers.MAX_TOMBSTONES; i++) {
 			at(0).addTombstone(rumor(uri(i), MemberStatus.DEAD, 1));
 		}
-		at(0).rejects(rumor(uri(0), MemberStatus.DEAD, 1));
+		at(0).rejectIfTombstoned(rumor(uri(0), MemberStatus.DEAD, 1));
 		at(0).addTombstone(rumor(uri(DepartedMembers.MAX_TOMBSTONES), MemberStatus.DEAD, 1));
 		assertThat(this.departed.tombstones()).isEqualTo(DepartedMembers.MAX_TOMBSTONES);
 		assertThat(this.departed.tombstoneOf(uri(0))).isNotNull();

@@ -43,7 +43,7 @@ class MemberListDivergenceTrackerTests {
 	}
 
 	private void recordAck(int number) {
-		this.table.recordPeerData(uri(number), Capability.VIEW_DIGEST.bit());
+		this.table.updateMeasurements(uri(number), Capability.VIEW_DIGEST.bit());
 		this.table.recordAck(uri(number), null, Duration.ofMillis(1));
 	}
 

@@ -8,7 +8,7 @@ import io.membership.Binary;
 import io.membership.InvalidPayloadException;
 import io.membership.Member;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.KotlinTypeGuard;
+import io.membership.spring.boot.autoconfigure.internal.JacksonKotlinModuleCheck;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
@@ -42,7 +42,7 @@ public final class PayloadMapper {
 	 */
 	public PayloadMapper(Membership membership, JsonMapper jsonMapper) {
 		this.membership = membership;
-		this.jsonMapper = KotlinTypeGuard.guard(jsonMapper);
+		this.jsonMapper = JacksonKotlinModuleCheck.guard(jsonMapper);
 	}
 
 	/**
@@ -57,7 +57,7 @@ public final class PayloadMapper {
 	 * mapper has no Kotlin module
 	 */
 	public void checkKotlinSupport(Class<?> type) {
-		KotlinTypeGuard.check(this.jsonMapper, type);
+		JacksonKotlinModuleCheck.check(this.jsonMapper, type);
 	}
 
 	/**
@@ -98,7 +98,7 @@ public final class PayloadMapper {
 	 * type
 	 */
 	public <T> T read(Object value, Class<T> type) {
-		return KotlinTypeGuard.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(value), type));
+		return JacksonKotlinModuleCheck.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(value), type));
 	}
 
 	/**
@@ -108,7 +108,8 @@ public final class PayloadMapper {
 	 * @throws tools.jackson.core.JacksonException if the object cannot be converted
 	 */
 	public Object toValue(Object object) {
-		return KotlinTypeGuard.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(object), Object.class));
+		return JacksonKotlinModuleCheck
+			.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(object), Object.class));
 	}
 
 	/**
@@ -135,7 +136,7 @@ public final class PayloadMapper {
 	public void write(Object value) {
 		JavaType map = this.jsonMapper.getTypeFactory()
 			.constructMapType(LinkedHashMap.class, String.class, Object.class);
-		Map<String, @Nullable Object> entries = KotlinTypeGuard
+		Map<String, @Nullable Object> entries = JacksonKotlinModuleCheck
 			.convert(() -> this.jsonMapper.convertValue(unwrapBinaries(value), map));
 		this.membership.setPayload(entries);
 	}

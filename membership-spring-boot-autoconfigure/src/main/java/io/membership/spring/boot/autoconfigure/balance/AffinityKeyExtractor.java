@@ -31,9 +31,9 @@ final class AffinityKeyExtractor {
 	private final @Nullable String cookie;
 
 	AffinityKeyExtractor(MembershipDiscoveryProperties.Affinity properties) {
-		this.attribute = text(properties.getAttribute());
-		this.header = requireValidName("header", text(properties.getHeader()));
-		this.cookie = requireValidName("cookie", text(properties.getCookie()));
+		this.attribute = trimToNull(properties.getAttribute());
+		this.header = requireValidName("header", trimToNull(properties.getHeader()));
+		this.cookie = requireValidName("cookie", trimToNull(properties.getCookie()));
 		this.cookiePattern = (this.cookie != null)
 				? Pattern.compile("(?:^|;) *+" + Pattern.quote(this.cookie) + "=\"?([^;\"]*)") : null;
 	}
@@ -70,12 +70,12 @@ final class AffinityKeyExtractor {
 			return null;
 		}
 		Object value = (requestData.getAttributes() != null) ? requestData.getAttributes().get(this.attribute) : null;
-		return text((value != null) ? value : RequestAttributesPropagator.get(this.attribute));
+		return trimToNull((value != null) ? value : RequestAttributesPropagator.get(this.attribute));
 	}
 
 	private @Nullable String header(RequestData requestData) {
 		return (this.header != null && requestData.getHeaders() != null)
-				? text(requestData.getHeaders().getFirst(this.header)) : null;
+				? trimToNull(requestData.getHeaders().getFirst(this.header)) : null;
 	}
 
 	/**
@@ -92,16 +92,16 @@ final class AffinityKeyExtractor {
 			for (String line : requestData.getHeaders().getOrEmpty(HttpHeaders.COOKIE)) {
 				Matcher found = this.cookiePattern.matcher(line);
 				if (found.find()) {
-					return text(found.group(1));
+					return trimToNull(found.group(1));
 				}
 			}
 		}
-		return (requestData.getCookies() != null) ? text(requestData.getCookies().getFirst(this.cookie)) : null;
+		return (requestData.getCookies() != null) ? trimToNull(requestData.getCookies().getFirst(this.cookie)) : null;
 	}
 
-	private static @Nullable String text(@Nullable Object value) {
-		String text = (value != null) ? value.toString().strip() : "";
-		return text.isEmpty() ? null : text;
+	private static @Nullable String trimToNull(@Nullable Object value) {
+		String stripped = (value != null) ? value.toString().strip() : "";
+		return stripped.isEmpty() ? null : stripped;
 	}
 
 }

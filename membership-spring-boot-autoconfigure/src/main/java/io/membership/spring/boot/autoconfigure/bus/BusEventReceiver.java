@@ -33,7 +33,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 
 	private final ServiceMatcher matcher;
 
-	private final ContextHierarchyEventPublisher listeners;
+	private final ContextHierarchyEventPublisher localPublisher;
 
 	private final RollingRefreshParticipant rollingRefresh;
 
@@ -53,7 +53,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 		this.converter = converter;
 		this.matcher = matcher;
 		this.rollingRefresh = new RollingRefreshParticipant(transport, matcher, context);
-		this.listeners = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
+		this.localPublisher = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
 				"A listener failed to handle a Spring Cloud Bus event", this.rollingRefresh::onListenerFailure);
 		this.consumer = SingletonSupplier.of(() -> consumer(context));
 	}
@@ -67,7 +67,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 	private BusConsumer consumer(ApplicationContext context) {
 		BusConsumer configured = context.getBean(BusConsumer.class);
 		return (configured.getClass() != BusConsumer.class) ? configured
-				: new BusConsumer(this.listeners, this.matcher, context.getBeanProvider(BusBridge.class),
+				: new BusConsumer(this.localPublisher, this.matcher, context.getBeanProvider(BusBridge.class),
 						context.getBean(BusProperties.class), context.getBean(Destination.Factory.class));
 	}
 
@@ -107,7 +107,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 
 	@Override
 	public String toString() {
-		return this.listeners.toString();
+		return this.localPublisher.toString();
 	}
 
 }

@@ -45,25 +45,25 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	 */
 	private static final String RESET_CACHES = "resetCaches";
 
-	private final List<String> names;
+	private final List<String> cacheNames;
 
 	private final SingletonSupplier<CacheEvictionCoordinator> coordinator;
 
-	private final CovariantGetCacheInterceptor typedCacheInterceptor = new CovariantGetCacheInterceptor();
+	private final CovariantGetCacheInterceptor covariantInterceptor = new CovariantGetCacheInterceptor();
 
 	/**
 	 * Creates a post-processor.
-	 * @param names the names of the caches whose evictions are broadcast
+	 * @param cacheNames the names of the caches whose evictions are broadcast
 	 * @param beans provides the {@link CacheEvictionCoordinator} bean
 	 */
-	BroadcastingCacheManagerPostProcessor(List<String> names, BeanFactory beans) {
-		this.names = names;
+	BroadcastingCacheManagerPostProcessor(List<String> cacheNames, BeanFactory beans) {
+		this.cacheNames = cacheNames;
 		this.coordinator = SingletonSupplier.of(() -> beans.getBean(CacheEvictionCoordinator.class));
 		this.advisor = new DefaultPointcutAdvisor(new CacheAccessPointcut(), (MethodInterceptor) this::intercept);
 	}
 
-	List<String> names() {
-		return this.names;
+	List<String> cacheNames() {
+		return this.cacheNames;
 	}
 
 	/**
@@ -81,7 +81,7 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	@Override
 	public Class<?> determineBeanType(Class<?> beanClass, String beanName) {
 		if (isEligible(beanClass)) {
-			this.typedCacheInterceptor.generateProxyClasses(beanClass);
+			this.covariantInterceptor.generateProxyClasses(beanClass);
 		}
 		return super.determineBeanType(beanClass, beanName);
 	}
@@ -91,7 +91,7 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 		Object processed = super.postProcessAfterInitialization(bean, beanName);
 		if (processed instanceof Advised advised && this.advisor != null && advised.indexOf(this.advisor) >= 0) {
 			advised.addAdvisor(advised.indexOf(this.advisor),
-					new DefaultPointcutAdvisor(this.typedCacheInterceptor, this.typedCacheInterceptor));
+					new DefaultPointcutAdvisor(this.covariantInterceptor, this.covariantInterceptor));
 		}
 		return processed;
 	}
@@ -101,7 +101,7 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 		if (invocation.getMethod().getName().equals(GET_CACHE)) {
 			return decorate(manager, invocation.proceed());
 		}
-		List<String> resetNames = manager.getCacheNames().stream().filter(this.names::contains).toList();
+		List<String> resetNames = manager.getCacheNames().stream().filter(this.cacheNames::contains).toList();
 		Object result = invocation.proceed();
 		for (String name : resetNames) {
 			if (decorate(manager, manager.getCache(name)) instanceof Cache cache) {
@@ -112,7 +112,7 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	}
 
 	private @Nullable Object decorate(CacheManager manager, @Nullable Object cache) {
-		return (cache instanceof Cache plain && this.names.contains(plain.getName()))
+		return (cache instanceof Cache plain && this.cacheNames.contains(plain.getName()))
 				? EvictionBroadcastingCache.of(manager, plain, this.coordinator.obtain()) : cache;
 	}
 
@@ -164,9 +164,10 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 					.stream()
 					.findFirst()
 					.ifPresent((inherited) -> {
-						beans.addBeanPostProcessor(new BroadcastingCacheManagerPostProcessor(inherited.names, beans));
 						beans.addBeanPostProcessor(
-								new OperationAwareCacheInterceptor.PostProcessor(inherited.names, beans));
+								new BroadcastingCacheManagerPostProcessor(inherited.cacheNames, beans));
+						beans.addBeanPostProcessor(
+								new OperationAwareCacheInterceptor.PostProcessor(inherited.cacheNames, beans));
 					});
 			}
 		}

@@ -25,7 +25,7 @@ final class CacheKeyCodec {
 	 * The private field in which {@link SimpleKey} stores the method arguments. It is
 	 * read by reflection, because {@code SimpleKey} has no getter for it.
 	 */
-	static final Field SIMPLE_KEY_PARAMS = elements();
+	static final Field SIMPLE_KEY_PARAMS = findSimpleKeyParamsField();
 
 	private static final Map<Class<?>, Character> TYPE_LETTERS = Map.of(String.class, 's', Integer.class, 'i',
 			Long.class, 'l', Boolean.class, 'b', UUID.class, 'u', LocalDate.class, 'd');
@@ -36,7 +36,7 @@ final class CacheKeyCodec {
 	private CacheKeyCodec() {
 	}
 
-	private static Field elements() {
+	private static Field findSimpleKeyParamsField() {
 		Field field = ReflectionUtils.findField(SimpleKey.class, null, Object[].class);
 		if (field == null) {
 			throw new IllegalStateException(
@@ -56,10 +56,10 @@ final class CacheKeyCodec {
 		return (letter != null) ? letter + key.toString() : null;
 	}
 
-	private static @Nullable List<Object> encodeAll(@Nullable Object @Nullable [] elements) {
+	private static @Nullable List<Object> encodeAll(@Nullable Object @Nullable [] params) {
 		List<Object> values = new ArrayList<>();
-		if (elements != null) {
-			for (Object element : elements) {
+		if (params != null) {
+			for (Object element : params) {
 				Object value = (element != null) ? encode(element) : null;
 				if (value == null) {
 					return null;
@@ -75,8 +75,8 @@ final class CacheKeyCodec {
 	 * @throws RuntimeException if the value is malformed or has an unknown type letter
 	 */
 	static Object decode(@Nullable Object value) {
-		if (value instanceof List<?> elements) {
-			return new SimpleKey(elements.stream().map(CacheKeyCodec::decode).toArray());
+		if (value instanceof List<?> encodedParams) {
+			return new SimpleKey(encodedParams.stream().map(CacheKeyCodec::decode).toArray());
 		}
 		String text = String.valueOf(value);
 		Function<String, Object> parser = PARSERS.get(text.charAt(0));

@@ -37,7 +37,7 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 
 	private final CacheEvictionCoordinator coordinator;
 
-	private final Set<String> names = new CopyOnWriteArraySet<>();
+	private final Set<String> cacheNames = new CopyOnWriteArraySet<>();
 
 	/**
 	 * The cache managers that cache annotations use and that have not been checked yet.
@@ -53,16 +53,16 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	ClusteredCacheRegistry(AbstractApplicationContext context, CacheEvictionCoordinator coordinator) {
 		this.context = context;
 		this.coordinator = coordinator;
-		addNames();
+		collectCacheNames();
 	}
 
-	private void addNames() {
+	private void collectCacheNames() {
 		beans(BroadcastingCacheManagerPostProcessor.class, false)
-			.forEach((processor) -> this.names.addAll(processor.names()));
+			.forEach((processor) -> this.cacheNames.addAll(processor.cacheNames()));
 	}
 
 	boolean contains(String name) {
-		return this.names.contains(name);
+		return this.cacheNames.contains(name);
 	}
 
 	List<CacheManager> managers() {
@@ -109,7 +109,7 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	public void onApplicationEvent(ContextRefreshedEvent event) {
 		if (this.isStarted || event.getApplicationContext() == this.context) {
 			this.isStarted = true;
-			addNames();
+			collectCacheNames();
 			runIgnoringFailure(this::check);
 		}
 	}
@@ -126,10 +126,13 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private void check() {
 		for (CacheManager manager = this.uncheckedManagers.poll(); manager != null; manager = this.uncheckedManagers
 			.poll()) {
-			this.names.stream().map(manager::getCache).filter(Objects::nonNull).forEach(this::checkReceivesEvictions);
+			this.cacheNames.stream()
+				.map(manager::getCache)
+				.filter(Objects::nonNull)
+				.forEach(this::checkReceivesEvictions);
 		}
 		List<CacheManager> managers = managers();
-		this.names.forEach((name) -> checkExists(name, managers));
+		this.cacheNames.forEach((name) -> checkExists(name, managers));
 		managers.forEach(this::checkProxied);
 	}
 
@@ -157,7 +160,8 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private void checkProxied(CacheManager manager) {
 		String type = ClassUtils.getUserClass(manager).getName();
 		if (!BroadcastingCacheManagerPostProcessor.isProxied(manager)
-				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
+				&& (manager.getCacheNames().isEmpty()
+						|| !Collections.disjoint(manager.getCacheNames(), this.cacheNames))
 				&& this.completedChecks.add("announces " + type)) {
 			logger.warn("Evictions from the cache manager {} may not reach other instances. Either this bean is "
 					+ "declared outside the main application context, or a BeanPostProcessor injects it and so "

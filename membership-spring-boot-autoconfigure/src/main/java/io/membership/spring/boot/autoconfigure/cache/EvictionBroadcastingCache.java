@@ -42,9 +42,9 @@ final class EvictionBroadcastingCache implements Cache {
 			EvictionBroadcastingCache.class.getClassLoader());
 
 	/**
-	 * The number of stack frames that {@link #isPutOfAnotherAspect} searches for Spring's
-	 * cache aspect. This depth covers the frames of this class, a few other cache
-	 * decorators and the aspect.
+	 * The number of stack frames that {@link #isUninterceptedCachePut} searches for
+	 * Spring's cache aspect. This depth covers the frames of this class, a few other
+	 * cache decorators and the aspect.
 	 */
 	private static final int MAX_STACK_FRAMES = 16;
 
@@ -96,10 +96,10 @@ final class EvictionBroadcastingCache implements Cache {
 	 * this method returns early and the eviction continues in the background.
 	 */
 	void evictLocally(@Nullable Object key) {
-		this.coordinator.evictLocally(this.target, entries(key));
+		this.coordinator.evictLocally(this.target, evictionTarget(key));
 	}
 
-	private EvictionTarget entries(@Nullable Object key) {
+	private EvictionTarget evictionTarget(@Nullable Object key) {
 		return new EvictionTarget(this.manager, getName(), key);
 	}
 
@@ -113,11 +113,11 @@ final class EvictionBroadcastingCache implements Cache {
 		return this.target.getNativeCache();
 	}
 
-	private @Nullable Eviction pendingEviction(Object key) {
+	private @Nullable Eviction markReadAndFindOverdueEviction(Object key) {
 		if (!this.wasRead) {
 			this.wasRead = true;
 		}
-		return this.coordinator.evictor().findOverdue(entries(key));
+		return this.coordinator.evictor().findOverdue(evictionTarget(key));
 	}
 
 	private <T> @Nullable T recordLookup(Object key, @Nullable T value) {
@@ -132,33 +132,34 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public @Nullable ValueWrapper get(Object key) {
-		return recordLookup(key, (pendingEviction(key) != null) ? null : this.target.get(key));
+		return recordLookup(key, (markReadAndFindOverdueEviction(key) != null) ? null : this.target.get(key));
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-		return recordLookup(key, (pendingEviction(key) != null) ? null : this.target.get(key, type));
+		return recordLookup(key, (markReadAndFindOverdueEviction(key) != null) ? null : this.target.get(key, type));
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-		Eviction overdue = pendingEviction(key);
+		Eviction overdue = markReadAndFindOverdueEviction(key);
 		return (overdue != null) ? overdue.load(key, valueLoader) : this.target.get(key, valueLoader);
 	}
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		return recordLookup(key, (pendingEviction(key) != null) ? null : this.target.retrieve(key));
+		return recordLookup(key, (markReadAndFindOverdueEviction(key) != null) ? null : this.target.retrieve(key));
 	}
 
 	@Override
 	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-		return (pendingEviction(key) != null) ? valueLoader.get() : this.target.retrieve(key, valueLoader);
+		return (markReadAndFindOverdueEviction(key) != null) ? valueLoader.get()
+				: this.target.retrieve(key, valueLoader);
 	}
 
 	@Override
 	public void put(Object key, @Nullable Object value) {
-		if (this.operation instanceof CacheableOperation && pendingEviction(key) != null) {
+		if (this.operation instanceof CacheableOperation && markReadAndFindOverdueEviction(key) != null) {
 			// A slow cache loader is still blocking an eviction of this key. Skip the
 			// put, because it would block too. The value would also be useless, because
 			// reads bypass the cache until the eviction finishes.
@@ -170,14 +171,14 @@ final class EvictionBroadcastingCache implements Cache {
 		}
 		finally {
 			if (isReplacement) {
-				this.coordinator.onReplaced(this.target, entries(key));
+				this.coordinator.onReplaced(this.target, evictionTarget(key));
 			}
 		}
 	}
 
 	private boolean isReplacement(Object key, @Nullable Object value) {
 		return (this.operation != null) ? this.operation instanceof CachePutOperation
-				: (this.coordinator.isCallerWriting() && !this.missedKeys.remove(key)) || isPutOfAnotherAspect()
+				: (this.coordinator.isCallerWriting() && !this.missedKeys.remove(key)) || isUninterceptedCachePut()
 						|| overwrites(key, value);
 	}
 
@@ -191,7 +192,7 @@ final class EvictionBroadcastingCache implements Cache {
 	 * or {@code @CachePut}. {@code @Cacheable} always reads the cache first. So if this
 	 * decorator was never read, the annotation is {@code @CachePut}.
 	 */
-	private boolean isPutOfAnotherAspect() {
+	private boolean isUninterceptedCachePut() {
 		return !this.wasRead && StackWalker.getInstance()
 			.walk((frames) -> frames.limit(MAX_STACK_FRAMES)
 				.anyMatch((frame) -> frame.getClassName().equals(AbstractCacheInvoker.class.getName())
@@ -265,7 +266,7 @@ final class EvictionBroadcastingCache implements Cache {
 			return eviction.getAsBoolean();
 		}
 		finally {
-			this.coordinator.onEvicted(this.target, entries(key));
+			this.coordinator.onEvicted(this.target, evictionTarget(key));
 		}
 	}
 

@@ -99,8 +99,8 @@ final class NonBlockingCacheEvictor {
 		Eviction eviction;
 		boolean isNew;
 		synchronized (this) {
-			EvictionTarget affected = (this.running.containsKey(entries) || isBelowOverdueLimit(entries.all()))
-					? entries : entries.all();
+			EvictionTarget affected = (this.running.containsKey(entries)
+					|| isBelowOverdueLimit(entries.forWholeCache())) ? entries : entries.forWholeCache();
 			isNew = !this.running.containsKey(affected);
 			eviction = this.running.computeIfAbsent(affected, Eviction::new);
 			eviction.pendingRemoval = removal;
@@ -122,7 +122,11 @@ final class NonBlockingCacheEvictor {
 	}
 
 	private boolean isBelowOverdueLimit(EvictionTarget cache) {
-		return this.overdue.keySet().stream().map(EvictionTarget::all).filter(cache::equals).count() < MAX_OVERDUE;
+		return this.overdue.keySet()
+			.stream()
+			.map(EvictionTarget::forWholeCache)
+			.filter(cache::equals)
+			.count() < MAX_OVERDUE;
 	}
 
 	private void start(Eviction eviction) {
@@ -149,7 +153,7 @@ final class NonBlockingCacheEvictor {
 		if (this.overdue.isEmpty()) {
 			return null;
 		}
-		Eviction wholeCache = this.overdue.get(entry.all());
+		Eviction wholeCache = this.overdue.get(entry.forWholeCache());
 		return (wholeCache != null) ? wholeCache : this.overdue.get(entry);
 	}
 
@@ -159,7 +163,7 @@ final class NonBlockingCacheEvictor {
 	 */
 	void reportFailure(EvictionTarget entries, Throwable failure) {
 		this.tracing.recordError(failure);
-		if (this.failingCaches.add(entries.all())) {
+		if (this.failingCaches.add(entries.forWholeCache())) {
 			logger.error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
 					entries.cache(), ClassUtils.getUserClass(entries.manager()).getName(), failure);
 		}
@@ -176,7 +180,7 @@ final class NonBlockingCacheEvictor {
 	 */
 	record EvictionTarget(Object manager, String cache, @Nullable Object key) {
 
-		EvictionTarget all() {
+		EvictionTarget forWholeCache() {
 			return new EvictionTarget(this.manager, this.cache, null);
 		}
 
@@ -205,7 +209,7 @@ final class NonBlockingCacheEvictor {
 			for (Consumer<EvictionTarget> removal = takePendingRemoval(); removal != null; removal = takePendingRemoval()) {
 				try {
 					removal.accept(this.entries);
-					NonBlockingCacheEvictor.this.failingCaches.remove(this.entries.all());
+					NonBlockingCacheEvictor.this.failingCaches.remove(this.entries.forWholeCache());
 				}
 				catch (Throwable ex) {
 					reportFailure(this.entries, ex);

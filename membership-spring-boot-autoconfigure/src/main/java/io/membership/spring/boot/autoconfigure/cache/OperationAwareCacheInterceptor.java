@@ -27,12 +27,12 @@ import org.springframework.util.function.SingletonSupplier;
 @SuppressWarnings("serial")
 final class OperationAwareCacheInterceptor extends CacheInterceptor {
 
-	private final List<String> names;
+	private final List<String> cacheNames;
 
 	private final SingletonSupplier<ClusteredCacheRegistry> registry;
 
-	private OperationAwareCacheInterceptor(CacheInterceptor original, List<String> names, BeanFactory beans) {
-		this.names = names;
+	private OperationAwareCacheInterceptor(CacheInterceptor original, List<String> cacheNames, BeanFactory beans) {
+		this.cacheNames = cacheNames;
 		this.registry = SingletonSupplier.of(() -> beans.getBean(ClusteredCacheRegistry.class));
 		configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
 		setCacheOperationSource(original.getCacheOperationSource());
@@ -53,7 +53,7 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
 			CacheResolver resolver) {
 		List<Cache> caches = new ArrayList<>(super.getCaches(context, resolver));
-		caches.replaceAll((cache) -> this.names.contains(cache.getName())
+		caches.replaceAll((cache) -> this.cacheNames.contains(cache.getName())
 				? this.registry.obtain().decorate(resolver, cache).forOperation(context.getOperation()) : cache);
 		return caches;
 	}
@@ -66,19 +66,19 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	 */
 	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
 
-		private final List<String> names;
+		private final List<String> cacheNames;
 
 		private final BeanFactory beans;
 
-		PostProcessor(List<String> names, BeanFactory beans) {
-			this.names = names;
+		PostProcessor(List<String> cacheNames, BeanFactory beans) {
+			this.cacheNames = cacheNames;
 			this.beans = beans;
 		}
 
 		@Override
 		public Object postProcessAfterInitialization(Object bean, String beanName) {
 			return (bean.getClass() == CacheInterceptor.class)
-					? new OperationAwareCacheInterceptor((CacheInterceptor) bean, this.names, this.beans) : bean;
+					? new OperationAwareCacheInterceptor((CacheInterceptor) bean, this.cacheNames, this.beans) : bean;
 		}
 
 		@Override

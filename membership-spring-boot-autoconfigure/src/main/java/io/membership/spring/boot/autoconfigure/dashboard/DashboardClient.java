@@ -17,25 +17,25 @@ abstract class DashboardClient {
 
 	private final SseFrameCursor cursor;
 
-	private final DashboardEventStream feed;
+	private final DashboardEventStream eventStream;
 
 	private boolean closed;
 
-	DashboardClient(DashboardEventStream feed, SseFrameCursor cursor) {
-		this.feed = feed;
+	DashboardClient(DashboardEventStream eventStream, SseFrameCursor cursor) {
+		this.eventStream = eventStream;
 		this.cursor = cursor;
 	}
 
 	/**
-	 * Writes the frames (encoded events) that {@link #next} returns, until none is left
-	 * or the connection would block.
+	 * Writes the frames (encoded events) that {@link #nextFrame} returns, until none is
+	 * left or the connection would block.
 	 */
 	abstract void write() throws IOException;
 
 	/** Completes the HTTP response. */
 	abstract void complete();
 
-	final byte @Nullable [] next() {
+	final byte @Nullable [] nextFrame() {
 		return this.closed ? null : this.cursor.next();
 	}
 
@@ -94,7 +94,7 @@ abstract class DashboardClient {
 	 */
 	final synchronized void unregister() {
 		this.closed = true;
-		this.feed.removeClient(this);
+		this.eventStream.removeClient(this);
 	}
 
 }

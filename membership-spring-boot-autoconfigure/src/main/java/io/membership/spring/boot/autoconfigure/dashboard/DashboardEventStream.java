@@ -107,13 +107,13 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 
 	private final Object monitor = new Object();
 
-	private final Set<MemberUri> changed = new LinkedHashSet<>();
+	private final Set<MemberUri> changedMembers = new LinkedHashSet<>();
 
 	private final Map<MemberUri, Reachability> reachability = new HashMap<>();
 
 	private long lastChangeId;
 
-	private @Nullable NodeDiagnostics diagnostics;
+	private @Nullable NodeDiagnostics lastPublishedDiagnostics;
 
 	private @Nullable ScheduledExecutorService executor;
 
@@ -141,19 +141,19 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	public void onEvent(MembershipEvent event) {
 		this.serializer.recordEvent(event, this.clock.instant());
 		synchronized (this.monitor) {
-			if (this.changed.isEmpty() && this.executor != null) {
+			if (this.changedMembers.isEmpty() && this.executor != null) {
 				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishChanges),
 						BATCH_WINDOW.toMillis(), TimeUnit.MILLISECONDS);
 			}
-			this.changed.add(event.member().uri());
-			if (this.executor != null && hasLeft(event.member())) {
+			this.changedMembers.add(event.member().uri());
+			if (this.executor != null && isLocalMemberLeft(event.member())) {
 				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishFullState),
 						LEAVE_REFRESH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
 			}
 		}
 	}
 
-	private boolean hasLeft(Member member) {
+	private boolean isLocalMemberLeft(Member member) {
 		return member.status() == MemberStatus.LEFT && member.uri().equals(this.membership.myself().uri());
 	}
 
@@ -197,7 +197,7 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 		// Forget the last published diagnostics, so that the next frame includes them.
 		// The new client starts with newer values, and would otherwise miss a change back
 		// to the published ones.
-		this.diagnostics = null;
+		this.lastPublishedDiagnostics = null;
 		return new SseFrameCursor(this.frames, last, frame(RETRY_FIELD, "state", last, state()));
 	}
 
@@ -235,13 +235,14 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 
 	private void publishChanges() {
 		synchronized (this.monitor) {
-			List<MemberUri> uris = List.copyOf(this.changed);
-			this.changed.clear();
+			List<MemberUri> uris = List.copyOf(this.changedMembers);
+			this.changedMembers.clear();
 			NodeDiagnostics now = NodeDiagnostics.of(this.membership);
-			NodeDiagnostics changedDiagnostics = now.equals(this.diagnostics) ? null : now;
-			this.diagnostics = now;
+			NodeDiagnostics changedDiagnostics = now.equals(this.lastPublishedDiagnostics) ? null : now;
+			this.lastPublishedDiagnostics = now;
 			if (!uris.isEmpty() || changedDiagnostics != null) {
-				this.frames.append(frame("", "change", this.frames.lastNumber() + 1, change(uris, changedDiagnostics)));
+				this.frames.append(
+						frame("", "change", this.frames.lastNumber() + 1, serializeChanges(uris, changedDiagnostics)));
 			}
 		}
 		this.clients.forEach(DashboardClient::writePending);
@@ -254,7 +255,7 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	 * A client that has just connected already has the current state, and an outdated
 	 * state would overwrite it.
 	 */
-	private String change(List<MemberUri> uris, @Nullable NodeDiagnostics changedDiagnostics) {
+	private String serializeChanges(List<MemberUri> uris, @Nullable NodeDiagnostics changedDiagnostics) {
 		List<Member> members = new ArrayList<>();
 		List<MemberUri> removed = new ArrayList<>();
 		for (MemberUri uri : uris) {
@@ -290,7 +291,7 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			members.forEach((uri, member) -> {
 				Reachability now = new Reachability(member.roundTripTime(), member.via());
 				if (!now.equals(Objects.requireNonNullElse(this.reachability.put(uri, now), Reachability.NONE))) {
-					this.changed.add(uri);
+					this.changedMembers.add(uri);
 				}
 			});
 		}

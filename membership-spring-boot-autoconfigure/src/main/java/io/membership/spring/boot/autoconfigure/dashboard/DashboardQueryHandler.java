@@ -30,13 +30,13 @@ final class DashboardQueryHandler {
 
 	private final Iterable<ExclusiveWork> exclusive;
 
-	private final @Nullable LoadBalancerShareReporter shares;
+	private final @Nullable LoadBalancerShareReporter shareReporter;
 
 	DashboardQueryHandler(Membership membership, Iterable<ExclusiveWork> exclusive,
-			@Nullable LoadBalancerShareReporter shares) {
+			@Nullable LoadBalancerShareReporter shareReporter) {
 		this.membership = membership;
 		this.exclusive = exclusive;
-		this.shares = shares;
+		this.shareReporter = shareReporter;
 	}
 
 	/**
@@ -130,12 +130,12 @@ final class DashboardQueryHandler {
 	/**
 	 * Looks up the member that is currently responsible for a job, or for one key of a
 	 * job that is split by key.
-	 * @param work the job name
+	 * @param jobName the job name
 	 * @param key the key, or {@code null} for the owner of the whole job
 	 */
-	String owner(@Nullable String work, @Nullable String key) {
-		Optional<MemberUri> owner = (work != null)
-				? this.membership.owner(work, Objects.requireNonNullElse(key, Ownership.WHOLE)) : Optional.empty();
+	String owner(@Nullable String jobName, @Nullable String key) {
+		Optional<MemberUri> owner = (jobName != null)
+				? this.membership.owner(jobName, Objects.requireNonNullElse(key, Ownership.WHOLE)) : Optional.empty();
 		JsonWriter json = new JsonWriter();
 		return json.object(() -> json.field("owner", owner.map(MemberUri::toString).orElse(null))).toString();
 	}
@@ -146,14 +146,14 @@ final class DashboardQueryHandler {
 	 * known service.
 	 */
 	CompletableFuture<String> callShares(@Nullable String requestedService) {
-		if (this.shares == null || !this.shares.isEnabled()) {
+		if (this.shareReporter == null || !this.shareReporter.isEnabled()) {
 			return CompletableFuture.completedFuture("{}");
 		}
-		List<String> services = this.shares.services();
+		List<String> services = this.shareReporter.services();
 		String service = (requestedService != null && services.contains(requestedService)) ? requestedService
 				: services.stream().findFirst().orElse("");
 		JsonWriter json = new JsonWriter();
-		return this.shares.sharesOf(service).thenApply((instanceShares) -> json.object(() -> {
+		return this.shareReporter.sharesOf(service).thenApply((instanceShares) -> json.object(() -> {
 			json.array("services", () -> services.forEach(json::value));
 			json.field("service", service);
 			json.array("instances", () -> instanceShares.forEach((share) -> json.object(() -> {

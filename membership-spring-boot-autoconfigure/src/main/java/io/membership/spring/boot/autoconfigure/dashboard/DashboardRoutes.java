@@ -37,14 +37,14 @@ final class DashboardRoutes {
 	 */
 	static final String RETRY_AFTER = "10";
 
-	private final DashboardEventStream feed;
+	private final DashboardEventStream eventStream;
 
 	private final Map<String, Function<Request, CompletableFuture<Response>>> routes = new LinkedHashMap<>();
 
-	DashboardRoutes(DashboardPath path, DashboardEventStream feed, DashboardQueryHandler queries) {
-		this.feed = feed;
+	DashboardRoutes(DashboardPath path, DashboardEventStream eventStream, DashboardQueryHandler queries) {
+		this.eventStream = eventStream;
 		path.files().forEach((assetPath, file) -> addSyncRoute(assetPath, (request) -> file(file)));
-		addSyncRoute(path.state(), (request) -> json(feed.state()));
+		addSyncRoute(path.state(), (request) -> json(eventStream.state()));
 		addSyncRoute(path.events(), this::events);
 		addSyncRoute(path.value() + "/owner",
 				(request) -> json(queries.owner(request.get("work"), request.get("key"))));
@@ -96,7 +96,7 @@ final class DashboardRoutes {
 	private Response events(Request request) {
 		HttpHeaders headers = headers(MediaType.TEXT_EVENT_STREAM, CacheControl.noStore().noTransform());
 		headers.set("X-Accel-Buffering", "no");
-		if (this.feed.isFull()) {
+		if (this.eventStream.isFull()) {
 			headers.set(HttpHeaders.RETRY_AFTER, RETRY_AFTER);
 			return new Response(HttpStatus.SERVICE_UNAVAILABLE, headers, null, false);
 		}

@@ -17,8 +17,8 @@ final class ReactiveDashboardClient extends DashboardClient {
 
 	private long requested;
 
-	ReactiveDashboardClient(FluxSink<byte[]> sink, SseFrameCursor cursor, DashboardEventStream feed) {
-		super(feed, cursor);
+	ReactiveDashboardClient(FluxSink<byte[]> sink, SseFrameCursor cursor, DashboardEventStream eventStream) {
+		super(eventStream, cursor);
 		this.sink = sink;
 	}
 
@@ -26,10 +26,11 @@ final class ReactiveDashboardClient extends DashboardClient {
 	 * Streams the dashboard's server-sent events to the response. The bytes of each event
 	 * are wrapped instead of copied, so all clients share them.
 	 */
-	static Mono<Void> open(DashboardEventStream feed, @Nullable String lastEventId, ServerHttpResponse response) {
+	static Mono<Void> open(DashboardEventStream eventStream, @Nullable String lastEventId,
+			ServerHttpResponse response) {
 		Flux<byte[]> frames = Flux
-			.<byte[]>create((sink) -> feed
-				.open(lastEventId, (cursor) -> new ReactiveDashboardClient(sink, cursor, feed))
+			.<byte[]>create((sink) -> eventStream
+				.open(lastEventId, (cursor) -> new ReactiveDashboardClient(sink, cursor, eventStream))
 				.ifPresentOrElse((client) -> sink.onDispose(client::close).onRequest(client::request), sink::complete))
 			.doOnComplete(() -> NettyConnectionCloser.closeAfterTimeout(response));
 		return response.writeAndFlushWith(frames.map((frame) -> Mono.just(response.bufferFactory().wrap(frame))));
@@ -43,7 +44,7 @@ final class ReactiveDashboardClient extends DashboardClient {
 	@Override
 	void write() {
 		while (this.requested > 0) {
-			byte[] next = next();
+			byte[] next = nextFrame();
 			if (next == null) {
 				return;
 			}

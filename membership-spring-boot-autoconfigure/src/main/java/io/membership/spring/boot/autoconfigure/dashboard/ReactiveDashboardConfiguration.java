@@ -20,7 +20,7 @@ import org.springframework.web.reactive.function.server.RouterFunction;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
 @ConditionalOnClass(RouterFunction.class)
-@Import(DashboardFeedConfiguration.class)
+@Import(DashboardCommonConfiguration.class)
 class ReactiveDashboardConfiguration {
 
 	/**

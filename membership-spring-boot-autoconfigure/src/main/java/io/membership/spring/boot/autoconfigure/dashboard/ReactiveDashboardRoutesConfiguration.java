@@ -60,12 +60,13 @@ class ReactiveDashboardRoutesConfiguration {
 		return router.build();
 	}
 
-	private static Mono<ServerResponse> write(Response dashboardResponse, Request request, DashboardEventStream feed) {
+	private static Mono<ServerResponse> write(Response dashboardResponse, Request request,
+			DashboardEventStream eventStream) {
 		ServerResponse.BodyBuilder builder = ServerResponse.status(dashboardResponse.status())
 			.headers((headers) -> headers.addAll(dashboardResponse.headers()));
 		if (dashboardResponse.isFeed()) {
-			return builder
-				.body((response, context) -> ReactiveDashboardClient.open(feed, request.lastEventId(), response));
+			return builder.body(
+					(response, context) -> ReactiveDashboardClient.open(eventStream, request.lastEventId(), response));
 		}
 		return (dashboardResponse.content() != null) ? builder.bodyValue(dashboardResponse.content()) : builder.build();
 	}

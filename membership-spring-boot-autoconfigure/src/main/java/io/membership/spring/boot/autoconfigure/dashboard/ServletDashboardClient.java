@@ -41,8 +41,8 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	private boolean unflushed;
 
 	ServletDashboardClient(AsyncContext context, ServletOutputStream output, SseFrameCursor cursor,
-			DashboardEventStream feed) {
-		super(feed, cursor);
+			DashboardEventStream eventStream) {
+		super(eventStream, cursor);
 		this.context = context;
 		this.output = output;
 	}
@@ -52,10 +52,12 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	 * checked the connection limit, but other clients may have connected since then. If
 	 * the limit is now reached, this method responds with 503.
 	 */
-	static void open(DashboardEventStream feed, @Nullable String lastEventId, HttpServletRequest request,
+	static void open(DashboardEventStream eventStream, @Nullable String lastEventId, HttpServletRequest request,
 			HttpServletResponse response) throws IOException {
 		ServletOutputStream output = unwrap(response).getOutputStream();
-		feed.open(lastEventId, (cursor) -> new ServletDashboardClient(request.startAsync(), output, cursor, feed))
+		eventStream
+			.open(lastEventId,
+					(cursor) -> new ServletDashboardClient(request.startAsync(), output, cursor, eventStream))
 			.ifPresentOrElse((client) -> client.start(response), () -> {
 				response.setStatus(HttpStatus.SERVICE_UNAVAILABLE.value());
 				response.setHeader(HttpHeaders.RETRY_AFTER, DashboardRoutes.RETRY_AFTER);
@@ -107,7 +109,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	@Override
 	void write() throws IOException {
 		while (this.writable && this.output.isReady()) {
-			byte[] next = next();
+			byte[] next = nextFrame();
 			if (next != null) {
 				this.output.write(next);
 				this.unflushed = true;

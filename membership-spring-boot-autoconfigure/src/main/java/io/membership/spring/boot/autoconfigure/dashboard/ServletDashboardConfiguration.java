@@ -20,7 +20,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass({ HttpServletRequest.class, RouterFunction.class })
-@Import(DashboardFeedConfiguration.class)
+@Import(DashboardCommonConfiguration.class)
 class ServletDashboardConfiguration {
 
 	/**

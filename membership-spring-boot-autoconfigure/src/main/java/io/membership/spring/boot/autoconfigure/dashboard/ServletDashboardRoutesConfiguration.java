@@ -64,12 +64,12 @@ class ServletDashboardRoutesConfiguration {
 		return router.build();
 	}
 
-	private static ServerResponse write(Response dashboardResponse, Request request, DashboardEventStream feed) {
+	private static ServerResponse write(Response dashboardResponse, Request request, DashboardEventStream eventStream) {
 		return ServerResponse.status(dashboardResponse.status())
 			.headers((headers) -> headers.addAll(dashboardResponse.headers()))
 			.build((httpRequest, response) -> {
 				if (dashboardResponse.isFeed()) {
-					ServletDashboardClient.open(feed, request.lastEventId(), httpRequest, response);
+					ServletDashboardClient.open(eventStream, request.lastEventId(), httpRequest, response);
 				}
 				else if (dashboardResponse.content() != null) {
 					response.getOutputStream().write(dashboardResponse.content());

@@ -34,7 +34,7 @@ final class ClusterEventReceiver extends PublishedEventReceiver {
 
 	private final ClusterEventTracing tracing;
 
-	private final ContextHierarchyEventPublisher listeners;
+	private final ContextHierarchyEventPublisher localPublisher;
 
 	ClusterEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
 			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
@@ -43,7 +43,7 @@ final class ClusterEventReceiver extends PublishedEventReceiver {
 		this.context = context;
 		this.types = types;
 		this.tracing = tracing;
-		this.listeners = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
+		this.localPublisher = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
 				"A listener failed to handle an event from another instance", tracing::recordError);
 	}
 
@@ -71,7 +71,7 @@ final class ClusterEventReceiver extends PublishedEventReceiver {
 		Object payload = (type != null) ? deserialize(this.mapper.getObject(), event, type) : null;
 		if (payload != null) {
 			count(name, "heard");
-			this.listeners.publishEvent(new RemoteEvent<>(this.context, payload, event.origin()));
+			this.localPublisher.publishEvent(new RemoteEvent<>(this.context, payload, event.origin()));
 		}
 	}
 
@@ -93,7 +93,7 @@ final class ClusterEventReceiver extends PublishedEventReceiver {
 
 	@Override
 	public String toString() {
-		return this.listeners.toString();
+		return this.localPublisher.toString();
 	}
 
 	private void count(String name, String outcome) {

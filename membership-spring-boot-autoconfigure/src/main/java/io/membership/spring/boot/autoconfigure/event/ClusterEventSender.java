@@ -57,7 +57,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 
 	private final ClusterEventTracing tracing;
 
-	private final AncestorContextEventForwarder ancestorForwarder;
+	private final AncestorContextClusterEventSender ancestorSender;
 
 	ClusterEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
 			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
@@ -66,18 +66,18 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 		this.context = context;
 		this.types = types;
 		this.tracing = tracing;
-		this.ancestorForwarder = new AncestorContextEventForwarder(context,
+		this.ancestorSender = new AncestorContextClusterEventSender(context,
 				(event) -> serializeAndSend(event.getSource(), event.getPayload()));
 	}
 
 	@Override
 	public void afterPropertiesSet() {
-		this.ancestorForwarder.start();
+		this.ancestorSender.start();
 	}
 
 	@Override
 	public void destroy() {
-		this.ancestorForwarder.stop();
+		this.ancestorSender.stop();
 	}
 
 	/**
@@ -99,7 +99,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 		Object payload = (event instanceof PayloadApplicationEvent<?> wrapper) ? wrapper.getPayload() : event;
 		if (ClusterEventTypeRegistry.annotation(payload.getClass()) != null && !(event instanceof RemoteEvent)) {
 			serializeAndSend(event.getSource(), payload);
-			this.ancestorForwarder.markAsSent(payload);
+			this.ancestorSender.markAsSent(payload);
 		}
 	}
 

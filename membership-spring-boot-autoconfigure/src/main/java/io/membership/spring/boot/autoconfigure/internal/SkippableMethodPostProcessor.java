@@ -37,19 +37,20 @@ import org.springframework.util.ReflectionUtils;
 public abstract class SkippableMethodPostProcessor<A extends Annotation>
 		extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
-	private final Class<A> type;
+	private final Class<A> annotationType;
 
 	private final Function<A, String> nameExtractor;
 
 	private @Nullable ConfigurableBeanFactory placeholderResolver;
 
-	protected SkippableMethodPostProcessor(Class<A> type, Function<A, String> nameExtractor) {
-		this.type = type;
+	protected SkippableMethodPostProcessor(Class<A> annotationType, Function<A, String> nameExtractor) {
+		this.annotationType = annotationType;
 		this.nameExtractor = nameExtractor;
 	}
 
 	protected final void setInterceptor(MethodInterceptor interceptor) {
-		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, this.type, true), interceptor);
+		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, this.annotationType, true),
+				interceptor);
 		// Run before the advice for transactions and asynchronous execution
 		setBeforeExistingAdvisors(true);
 		// Run before the post-processor for @Scheduled, which must see the proxy
@@ -68,7 +69,7 @@ public abstract class SkippableMethodPostProcessor<A extends Annotation>
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		Class<?> target = AopUtils.getTargetClass(bean);
-		Set<Method> methods = isEligible(target) ? findAnnotatedMethods(target, this.type) : Set.of();
+		Set<Method> methods = isEligible(target) ? findAnnotatedMethods(target, this.annotationType) : Set.of();
 		methods.forEach(this::validate);
 		Object proxy = super.postProcessAfterInitialization(bean, beanName);
 		methods.forEach((method) -> onAnnotatedMethod(method, proxy, beanName));
@@ -97,7 +98,7 @@ public abstract class SkippableMethodPostProcessor<A extends Annotation>
 	}
 
 	protected final A annotation(Method method) {
-		return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, this.type));
+		return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, this.annotationType));
 	}
 
 	/**
@@ -114,7 +115,7 @@ public abstract class SkippableMethodPostProcessor<A extends Annotation>
 							? "returns a primitive, so a skipped call would have no value to return"
 							: KotlinDetector.isSuspendingFunction(method) ? "is a Kotlin suspending function" : null;
 		if (reason != null) {
-			throw new IllegalStateException("@" + this.type.getSimpleName() + " has no effect on " + method
+			throw new IllegalStateException("@" + this.annotationType.getSimpleName() + " has no effect on " + method
 					+ ", because it " + reason + ". Use an overridable method that returns void.");
 		}
 	}
@@ -128,7 +129,7 @@ public abstract class SkippableMethodPostProcessor<A extends Annotation>
 				: name;
 		if (resolved == null || resolved.isBlank()) {
 			throw new IllegalStateException(
-					"@" + this.type.getSimpleName() + " on " + method + " needs a name that is not blank");
+					"@" + this.annotationType.getSimpleName() + " on " + method + " needs a name that is not blank");
 		}
 		return resolved;
 	}

@@ -50,7 +50,7 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener {
 
 		@Override
 		public boolean isLeader() {
-			return this.isOpen && this.role.isGranted() && this.role.isMine();
+			return this.isOpen && this.role.isGranted() && this.role.shouldHoldRole();
 		}
 
 		@Override

@@ -17,11 +17,11 @@ final class OwnerOnlyChildContextInitializer implements ApplicationContextInitia
 	@Override
 	public void initialize(ConfigurableApplicationContext context) {
 		if (context.getParent() != null) {
-			context.addBeanFactoryPostProcessor(OwnerOnlyChildContextInitializer::inherit);
+			context.addBeanFactoryPostProcessor(OwnerOnlyChildContextInitializer::registerOwnerOnlyBeans);
 		}
 	}
 
-	private static void inherit(ConfigurableListableBeanFactory beans) {
+	private static void registerOwnerOnlyBeans(ConfigurableListableBeanFactory beans) {
 		if (beans.getBeanNamesForType(OwnerOnlyJobRegistry.class, true, false).length == 0 && BeanFactoryUtils
 			.beanNamesForTypeIncludingAncestors(beans, OwnerOnlyJobRegistry.class, true, false).length > 0
 				&& beans instanceof BeanDefinitionRegistry registry) {

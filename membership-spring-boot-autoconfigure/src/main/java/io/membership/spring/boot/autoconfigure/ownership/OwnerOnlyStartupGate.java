@@ -66,9 +66,9 @@ final class OwnerOnlyStartupGate {
 	 * Sets the membership node to ask for the job's owner, and restarts the startup
 	 * timeout.
 	 */
-	void watch(Membership participant) {
+	void watch(Membership membership) {
 		this.startNanos = this.platform.nanoTime();
-		this.node = participant;
+		this.node = membership;
 	}
 
 	void start() {

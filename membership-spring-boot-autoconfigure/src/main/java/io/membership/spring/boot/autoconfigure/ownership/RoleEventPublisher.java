@@ -20,16 +20,16 @@ final class RoleEventPublisher {
 
 	private final RoleOwnershipTracker role;
 
-	private final ContextHierarchyEventPublisher listeners;
+	private final ContextHierarchyEventPublisher contextPublisher;
 
-	private final ObjectProvider<LeaderRoleListener> observers;
+	private final ObjectProvider<LeaderRoleListener> roleListeners;
 
 	RoleEventPublisher(RoleOwnershipTracker role, AbstractApplicationContext context) {
 		this.role = role;
-		this.listeners = new ContextHierarchyEventPublisher(context, (failure) -> logger.error(
+		this.contextPublisher = new ContextHierarchyEventPublisher(context, (failure) -> logger.error(
 				"A listener failed to handle a change of owner for an @OwnerOnly job or leader role: " + "role={}",
 				role, failure), role::submit);
-		this.observers = context.getBeanFactory().getBeanProvider(LeaderRoleListener.class);
+		this.roleListeners = context.getBeanFactory().getBeanProvider(LeaderRoleListener.class);
 	}
 
 	/**
@@ -38,10 +38,11 @@ final class RoleEventPublisher {
 	 * the role then.
 	 */
 	void publishChange() {
-		this.listeners.clearState();
-		ApplicationEventPublisher publisher = this.role.isGranted() ? this.listeners::publishState : this.listeners;
+		this.contextPublisher.clearState();
+		ApplicationEventPublisher publisher = this.role.isGranted() ? this.contextPublisher::publishState
+				: this.contextPublisher;
 		publisher.publishEvent(new OwnershipChangedEvent(this.role.name(), this.role.isGranted()));
-		this.observers.forEach((observer) -> observer.onRoleChanged(this.role, publisher));
+		this.roleListeners.forEach((roleListener) -> roleListener.onRoleChanged(this.role, publisher));
 	}
 
 	/**
@@ -49,9 +50,9 @@ final class RoleEventPublisher {
 	 * contexts keep the role.
 	 */
 	void publishRevocation(AbstractApplicationContext closing) {
-		ApplicationEventPublisher publisher = this.listeners.detach(closing);
+		ApplicationEventPublisher publisher = this.contextPublisher.detach(closing);
 		publisher.publishEvent(new OwnershipChangedEvent(this.role.name(), false));
-		this.observers.forEach((observer) -> observer.onContextClosing(this.role, publisher));
+		this.roleListeners.forEach((roleListener) -> roleListener.onContextClosing(this.role, publisher));
 	}
 
 }

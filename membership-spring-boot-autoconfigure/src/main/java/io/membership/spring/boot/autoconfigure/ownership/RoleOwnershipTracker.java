@@ -136,7 +136,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	 * Returns whether this instance should hold the role now. The result can change
 	 * before listeners are notified.
 	 */
-	boolean isMine() {
+	boolean shouldHoldRole() {
 		return this.running && !this.yielding && isOwned();
 	}
 
@@ -261,7 +261,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 
 	private void update() {
 		// Ownership may change again while the listeners run
-		while (isMine() != this.granted) {
+		while (shouldHoldRole() != this.granted) {
 			this.granted = !this.granted;
 			logger.info(this.granted ? "Acquired ownership of an @OwnerOnly job or leader role: name={}"
 					: "Released ownership of an @OwnerOnly job or leader role: name={}", this.name);

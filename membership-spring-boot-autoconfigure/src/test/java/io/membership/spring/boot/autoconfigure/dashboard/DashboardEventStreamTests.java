@@ -62,7 +62,7 @@ class DashboardEventStreamTests {
 
 		@Override
 		void write() {
-			for (byte[] frame = next(); frame != null; frame = next()) {
+			for (byte[] frame = nextFrame(); frame != null; frame = nextFrame()) {
 				this.frames.add(new String(frame, StandardCharsets.US_ASCII));
 			}
 		}

@@ -61,12 +61,12 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
-		findTracer();
+		initializeTracer();
 	}
 
-	boolean findTracer() {
+	boolean initializeTracer() {
 		Supplier<CapturedTraceContext> supplier = TRACER_PRESENT
-				? CapturedSpan.createSupplier(this.beans, () -> this.registry) : null;
+				? MicrometerTraceContext.createSupplier(this.beans, () -> this.registry) : null;
 		if (supplier != null) {
 			this.registry = this.beans.getBeanProvider(ObservationRegistry.class)
 				.getIfUnique(() -> ObservationRegistry.NOOP);

@@ -54,7 +54,7 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		if (this.tracing.findTracer()) {
+		if (this.tracing.initializeTracer()) {
 			announce(WITH_TRACER);
 		}
 	}

@@ -76,17 +76,17 @@ public final class ServiceIndex {
 			ServiceInstance previous = (instance != null) ? this.instances.put(uri, instance)
 					: this.instances.remove(uri);
 			if (previous != null && !previous.equals(instance)) {
-				group(previous.getServiceId()).remove(uri);
+				instancesByMember(previous.getServiceId()).remove(uri);
 				changed.add(previous.getServiceId());
 			}
 			if (instance != null && !instance.equals(previous)) {
-				group(instance.getServiceId()).put(uri, instance);
+				instancesByMember(instance.getServiceId()).put(uri, instance);
 				changed.add(instance.getServiceId());
 			}
 		});
 		if (!changed.isEmpty()) {
 			Map<String, List<ServiceInstance>> updated = new TreeMap<>(this.snapshot.services());
-			changed.forEach((service) -> updated.put(service, List.copyOf(group(service).values())));
+			changed.forEach((service) -> updated.put(service, List.copyOf(instancesByMember(service).values())));
 			updated.values().removeIf(List::isEmpty);
 			this.byService.values().removeIf(Map::isEmpty);
 			this.snapshot = new Snapshot(updated);
@@ -94,7 +94,7 @@ public final class ServiceIndex {
 		return changed;
 	}
 
-	private SortedMap<MemberUri, ServiceInstance> group(String service) {
+	private SortedMap<MemberUri, ServiceInstance> instancesByMember(String service) {
 		return this.byService.computeIfAbsent(service, (id) -> new TreeMap<>());
 	}
 

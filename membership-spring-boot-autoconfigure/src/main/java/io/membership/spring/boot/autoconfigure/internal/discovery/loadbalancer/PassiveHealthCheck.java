@@ -33,16 +33,16 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 
 	private final ServiceIndex index;
 
-	private final EjectedInstanceTracker ejected;
+	private final EjectedInstanceTracker ejectionTracker;
 
 	private final LoadBalancerCacheEvictor cacheEvictor;
 
 	public PassiveHealthCheck(Membership membership, InstanceMemberResolver memberResolver, ServiceIndex index,
-			EjectedInstanceTracker ejected, LoadBalancerCacheEvictor cacheEvictor) {
+			EjectedInstanceTracker ejectionTracker, LoadBalancerCacheEvictor cacheEvictor) {
 		this.membership = membership;
 		this.memberResolver = memberResolver;
 		this.index = index;
-		this.ejected = ejected;
+		this.ejectionTracker = ejectionTracker;
 		this.cacheEvictor = cacheEvictor;
 	}
 
@@ -54,7 +54,7 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 	@Override
 	public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
 		calledInstances(response)
-			.forEach((instance) -> evictIfEjected(instance, this.ejected.recordCallStart(instance)));
+			.forEach((instance) -> evictIfEjected(instance, this.ejectionTracker.recordCallStart(instance)));
 	}
 
 	@Override
@@ -69,7 +69,7 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 	}
 
 	private void onSuccess(ServiceInstance instance) {
-		if (this.ejected.recordSuccess(instance)) {
+		if (this.ejectionTracker.recordSuccess(instance)) {
 			logger.info("Restored {} to load balancing after a successful call", instance);
 			this.cacheEvictor.evict(instance.getServiceId(), Duration.ZERO);
 		}
@@ -77,7 +77,7 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 
 	private void onConnectFailure(ServiceInstance instance, @Nullable Throwable error) {
 		this.membership.doubt(Objects.requireNonNull(this.memberResolver.resolve(instance)));
-		Duration ejectionTime = this.ejected.recordFailure(instance);
+		Duration ejectionTime = this.ejectionTracker.recordFailure(instance);
 		if (ejectionTime != null) {
 			logger.info("Temporarily ejected {} from load balancing after a connection failure: {}", instance,
 					String.valueOf(error));

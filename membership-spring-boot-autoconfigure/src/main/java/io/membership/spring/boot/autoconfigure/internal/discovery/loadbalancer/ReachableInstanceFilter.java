@@ -28,13 +28,13 @@ public final class ReachableInstanceFilter {
 
 	private final InstanceMemberResolver memberResolver;
 
-	private final EjectedInstanceTracker ejected;
+	private final EjectedInstanceTracker ejectionTracker;
 
 	public ReachableInstanceFilter(Membership membership, InstanceMemberResolver memberResolver,
-			EjectedInstanceTracker ejected) {
+			EjectedInstanceTracker ejectionTracker) {
 		this.membership = membership;
 		this.memberResolver = memberResolver;
-		this.ejected = ejected;
+		this.ejectionTracker = ejectionTracker;
 	}
 
 	/**
@@ -43,7 +43,8 @@ public final class ReachableInstanceFilter {
 	 * @return the reachable instances; empty only if {@code instances} is empty
 	 */
 	List<ServiceInstance> filter(List<ServiceInstance> instances) {
-		return excludeUnlessAll(this::isOnlyIndirectlyReachable, excludeUnlessAll(this.ejected::isEjected, instances));
+		return excludeUnlessAll(this::isOnlyIndirectlyReachable,
+				excludeUnlessAll(this.ejectionTracker::isEjected, instances));
 	}
 
 	private boolean isOnlyIndirectlyReachable(ServiceInstance instance) {

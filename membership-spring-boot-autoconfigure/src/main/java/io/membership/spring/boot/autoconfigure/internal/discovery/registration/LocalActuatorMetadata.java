@@ -117,14 +117,14 @@ public final class LocalActuatorMetadata {
 	 * settings of its own, it inherits the web server's settings.
 	 */
 	private boolean isManagementServerSecure() {
-		return isSecure(isBound(MANAGEMENT_SSL) ? MANAGEMENT_SSL : SERVER_SSL);
+		return isSecure(hasPropertiesUnder(MANAGEMENT_SSL) ? MANAGEMENT_SSL : SERVER_SSL);
 	}
 
 	private boolean isSecure(String ssl) {
-		return isBound(ssl) && this.environment.getProperty(ssl + ".enabled", Boolean.class, true);
+		return hasPropertiesUnder(ssl) && this.environment.getProperty(ssl + ".enabled", Boolean.class, true);
 	}
 
-	private boolean isBound(String prefix) {
+	private boolean hasPropertiesUnder(String prefix) {
 		return Binder.get(this.environment).bind(prefix, Bindable.mapOf(String.class, Object.class)).isBound();
 	}
 

@@ -71,7 +71,7 @@ public final class JobRunner {
 				isScheduled ? this.coordinator::acceptsScheduledRuns : this.coordinator::acceptsRuns,
 				(held) -> prepare(call, held));
 		if (run != null && recordStart(lock, call, run)) {
-			perform(lock, call, run, body);
+			executeRun(lock, call, run, body);
 			return true;
 		}
 		if (call != null) {
@@ -108,7 +108,7 @@ public final class JobRunner {
 		}
 	}
 
-	private <X extends Throwable> void perform(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run,
+	private <X extends Throwable> void executeRun(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run,
 			Body<X> body) throws X {
 		Throwable failure = null;
 		try {

@@ -19,7 +19,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingCheck;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.CatchUpScheduler;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReport;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReporter;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobTableSynchronizer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
@@ -63,7 +63,7 @@ public final class LeaseCoordinator {
 
 	private final LeaseStorage storage;
 
-	private final RunHistoryStorage runs;
+	private final RunHistoryStorage runHistory;
 
 	private final LeaseSession session;
 
@@ -77,7 +77,7 @@ public final class LeaseCoordinator {
 
 	private final RunRecorder recorder;
 
-	private final JobTableSynchronizer jobs;
+	private final JobTableSynchronizer jobSynchronizer;
 
 	private final OverdueJobMonitor monitor;
 
@@ -116,15 +116,16 @@ public final class LeaseCoordinator {
 		this.lease = settings.lease();
 		this.heartbeat = new LeaseHeartbeat(clock);
 		this.storage = new LeaseStorage(dataSource, currentSettings);
-		this.runs = new RunHistoryStorage(this.storage, settings.historySize());
+		this.runHistory = new RunHistoryStorage(this.storage, settings.historySize());
 		this.hints = new ClusterFailoverHints(node);
 		this.session = new LeaseSession(this.storage, this.hints, this.lease, clock, databaseClock,
 				() -> this.locks.stream().anyMatch(LocalLockState::isExecuting));
 		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
 		this.fence = new FencingCheck(this.storage, settings.commitTimeout(), this::awaitHeartbeat);
-		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock,
+		this.recorder = new RunRecorder(this.storage, this.runHistory, databaseClock,
 				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
-		this.jobs = new JobTableSynchronizer(this.session, this.runs, this.recorder, registry, scheduler);
+		this.jobSynchronizer = new JobTableSynchronizer(this.session, this.runHistory, this.recorder, registry,
+				scheduler);
 		this.catchUps = new CatchUpScheduler(scheduler, this::acceptsScheduledRuns);
 		this.monitor = new OverdueJobMonitor(scheduler, this.catchUps, settings.overdueAfter());
 		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
@@ -153,22 +154,22 @@ public final class LeaseCoordinator {
 		List<LocalLockState> all = List.copyOf(this.locks);
 		boolean wasIdle = !isRunningAny();
 		try {
-			SessionProfile profile = this.hints.profile(names(all, this::isOffered), wants(all),
+			SessionProfile profile = this.hints.profile(names(all, this::isCandidateFor), requestedLocks(all),
 					(this.recovery != null) ? this.recovery.lockName() : null);
 			this.uri = profile.uri();
 			this.session.renew(profile);
 			saveEndedRuns();
-			long untilNext = this.election.elect(all);
-			this.jobs.synchronize(all);
+			long nextHeartbeatMillis = this.election.elect(all);
+			this.jobSynchronizer.synchronize(all);
 			for (LocalLockState lock : all) {
-				this.monitor.check(lock, this.session.snapshot(), this.runs.isAvailable());
+				this.monitor.check(lock, this.session.snapshot(), this.runHistory.isAvailable());
 				this.catchUps.submit(lock);
 			}
 			if (this.recovery != null) {
 				this.recovery.onHeartbeat(this);
 			}
 			this.session.onHeartbeatSucceeded();
-			return untilNext;
+			return nextHeartbeatMillis;
 		}
 		catch (Throwable ex) {
 			// Retry at once after the first failure, to replace a broken connection
@@ -210,13 +211,14 @@ public final class LeaseCoordinator {
 		return all.stream().filter(filter).map(LocalLockState::name).collect(Collectors.toSet());
 	}
 
-	private static Set<String> wants(List<LocalLockState> all) {
-		Set<String> wants = new HashSet<>(names(all, LocalLockState::isRequested));
-		names(all, LocalLockState::isClaimed).forEach((name) -> wants.add(ExclusiveTablesSnapshot.claimEntry(name)));
-		return wants;
+	private static Set<String> requestedLocks(List<LocalLockState> all) {
+		Set<String> requestedLocks = new HashSet<>(names(all, LocalLockState::isRequested));
+		names(all, LocalLockState::isClaimed)
+			.forEach((name) -> requestedLocks.add(ExclusiveTablesSnapshot.claimEntry(name)));
+		return requestedLocks;
 	}
 
-	private boolean isOffered(LocalLockState lock) {
+	private boolean isCandidateFor(LocalLockState lock) {
 		if (!acceptsRuns() || lock.hasRunWithoutLease()) {
 			// Do not compete for the lock if this instance accepts no runs. Also do not
 			// compete while a run continues here after losing the lock. That run may be
@@ -260,7 +262,7 @@ public final class LeaseCoordinator {
 	 * does not use them.
 	 */
 	boolean shouldStopRuns(String lockName) {
-		return this.shuttingDown && this.runs.isAvailable()
+		return this.shuttingDown && this.runHistory.isAvailable()
 				&& !this.session.snapshot().hasCandidateWithoutRunHistory(lockName);
 	}
 
@@ -275,7 +277,7 @@ public final class LeaseCoordinator {
 	 */
 	void claim(LocalLockState lock) {
 		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
-		if (acceptsRuns() && this.session.problem() == null && this.runs.isAvailable() && !lock.isHeld()
+		if (acceptsRuns() && this.session.problem() == null && this.runHistory.isAvailable() && !lock.isHeld()
 				&& !snapshot.isBusy(lock.name()) && !snapshot.isHeldWithoutRunHistory(lock.name())) {
 			try {
 				lock.claim(StalledLockHolderDetector.TIMEOUT_MILLIS + SessionEndReason.STALE_MILLIS, this::wake);
@@ -319,8 +321,8 @@ public final class LeaseCoordinator {
 		return this.storage;
 	}
 
-	public RunHistoryStorage runs() {
-		return this.runs;
+	public RunHistoryStorage runHistory() {
+		return this.runHistory;
 	}
 
 	public LeaseSession session() {
@@ -335,12 +337,12 @@ public final class LeaseCoordinator {
 		return this.runner;
 	}
 
-	public LockStatusReport lockReport() {
-		return new LockStatusReport(this.session, this.hints, this.election, this.lease);
+	public LockStatusReporter lockReporter() {
+		return new LockStatusReporter(this.session, this.hints, this.election, this.lease);
 	}
 
-	public JobStatusReport jobReport() {
-		return new JobStatusReport(this.session.snapshot(), this.locks, this.monitor::isOverdue);
+	public JobStatusReporter jobReporter() {
+		return new JobStatusReporter(this.session.snapshot(), this.locks, this.monitor::isOverdue);
 	}
 
 	public void wake() {

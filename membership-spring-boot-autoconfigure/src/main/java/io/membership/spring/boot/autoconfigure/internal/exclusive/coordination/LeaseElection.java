@@ -57,7 +57,7 @@ public final class LeaseElection {
 
 	private final Set<String> blockedByCommit = ConcurrentHashMap.newKeySet();
 
-	private long untilNext;
+	private long nextHeartbeatMillis;
 
 	LeaseElection(LeaseStorage storage, LeaseSession session, ClusterFailoverHints hints, Duration lease) {
 		this.storage = storage;
@@ -71,7 +71,7 @@ public final class LeaseElection {
 	 * @return the milliseconds until the next heartbeat
 	 */
 	long elect(Collection<LocalLockState> locks) throws SQLException {
-		this.untilNext = LeaseHeartbeat.PERIOD_MILLIS;
+		this.nextHeartbeatMillis = LeaseHeartbeat.PERIOD_MILLIS;
 		boolean changed = false;
 		for (SessionRow other : this.session.snapshot().sessions().values()) {
 			changed |= other.id() != this.session.id() && endIfExpired(other, this.session.snapshot());
@@ -90,7 +90,7 @@ public final class LeaseElection {
 		if (changed) {
 			this.session.read();
 		}
-		return this.untilNext;
+		return this.nextHeartbeatMillis;
 	}
 
 	private boolean endIfExpired(SessionRow other, ExclusiveTablesSnapshot snapshot) throws SQLException {
@@ -106,7 +106,7 @@ public final class LeaseElection {
 		SessionEndReason endReason = this.hints.endReason(other, snapshot);
 		long remaining = endReason.timeout(this.lease) - age;
 		if (remaining > 0) {
-			this.untilNext = Math.min(this.untilNext, remaining);
+			this.nextHeartbeatMillis = Math.min(this.nextHeartbeatMillis, remaining);
 			if (age > SessionEndReason.LATE_MILLIS && age < SessionEndReason.STALE_MILLIS) {
 				this.hints.requestProbe(other);
 			}
@@ -134,7 +134,7 @@ public final class LeaseElection {
 		}
 		LockRow row = snapshot.locks().get(lockName);
 		if (preferred.id() != this.session.id() || (row != null && checkRowLock(lockName))) {
-			this.untilNext = Math.min(this.untilNext, VACANT_INTERVAL_MILLIS);
+			this.nextHeartbeatMillis = Math.min(this.nextHeartbeatMillis, VACANT_INTERVAL_MILLIS);
 			return false;
 		}
 		if (row == null) {
@@ -192,7 +192,7 @@ public final class LeaseElection {
 			lock.endLeaseIfIdle();
 		}
 		else if (isHandoverRequested(lockName, holder, row, snapshot)) {
-			lock.handOver();
+			lock.handOverIfIdle();
 		}
 		// Do not release the lock until the outcome of the last run is stored. The next
 		// holder needs that outcome to decide whether to repeat the run.

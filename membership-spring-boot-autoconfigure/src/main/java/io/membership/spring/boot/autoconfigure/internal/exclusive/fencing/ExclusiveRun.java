@@ -34,7 +34,7 @@ public final class ExclusiveRun implements Lease {
 
 	private final @Nullable ExclusiveRun outer = onThisThread();
 
-	private final Instant began = Instant.now();
+	private final Instant startedAt = Instant.now();
 
 	private boolean committed;
 
@@ -87,7 +87,7 @@ public final class ExclusiveRun implements Lease {
 
 	@Override
 	public Instant triggerTime() {
-		return (this.start != null) ? Instant.ofEpochMilli(this.start.run().trigger().time()) : this.began;
+		return (this.start != null) ? Instant.ofEpochMilli(this.start.run().trigger().time()) : this.startedAt;
 	}
 
 	@Override

@@ -118,11 +118,12 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 		ExclusiveJob job = this.jobs
 			.get(List.of(new BeanIdentity(((ProxyMethodInvocation) invocation).getProxy()), method));
 		JdbcExclusiveWork exclusiveWork = exclusiveWork();
-		ScheduledCallStack frames = (job != null || exclusiveWork.scheduler().uptimeMillis() >= 0)
+		ScheduledCallStack callStack = (job != null || exclusiveWork.scheduler().uptimeMillis() >= 0)
 				? ScheduledCallStack.onThisThread() : null;
-		JobCall call = (job != null && frames != null && frames.callsDirectly(method, ExclusiveBeanPostProcessor.class))
-				? JobCall.of(job, policy(method)) : exclusiveWork.describeCall(name, frames,
-						method.getDeclaringClass().getSimpleName() + "." + method.getName(), policy(method));
+		JobCall call = (job != null && callStack != null
+				&& callStack.callsDirectly(method, ExclusiveBeanPostProcessor.class)) ? JobCall.of(job, policy(method))
+						: exclusiveWork.describeCall(name, callStack,
+								method.getDeclaringClass().getSimpleName() + "." + method.getName(), policy(method));
 		AtomicReference<@Nullable Object> result = new AtomicReference<>();
 		exclusiveWork.run(exclusiveWork.registry().lock(name), call, (lease) -> result.set(invocation.proceed()));
 		return result.get();

@@ -20,7 +20,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.L
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingTransactionListener;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobCall;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReport;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReporter;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
@@ -113,8 +113,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	@Override
 	public boolean run(String name, Consumer<Lease> job) {
 		LocalLockState lock = this.registry.lock(name);
-		ScheduledCallStack frames = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
-		return run(lock, describeCall(name, frames, "", InterruptedRunPolicy.DEFAULT), job::accept);
+		ScheduledCallStack callStack = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
+		return run(lock, describeCall(name, callStack, "", InterruptedRunPolicy.DEFAULT), job::accept);
 	}
 
 	/**
@@ -128,10 +128,10 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
 	 * call of {@link ExclusiveWork}
 	 */
-	JobCall describeCall(String lockName, @Nullable ScheduledCallStack frames, String callee,
+	JobCall describeCall(String lockName, @Nullable ScheduledCallStack callStack, String callee,
 			InterruptedRunPolicy policy) {
-		ScheduledCaller caller = (frames != null && CurrentLease.get(Lease.class) == null)
-				? this.scheduler.caller(frames) : null;
+		ScheduledCaller caller = (callStack != null && CurrentLease.get(Lease.class) == null)
+				? this.scheduler.caller(callStack) : null;
 		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(lockName, caller, callee)
 				: JobDefinition.ofCalls(lockName);
 		return JobCall.of(this.registry.job(definition, policy), policy);
@@ -275,9 +275,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	@Override
 	public List<WorkStatus> status() {
 		LeaseCoordinator current = this.coordinator;
-		return (current != null) ? current.lockReport()
+		return (current != null) ? current.lockReporter()
 			.describe(this.registry.locks().stream().map(LocalLockState::name).collect(Collectors.toSet()),
-					current.jobReport()::jobs)
+					current.jobReporter()::jobs)
 				: List.of();
 	}
 
@@ -287,9 +287,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		if (current == null || !hasRunHistory(current) || !LocalLockState.isValidName(name)) {
 			return List.of();
 		}
-		JobStatusReport report = current.jobReport();
+		JobStatusReporter report = current.jobReporter();
 		try {
-			return current.runs().recent(name, (job, run) -> report.run(name, job, run));
+			return current.runHistory().recent(name, (job, run) -> report.run(name, job, run));
 		}
 		catch (SQLException ex) {
 			throw new DataAccessResourceFailureException(
@@ -306,12 +306,12 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 				"An exclusive job cannot be started on demand, because the tables of the run history are "
 						+ "missing. A warning in the startup log names the script that creates these tables. Run "
 						+ "that script.");
-		String chosen = current.jobReport().resolveJobName(name, job);
+		String chosen = current.jobReporter().resolveJobName(name, job);
 		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
 				"This exclusive job cannot be started on demand, because the instance that holds the "
 						+ "job's lock is running without the run history tables. Upgrade or restart that instance.");
 		try {
-			current.runs().request(name, chosen);
+			current.runHistory().request(name, chosen);
 		}
 		catch (SQLException ex) {
 			throw new DataAccessResourceFailureException(
@@ -328,7 +328,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 			throw new DataAccessResourceFailureException(
 					"An exclusive job cannot be started on demand now. The database cannot be used: " + problem);
 		}
-		return coordinator.runs().isAvailable();
+		return coordinator.runHistory().isAvailable();
 	}
 
 	/**
@@ -342,14 +342,14 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		}
 		List<Heir> heirs = new ArrayList<>(this.beans.getBeansOfType(Heir.class).values());
 		AnnotationAwareOrderComparator.sort(heirs);
-		List<AbstractTaskRecovery> libraries = this.beans.getBeansOfType(AbstractTaskRecovery.class)
+		List<AbstractTaskRecovery> taskRecoveries = this.beans.getBeansOfType(AbstractTaskRecovery.class)
 			.values()
 			.stream()
 			.filter(AbstractTaskRecovery::hasRepository)
 			.toList();
-		if (!heirs.isEmpty() || !libraries.isEmpty()) {
+		if (!heirs.isEmpty() || !taskRecoveries.isEmpty()) {
 			this.recovery = new DeadProcessRecovery(this.registry.lock("heir of " + this.applicationName),
-					this.registry, this, (lock, step) -> run(lock, null, step::accept), heirs, libraries,
+					this.registry, this, (lock, step) -> run(lock, null, step::accept), heirs, taskRecoveries,
 					this.settings.get().lease(), this.clock);
 		}
 		this.prepared = true;
@@ -357,7 +357,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		// fails startup instead of the first call
 		if (this.sessionNeeded || this.recovery != null || isInjected()) {
 			LeaseCoordinator current = Objects.requireNonNull(ensureCoordinator());
-			libraries.forEach((library) -> library.attach(current, this.applicationName));
+			taskRecoveries.forEach((taskRecovery) -> taskRecovery.attach(current, this.applicationName));
 		}
 	}
 

@@ -115,7 +115,7 @@ public final class CatchUpScheduler {
 
 		private volatile @Nullable Future<?> future;
 
-		private volatile boolean hasBegun;
+		private volatile boolean hasStarted;
 
 		private boolean hasReachedJob;
 
@@ -126,21 +126,21 @@ public final class CatchUpScheduler {
 
 		private boolean isDropped() {
 			Future<?> result = this.future;
-			return result != null && result.isDone() && !this.hasBegun;
+			return result != null && result.isDone() && !this.hasStarted;
 		}
 
 		/**
 		 * Records that the scheduled method has called an exclusive job. Returns whether
 		 * that is the job for which this catch-up was submitted.
 		 */
-		boolean enter(ExclusiveJob called) {
+		boolean onJobCalled(ExclusiveJob called) {
 			this.hasReachedJob |= called == this.job;
 			return called == this.job;
 		}
 
 		@Override
 		public void run() {
-			this.hasBegun = true;
+			this.hasStarted = true;
 			RunRecord before = this.job.history().last();
 			boolean isEarly = this.job.millisUntilCatchUp() > 0;
 			ScheduledCaller caller = this.job.definition().caller();

@@ -52,7 +52,7 @@ public final class ExclusiveJob {
 
 	private StoredJobState history;
 
-	private boolean isRecorded;
+	private boolean hasRunHistory;
 
 	/**
 	 * The lease (one acquisition of the lock) that this process held when it last read
@@ -72,7 +72,7 @@ public final class ExclusiveJob {
 	 * The trigger times of older skipped calls, for which no instance has run the job
 	 * yet. Only calls by a scheduled caller are tracked here.
 	 */
-	private final Set<Long> skippedEarlier = new HashSet<>();
+	private final Set<Long> earlierSkippedTriggers = new HashSet<>();
 
 	/**
 	 * The time at which this instance's scheduler started, as measured by
@@ -126,7 +126,7 @@ public final class ExclusiveJob {
 	 * as unscheduled.
 	 */
 	public synchronized @Nullable JobSchedule schedule() {
-		return (this.isRecorded || this.definition.hasCronRow()) ? this.definition.schedule() : null;
+		return (this.hasRunHistory || this.definition.hasCronRow()) ? this.definition.schedule() : null;
 	}
 
 	/**
@@ -160,10 +160,11 @@ public final class ExclusiveJob {
 		this.catchUpDeclined &= stored.requested() == this.history.requested();
 		this.isInPhase &= held == this.lease;
 		this.history = keepsOwn ? stored.with(own) : stored;
-		this.isRecorded = recorded;
+		this.hasRunHistory = recorded;
 		this.lease = held;
 		JobSchedule schedule = schedule();
-		this.skippedEarlier.removeIf((time) -> schedule == null || schedule.catchUpAfterSkip(time, this.history) == 0);
+		this.earlierSkippedTriggers
+			.removeIf((time) -> schedule == null || schedule.catchUpAfterSkip(time, this.history) == 0);
 		if (held != null && (schedule() == null || (!this.policy.catchesUp() && schedule() instanceof CronSchedule))) {
 			this.skipped = 0;
 		}
@@ -181,7 +182,7 @@ public final class ExclusiveJob {
 	public synchronized void forgetUnverifiableTriggers() {
 		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
 			this.skipped = 0;
-			this.skippedEarlier.clear();
+			this.earlierSkippedTriggers.clear();
 			this.schedulerStart = 0;
 		}
 	}
@@ -213,7 +214,7 @@ public final class ExclusiveJob {
 		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
 		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
 				held.epoch(), startTime, committed, 0, null);
-		return new PendingRun(run, (earlier != null) ? 0 : countLostTriggers(trigger), this.isRecorded && !isLater);
+		return new PendingRun(run, (earlier != null) ? 0 : countLostTriggers(trigger), this.hasRunHistory && !isLater);
 	}
 
 	private int countLostTriggers(RunTrigger trigger) {
@@ -280,8 +281,8 @@ public final class ExclusiveJob {
 
 	private RunTrigger firstAttempt(JobSchedule schedule, long time, String cause) {
 		int missed = (this.definition.caller() == null) ? schedule.missedBefore(time, this.history)
-				: skippedBefore(schedule, time);
-		InterruptedRunPolicy effective = (this.isRecorded || !this.policy.catchesUp()) ? this.policy
+				: countSkippedBefore(schedule, time);
+		InterruptedRunPolicy effective = (this.hasRunHistory || !this.policy.catchesUp()) ? this.policy
 				: InterruptedRunPolicy.DEFAULT;
 		return RunTrigger.first(time, cause, missed, effective);
 	}
@@ -292,9 +293,9 @@ public final class ExclusiveJob {
 	 * A trigger time without a call does not count, because the scheduled caller may have
 	 * chosen not to call the job.
 	 */
-	private int skippedBefore(JobSchedule schedule, long triggerTime) {
+	private int countSkippedBefore(JobSchedule schedule, long triggerTime) {
 		return !(schedule instanceof CronSchedule) ? 0
-				: (int) Stream.concat(this.skippedEarlier.stream(), Stream.of(this.skipped))
+				: (int) Stream.concat(this.earlierSkippedTriggers.stream(), Stream.of(this.skipped))
 					.distinct()
 					.filter((time) -> time < triggerTime && schedule.catchUpAfterSkip(time, this.history) != 0)
 					.count();
@@ -308,10 +309,10 @@ public final class ExclusiveJob {
 		if (!this.policy.catchesUp() && schedule instanceof CronSchedule) {
 			return 0;
 		}
-		return Math.max(schedule.catchUpAfterSkip(this.skipped, this.history), afterStart(schedule));
+		return Math.max(schedule.catchUpAfterSkip(this.skipped, this.history), startupCatchUpTime(schedule));
 	}
 
-	private long afterStart(JobSchedule schedule) {
+	private long startupCatchUpTime(JobSchedule schedule) {
 		return (this.schedulerStart != 0)
 				? schedule.catchUpAfterStart(this.schedulerStart, this.hasCalled, this.history) : 0;
 	}
@@ -356,19 +357,19 @@ public final class ExclusiveJob {
 		return (earlier != null && !earlier.isUnfinished() && !earlier.isInterrupted()) ? earlier : null;
 	}
 
-	private void onFirstCall(JobCall call, boolean isUnserved) {
+	private void onFirstCall(JobCall call, boolean wasSkipped) {
 		this.invocation = new ScheduledCallerInvocation(call.invocation());
 		this.catchUpDeclined = false;
 		if (call.isCatchUp()) {
 			return;
 		}
 		if (this.skipped != 0 && call.invocation() != null && schedule() instanceof CronSchedule
-				&& this.skippedEarlier.size() < CronSchedule.MAX_COUNT) {
-			this.skippedEarlier.add(this.skipped);
+				&& this.earlierSkippedTriggers.size() < CronSchedule.MAX_COUNT) {
+			this.earlierSkippedTriggers.add(this.skipped);
 		}
 		this.hasCalled = true;
-		this.isInPhase &= !isUnserved;
-		this.skipped = isUnserved ? call.triggerTime() : 0;
+		this.isInPhase &= !wasSkipped;
+		this.skipped = wasSkipped ? call.triggerTime() : 0;
 	}
 
 	/**
@@ -445,8 +446,8 @@ public final class ExclusiveJob {
 			return Math.max(0, this.clock.millis() - interrupted.ended());
 		}
 		long due = schedule.due(this.history);
-		return Math.max(0,
-				schedule.now() - ((schedule instanceof CronSchedule) ? due : Math.max(due, afterStart(schedule))));
+		return Math.max(0, schedule.now()
+				- ((schedule instanceof CronSchedule) ? due : Math.max(due, startupCatchUpTime(schedule))));
 	}
 
 	/**

@@ -28,7 +28,7 @@ public record JobCall(ExclusiveJob job, InterruptedRunPolicy policy, long trigge
 		long millisAgo = (began != null) ? System.currentTimeMillis() - began.toEpochMilli() : 0;
 		Object invocation = (caller == null) ? null : ((catchUp != null) ? catchUp : began);
 		return new JobCall(job, policy, (schedule != null) ? schedule.triggerTime(millisAgo) : 0,
-				catchUp != null && catchUp.enter(job), invocation);
+				catchUp != null && catchUp.onJobCalled(job), invocation);
 	}
 
 }

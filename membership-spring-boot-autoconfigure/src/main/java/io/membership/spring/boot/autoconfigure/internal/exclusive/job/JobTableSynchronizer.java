@@ -33,7 +33,7 @@ public final class JobTableSynchronizer {
 
 	private final LeaseSession session;
 
-	private final RunHistoryStorage runs;
+	private final RunHistoryStorage runHistory;
 
 	private final RunRecorder recorder;
 
@@ -48,10 +48,10 @@ public final class JobTableSynchronizer {
 	 */
 	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new HashMap<>();
 
-	public JobTableSynchronizer(LeaseSession session, RunHistoryStorage runs, RunRecorder recorder,
+	public JobTableSynchronizer(LeaseSession session, RunHistoryStorage runHistory, RunRecorder recorder,
 			LockRegistry registry, SchedulerAccessor scheduler) {
 		this.session = session;
-		this.runs = runs;
+		this.runHistory = runHistory;
 		this.recorder = recorder;
 		this.registry = registry;
 		this.scheduler = scheduler;
@@ -75,11 +75,11 @@ public final class JobTableSynchronizer {
 		for (ExclusiveJob job : lock.jobs()) {
 			JobDefinition definition = job.definition();
 			if (definition.hasCronRow() && !snapshot.crons().containsKey(definition.key())) {
-				this.runs.addCronRow(definition);
+				this.runHistory.addCronRow(definition);
 				changed = true;
 			}
-			if (this.runs.isAvailable() && !snapshot.jobs().containsKey(definition.key())) {
-				this.runs.addJob(definition);
+			if (this.runHistory.isAvailable() && !snapshot.jobs().containsKey(definition.key())) {
+				this.runHistory.addJob(definition);
 				changed = true;
 			}
 		}
@@ -105,7 +105,7 @@ public final class JobTableSynchronizer {
 				changed = true;
 			}
 			if (last != null && this.lastTrimmedLease.get(lock) != lease) {
-				this.runs.trim(last);
+				this.runHistory.trim(last);
 			}
 		}
 		this.lastTrimmedLease.put(lock, lease);
@@ -121,7 +121,7 @@ public final class JobTableSynchronizer {
 		for (ExclusiveJob job : lock.jobs()) {
 			JobDefinition definition = job.definition();
 			JobRow row = snapshot.jobs().get(definition.key());
-			if (this.runs.isAvailable() ? row == null
+			if (this.runHistory.isAvailable() ? row == null
 					: (definition.hasCronRow() && !snapshot.crons().containsKey(definition.key()))) {
 				// The job was added during this heartbeat, so the snapshot does not
 				// contain it yet
@@ -134,7 +134,7 @@ public final class JobTableSynchronizer {
 			job.update(
 					new StoredJobState(firstDeployedAt(stored, snapshot.crons().get(definition.key())),
 							stored.requested(), lastDoneTriggerTime(lock, definition, snapshot), stored.last()),
-					lease(lock), this.runs.isAvailable());
+					lease(lock), this.runHistory.isAvailable());
 			if (snapshot.isHeldWithoutRunHistory(lock.name())) {
 				job.forgetUnverifiableTriggers();
 			}

@@ -182,7 +182,7 @@ public final class LocalLockState {
 	 * call that job again.</li>
 	 * </ul>
 	 */
-	public synchronized void handOver() {
+	public synchronized void handOverIfIdle() {
 		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(ExclusiveJob::isBetweenCalls)) {
 			endLeaseIfIdle();
 		}
@@ -278,7 +278,7 @@ public final class LocalLockState {
 
 	/** Whether this process claims the lock for a job that the holder is not running. */
 	public synchronized boolean isClaimed() {
-		return (this.stallDetector.isClaiming() || this.clock.millis() < this.claimedUntil) && !isBackingOff();
+		return (this.stallDetector.isHolderStalled() || this.clock.millis() < this.claimedUntil) && !isBackingOff();
 	}
 
 	/**

@@ -55,7 +55,7 @@ public final class OverdueJobMonitor {
 		boolean isBusy = snapshot.isBusy(lock.name());
 		if (isKnown && !lock.isHeld()) {
 			lock.stallDetector()
-				.update(lock.jobs().stream().filter((job) -> couldStart(job, isBusy)).toList(),
+				.update(lock.jobs().stream().filter((job) -> couldStartLocally(job, isBusy)).toList(),
 						latest.stream().mapToLong((run) -> run.sequence() + run.ended()).sum());
 		}
 		else {
@@ -92,7 +92,7 @@ public final class OverdueJobMonitor {
 	 * While the lock holder is busy with a run, two more kinds of job cannot start: the
 	 * job that is running, and any job without a schedule.
 	 */
-	private boolean couldStart(ExclusiveJob job, boolean isBusy) {
+	private boolean couldStartLocally(ExclusiveJob job, boolean isBusy) {
 		RunRecord last = job.history().last();
 		boolean isExcluded = job.schedule() == null || (last != null && last.isUnfinished());
 		return !(isBusy && isExcluded) && !this.catchUps.isSubmitted(job);

@@ -39,17 +39,17 @@ public final class RunRecorder {
 
 	private final LeaseStorage storage;
 
-	private final RunHistoryStorage runs;
+	private final RunHistoryStorage runHistory;
 
 	private final DatabaseClock clock;
 
 	/** Tests whether a lock has an unfinished Spring Batch job that will be restarted. */
 	private final Predicate<String> hasRestartableTask;
 
-	public RunRecorder(LeaseStorage storage, RunHistoryStorage runs, DatabaseClock clock,
+	public RunRecorder(LeaseStorage storage, RunHistoryStorage runHistory, DatabaseClock clock,
 			Predicate<String> hasRestartableTask) {
 		this.storage = storage;
-		this.runs = runs;
+		this.runHistory = runHistory;
 		this.clock = clock;
 		this.hasRestartableTask = hasRestartableTask;
 	}
@@ -63,7 +63,7 @@ public final class RunRecorder {
 		RunRecord run = start.run();
 		String name = call.job().definition().name();
 		try {
-			if (this.runs.isAvailable() && !this.runs.start(run, lease.key())) {
+			if (this.runHistory.isAvailable() && !this.runHistory.start(run, lease.key())) {
 				lease.end();
 				return false;
 			}
@@ -149,17 +149,17 @@ public final class RunRecorder {
 		RunOutcome end = Objects.requireNonNull(run.end());
 		if (job.definition().hasCronRow() && run.trigger().cause().equals(RunTrigger.SCHEDULE) && !run.committed()
 				&& !end.isInterrupted()) {
-			this.runs.markDone(run, lock.name());
+			this.runHistory.markDone(run, lock.name());
 		}
 		String name = job.definition().name();
-		if (!this.runs.isAvailable()) {
+		if (!this.runHistory.isAvailable()) {
 			report(lock, name, run);
 			return;
 		}
 		// For an interrupted run, read from the database whether the run has committed. A
 		// commit may have succeeded even though its response was lost.
 		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
-		this.runs.finish(run);
+		this.runHistory.finish(run);
 		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
 			logger.info(
 					"This instance lost the lock of an exclusive job before the run ended: lock={} job={} "
@@ -179,7 +179,7 @@ public final class RunRecorder {
 	/** Marks a run that a former lock holder left unfinished as interrupted. */
 	void closeOrphan(LocalLockState lock, String name, RunRecord run) throws SQLException {
 		RunRecord closed = run.finish(RunOutcome.HOLDER_GONE, this.clock.millis(), false);
-		if (this.runs.closeOrphan(closed)) {
+		if (this.runHistory.closeOrphan(closed)) {
 			report(lock, name, closed);
 		}
 	}

@@ -75,7 +75,7 @@ public final class StalledLockHolderDetector {
 		this.skippedCalls = 0;
 	}
 
-	public synchronized boolean isClaiming() {
+	public synchronized boolean isHolderStalled() {
 		return this.waits.values().stream().anyMatch((wait) -> this.clock.millis() - wait.since() >= TIMEOUT_MILLIS);
 	}
 

@@ -134,13 +134,13 @@ public final class ClusterFailoverHints {
 		}
 	}
 
-	public SessionProfile profile(Set<String> offers, Set<String> wants, @Nullable String recoveryLock) {
+	public SessionProfile profile(Set<String> offeredLocks, Set<String> requestedLocks, @Nullable String recoveryLock) {
 		if (this.node == null) {
-			return new SessionProfile(this.fallbackUri, 0, offers, wants, recoveryLock);
+			return new SessionProfile(this.fallbackUri, 0, offeredLocks, requestedLocks, recoveryLock);
 		}
 		Member myself = this.node.myself();
-		return new SessionProfile(myself.uri().toString(), Objects.requireNonNullElse(myself.bootId(), 0L), offers,
-				wants, recoveryLock);
+		return new SessionProfile(myself.uri().toString(), Objects.requireNonNullElse(myself.bootId(), 0L),
+				offeredLocks, requestedLocks, recoveryLock);
 	}
 
 	/**

@@ -75,7 +75,7 @@ public final class LeaseSession {
 	private volatile ExclusiveTablesSnapshot snapshot = ExclusiveTablesSnapshot.EMPTY;
 
 	/** When the last successful renewal was sent. */
-	private volatile long renewed;
+	private volatile long renewedAt;
 
 	private volatile boolean disconnected;
 
@@ -93,7 +93,7 @@ public final class LeaseSession {
 		this.hints = hints;
 		this.lease = lease;
 		this.clock = clock;
-		this.renewed = clock.millis();
+		this.renewedAt = clock.millis();
 	}
 
 	private static long newId() {
@@ -126,7 +126,7 @@ public final class LeaseSession {
 			this.stableSince = this.clock.millis();
 		}
 		this.opened = true;
-		this.renewed = begin;
+		this.renewedAt = begin;
 		cancelRenewalTimeout();
 	}
 
@@ -226,7 +226,7 @@ public final class LeaseSession {
 
 	/** Returns the milliseconds since the last renewal. */
 	public long age() {
-		return this.clock.millis() - this.renewed;
+		return this.clock.millis() - this.renewedAt;
 	}
 
 	/**

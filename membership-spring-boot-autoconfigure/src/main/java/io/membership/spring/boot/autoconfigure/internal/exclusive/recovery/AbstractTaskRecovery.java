@@ -37,7 +37,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 
 	private final AtomicBoolean warned = new AtomicBoolean();
 
-	private volatile @Nullable TaskOwnershipTable tasks;
+	private volatile @Nullable TaskOwnershipTable ownershipTable;
 
 	AbstractTaskRecovery(String kind, Class<?> repository, ListableBeanFactory beans) {
 		this.kind = kind;
@@ -71,7 +71,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	private @Nullable Object invoke(MethodInvocation call) throws Throwable {
-		TaskOwnershipTable table = this.tasks;
+		TaskOwnershipTable table = this.ownershipTable;
 		if (table != null) {
 			return intercept(call, table);
 		}
@@ -93,11 +93,11 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	 * the other instances have declared this process dead in the meantime.
 	 */
 	public void attach(LeaseCoordinator coordinator, String applicationName) {
-		this.tasks = new TaskOwnershipTable(this.kind + " of " + applicationName, coordinator);
+		this.ownershipTable = new TaskOwnershipTable(this.kind + " of " + applicationName, coordinator);
 	}
 
 	void recoverAll() {
-		TaskOwnershipTable table = Objects.requireNonNull(this.tasks);
+		TaskOwnershipTable table = Objects.requireNonNull(this.ownershipTable);
 		Map<String, Long> orphans = table.orphans();
 		if (!orphans.isEmpty()) {
 			recoverOrphans(orphans, table);
@@ -117,10 +117,10 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	 * Returns whether an exclusive job with the given lock has started a task that is
 	 * still unfinished.
 	 */
-	boolean hasTaskUnder(String lockName) {
-		TaskOwnershipTable table = this.tasks;
+	boolean hasTaskForLock(String lockName) {
+		TaskOwnershipTable table = this.ownershipTable;
 		try {
-			return table != null && runsUnderLocks() && table.under(lockName).hasTasks();
+			return table != null && runsUnderLocks() && table.forLock(lockName).hasTasks();
 		}
 		catch (SQLException ex) {
 			logger.debug("Could not read which tasks under an exclusive lock are unfinished: lock={}", lockName, ex);
@@ -129,7 +129,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	}
 
 	Set<String> locksWithOrphans() {
-		TaskOwnershipTable table = this.tasks;
+		TaskOwnershipTable table = this.ownershipTable;
 		return (table != null) ? table.locksWithOrphans() : Set.of();
 	}
 
@@ -138,8 +138,8 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	 * its process has died. A task belongs to a lock if an exclusive job with that lock
 	 * started the task. The caller must hold the lock.
 	 */
-	void recoverAllUnder(String lockName) {
-		TaskOwnershipTable table = Objects.requireNonNull(this.tasks).under(lockName);
+	void recoverAllForLock(String lockName) {
+		TaskOwnershipTable table = Objects.requireNonNull(this.ownershipTable).forLock(lockName);
 		recoverOrphans(table.orphans(), table);
 	}
 

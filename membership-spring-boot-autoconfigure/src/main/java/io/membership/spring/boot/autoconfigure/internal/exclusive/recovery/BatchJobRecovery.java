@@ -104,7 +104,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			Assert.state(restart.table().end(restart.id()),
 					"Another instance has already restarted the interrupted Spring Batch job. This instance "
 							+ "does not restart it again.");
-			afterCommit(() -> restart.begun().complete(true));
+			afterCommit(() -> restart.executionCreated().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
 		// Find the lock of the exclusive job that launches this execution. Skip runs that
@@ -114,7 +114,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			.stream()
 			.filter((run) -> run.start() != null)
 			.findFirst()
-			.map((run) -> table.under(run.work()))
+			.map((run) -> table.forLock(run.work()))
 			.orElse(table);
 		this.rows.put(execution.getId(), new TaskRow(owningTable, owningTable.begin(execution.getId())));
 		return execution;
@@ -155,7 +155,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 				}
 			}
 			catch (RuntimeException ex) {
-				if (table.isUnderLock()) {
+				if (table.isLockScoped()) {
 					// Rethrow, so that the run is recorded as failed and the caller logs
 					// the exception
 					throw ex;
@@ -199,7 +199,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			logger.info(
 					"Restarting a Spring Batch job that a crashed or stopped instance left unfinished: job={} execution={}",
 					orphan.getJobInstance().getJobName(), id);
-			if (table.isUnderLock()) {
+			if (table.isLockScoped()) {
 				launch(orphan, operator, restart);
 			}
 			else {
@@ -210,7 +210,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 					.start();
 			}
 		}
-		return shouldRestart && restart.begun().join();
+		return shouldRestart && restart.executionCreated().join();
 	}
 
 	/**
@@ -250,7 +250,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		catch (Throwable ex) {
 			boolean isTransient = Stream.iterate(ex, Objects::nonNull, Throwable::getCause)
 				.anyMatch((cause) -> cause instanceof DataAccessException || cause instanceof TransactionException);
-			if (!(isTransient && restart.begun().completeExceptionally(ex))) {
+			if (!(isTransient && restart.executionCreated().completeExceptionally(ex))) {
 				logger.error(
 						"Could not restart Spring Batch job execution {}. The restart will not be retried; restart the job manually.",
 						orphan.getId(), ex);
@@ -258,12 +258,12 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		}
 		finally {
 			CURRENT_RESTART.remove();
-			restart.begun().complete(false);
+			restart.executionCreated().complete(false);
 		}
 	}
 
 	/** The restart that the current thread is performing. */
-	private record Restart(long id, TaskOwnershipTable table, CompletableFuture<Boolean> begun) {
+	private record Restart(long id, TaskOwnershipTable table, CompletableFuture<Boolean> executionCreated) {
 	}
 
 	private record TaskRow(TaskOwnershipTable table, long session) {

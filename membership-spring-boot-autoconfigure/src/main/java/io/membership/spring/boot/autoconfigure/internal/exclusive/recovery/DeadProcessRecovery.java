@@ -42,9 +42,9 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 
 	private final List<Heir> heirs;
 
-	private final List<AbstractTaskRecovery> libraries;
+	private final List<AbstractTaskRecovery> taskRecoveries;
 
-	private final List<LockScopedTaskRecovery> lockedTasks;
+	private final List<LockScopedTaskRecovery> lockScopedRecoveries;
 
 	private final long retryIntervalMillis;
 
@@ -61,7 +61,7 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 	/**
 	 * Creates an instance.
 	 * @param recoveryLock the lock whose holder performs the recovery
-	 * @param libraries the built-in recoveries for Spring Batch and Spring Modulith.
+	 * @param taskRecoveries the built-in recoveries for Spring Batch and Spring Modulith.
 	 * These recoveries scan periodically for unfinished tasks of dead processes. One scan
 	 * per death would not be enough, because a process that was presumed dead may resume
 	 * and begin another task.
@@ -69,15 +69,16 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 	 * the same time.
 	 */
 	public DeadProcessRecovery(LocalLockState recoveryLock, LockRegistry registry, ExclusiveWork exclusiveWork,
-			UnrecordedRunner runner, List<Heir> heirs, List<AbstractTaskRecovery> libraries, Duration retryInterval,
-			MonotonicClock clock) {
+			UnrecordedRunner runner, List<Heir> heirs, List<AbstractTaskRecovery> taskRecoveries,
+			Duration retryInterval, MonotonicClock clock) {
 		this.recoveryLock = recoveryLock;
 		this.runner = runner;
 		this.heirs = heirs;
-		this.libraries = libraries;
-		this.lockedTasks = libraries.stream()
+		this.taskRecoveries = taskRecoveries;
+		this.lockScopedRecoveries = taskRecoveries.stream()
 			.filter(AbstractTaskRecovery::runsUnderLocks)
-			.map((library) -> new LockScopedTaskRecovery(library, registry, exclusiveWork, retryInterval, clock))
+			.map((taskRecovery) -> new LockScopedTaskRecovery(taskRecovery, registry, exclusiveWork, retryInterval,
+					clock))
 			.toList();
 		this.retryIntervalMillis = retryInterval.toMillis();
 		this.clock = clock;
@@ -95,12 +96,12 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 
 	@Override
 	public boolean hasRestartableTask(String lockName) {
-		return this.libraries.stream().anyMatch((library) -> library.hasTaskUnder(lockName));
+		return this.taskRecoveries.stream().anyMatch((taskRecovery) -> taskRecovery.hasTaskForLock(lockName));
 	}
 
 	@Override
 	public void onHeartbeat(LeaseCoordinator coordinator) throws SQLException {
-		this.lockedTasks.forEach((tasks) -> tasks.onHeartbeat(coordinator.session().snapshot()));
+		this.lockScopedRecoveries.forEach((tasks) -> tasks.onHeartbeat(coordinator.session().snapshot()));
 		boolean isBusy = this.thread != null && this.thread.isAlive();
 		Map<Long, SessionRow> ended = new HashMap<>(coordinator.session().snapshot().sessions());
 		ended.values()
@@ -112,19 +113,20 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 		}
 		boolean isDue = !this.attemptedSessions.containsAll(ended.keySet())
 				|| (this.clock.millis() - this.attemptedAt >= this.retryIntervalMillis
-						&& !(ended.isEmpty() && this.libraries.isEmpty()));
+						&& !(ended.isEmpty() && this.taskRecoveries.isEmpty()));
 		if (isDue && !isBusy && this.recoveryLock.isHeld()) {
 			this.attemptedSessions = ended.keySet();
 			this.attemptedAt = this.clock.millis();
 			this.thread = LeaseHeartbeat.newDaemonThread("membership-exclusive-heir", () -> {
-				this.libraries.forEach((library) -> runUnderLock((run) -> library.recoverAll()));
-				ended.values().forEach((session) -> runUnderLock((run) -> callHeirs(session, run, coordinator)));
+				this.taskRecoveries.forEach((taskRecovery) -> runUnderLock((run) -> taskRecovery.recoverAll()));
+				ended.values()
+					.forEach((session) -> runUnderLock((run) -> invokeRecoveryCallbacks(session, run, coordinator)));
 			});
 			this.thread.start();
 		}
 	}
 
-	private void callHeirs(SessionRow ended, ExclusiveRun run, LeaseCoordinator coordinator) {
+	private void invokeRecoveryCallbacks(SessionRow ended, ExclusiveRun run, LeaseCoordinator coordinator) {
 		logger.info(
 				"Another instance crashed or stopped: uri={} reason={}. This instance is calling the "
 						+ "application's recovery callbacks, which take over the unfinished tasks.",

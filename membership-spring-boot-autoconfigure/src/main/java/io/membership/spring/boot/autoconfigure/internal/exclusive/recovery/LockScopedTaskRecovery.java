@@ -28,11 +28,11 @@ final class LockScopedTaskRecovery {
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.LockScopedTaskRecovery");
 
-	private final AbstractTaskRecovery library;
+	private final AbstractTaskRecovery taskRecovery;
 
 	private final LockRegistry registry;
 
-	private final ExclusiveWork runner;
+	private final ExclusiveWork exclusiveWork;
 
 	private final long retryIntervalMillis;
 
@@ -60,11 +60,11 @@ final class LockScopedTaskRecovery {
 	 * @param retryInterval the time between scans, and before a failed recovery is
 	 * retried
 	 */
-	LockScopedTaskRecovery(AbstractTaskRecovery library, LockRegistry registry, ExclusiveWork runner,
+	LockScopedTaskRecovery(AbstractTaskRecovery taskRecovery, LockRegistry registry, ExclusiveWork exclusiveWork,
 			Duration retryInterval, MonotonicClock clock) {
-		this.library = library;
+		this.taskRecovery = taskRecovery;
 		this.registry = registry;
-		this.runner = runner;
+		this.exclusiveWork = exclusiveWork;
 		this.retryIntervalMillis = retryInterval.toMillis();
 		this.clock = clock;
 		this.scannedAt = clock.millis() - this.retryIntervalMillis;
@@ -96,7 +96,7 @@ final class LockScopedTaskRecovery {
 	private void scan() {
 		this.hasOrphans = false;
 		try {
-			for (String name : this.library.locksWithOrphans()) {
+			for (String name : this.taskRecovery.locksWithOrphans()) {
 				this.hasOrphans = true;
 				LocalLockState lock = this.registry.lock(name);
 				Long lastFailure = this.failedAt.get(name);
@@ -118,7 +118,7 @@ final class LockScopedTaskRecovery {
 	private void recover(LocalLockState lock) {
 		try {
 			lock.awaitEndOfRun();
-			this.runner.run(lock.name(), (lease) -> this.library.recoverAllUnder(lock.name()));
+			this.exclusiveWork.run(lock.name(), (lease) -> this.taskRecovery.recoverAllForLock(lock.name()));
 		}
 		catch (Throwable ex) {
 			this.failedAt.put(lock.name(), this.clock.millis());

@@ -39,7 +39,7 @@ final class TaskOwnershipTable {
 
 	private final String kind;
 
-	private final boolean isUnderLock;
+	private final boolean isLockScoped;
 
 	private final LeaseCoordinator coordinator;
 
@@ -51,9 +51,9 @@ final class TaskOwnershipTable {
 		this(kind, false, coordinator);
 	}
 
-	private TaskOwnershipTable(String kind, boolean isUnderLock, LeaseCoordinator coordinator) {
+	private TaskOwnershipTable(String kind, boolean isLockScoped, LeaseCoordinator coordinator) {
 		this.kind = kind;
-		this.isUnderLock = isUnderLock;
+		this.isLockScoped = isLockScoped;
 		this.coordinator = coordinator;
 		this.jdbc = new JdbcTemplate(coordinator.storage().dataSource());
 		this.manager = new JdbcTransactionManager(coordinator.storage().dataSource());
@@ -67,7 +67,7 @@ final class TaskOwnershipTable {
 	 * from older releases of this library. An older release would otherwise restart the
 	 * tasks without holding the lock.
 	 */
-	TaskOwnershipTable under(String lockName) {
+	TaskOwnershipTable forLock(String lockName) {
 		return new TaskOwnershipTable(lockedPrefix() + lockName, true, this.coordinator);
 	}
 
@@ -75,8 +75,8 @@ final class TaskOwnershipTable {
 		return "locked/1 " + UUID.nameUUIDFromBytes(this.kind.getBytes(StandardCharsets.UTF_8)) + " ";
 	}
 
-	boolean isUnderLock() {
-		return this.isUnderLock;
+	boolean isLockScoped() {
+		return this.isLockScoped;
 	}
 
 	/**

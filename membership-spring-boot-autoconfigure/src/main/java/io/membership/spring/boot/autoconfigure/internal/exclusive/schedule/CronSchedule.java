@@ -49,7 +49,7 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 
 	@Override
 	public long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history) {
-		long time = this.times.last(Math.min(now(), schedulerStart + REGISTRATION_MILLIS));
+		long time = this.times.latestUpTo(Math.min(now(), schedulerStart + REGISTRATION_MILLIS));
 		return (schedulerStart - time < HORIZON_MILLIS && time >= due(history)) ? time : 0;
 	}
 

@@ -63,16 +63,16 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 	 * Returns the last trigger time up to the given time, or 0. Cron expressions only
 	 * compute the next time, so this method searches backward in doubling steps.
 	 */
-	long last(long now) {
+	long latestUpTo(long now) {
 		long back = 1000;
 		while (next(now - back) > now && back < MAX_GAP_MILLIS) {
 			back *= 2;
 		}
-		long last = 0;
+		long latest = 0;
 		for (long time = next(now - back); time <= now; time = next(time)) {
-			last = time;
+			latest = time;
 		}
-		return last;
+		return latest;
 	}
 
 	/**
@@ -83,9 +83,9 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 	 * 10:40 belongs to 10:00, but a call at 10:59:58 belongs to 11:00.
 	 */
 	public long intendedTime(long now) {
-		long last = last(now);
+		long previous = latestUpTo(now);
 		long next = next(now);
-		return (next - now <= Math.min(MAX_EARLY_MILLIS, (next - last) / 10)) ? next : last;
+		return (next - now <= Math.min(MAX_EARLY_MILLIS, (next - previous) / 10)) ? next : previous;
 	}
 
 	public record ZonedExpression(CronExpression cron, ZoneId zone) {

@@ -53,8 +53,8 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	 * </ul>
 	 */
 	private long periodStart(RunRecord last) {
-		boolean isPunctual = last.started() - last.trigger().time() < millis(this.period);
-		long periodStart = this.isRate ? (isPunctual ? last.trigger().time() : last.started())
+		boolean isOnTime = last.started() - last.trigger().time() < millis(this.period);
+		long periodStart = this.isRate ? (isOnTime ? last.trigger().time() : last.started())
 				: Math.max(last.started(), last.ended());
 		return (periodStart - now() < CLOCK_STEP_MILLIS) ? periodStart : now() - millis(this.period);
 	}

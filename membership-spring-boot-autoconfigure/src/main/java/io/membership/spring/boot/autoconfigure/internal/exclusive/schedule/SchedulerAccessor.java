@@ -83,8 +83,8 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	}
 
 	/** Returns the scheduled method at the bottom of a call stack, or {@code null}. */
-	public @Nullable ScheduledCaller caller(ScheduledCallStack frames) {
-		StackWalker.StackFrame entry = frames.entry();
+	public @Nullable ScheduledCaller caller(ScheduledCallStack callStack) {
+		StackWalker.StackFrame entry = callStack.entry();
 		List<Class<?>> types = new ArrayList<>();
 		for (Class<?> type = entry.getDeclaringClass(); type != null; type = type.getSuperclass()) {
 			types.add(type);

@@ -152,12 +152,12 @@ public final class DedicatedConnection {
 	}
 
 	private <T> T submit(Callable<T> action) throws SQLException {
-		CompletableFuture<Boolean> begun = new CompletableFuture<>();
+		CompletableFuture<Boolean> started = new CompletableFuture<>();
 		CompletableFuture<T> result = new CompletableFuture<>();
 		try {
 			this.executor.execute(() -> {
 				try {
-					if (begun.complete(true)) {
+					if (started.complete(true)) {
 						result.complete(action.call());
 					}
 				}
@@ -171,7 +171,7 @@ public final class DedicatedConnection {
 					"Cannot access the locks of exclusive jobs, because the database connection reserved for "
 							+ "the locks has been closed");
 		}
-		if (!awaitBegin(begun)) {
+		if (!awaitStart(started)) {
 			throw new NotSentException(
 					"Cannot access the locks of exclusive jobs, because an earlier SQL statement on the lock "
 							+ "connection has not finished. Check whether the database is slow or unreachable");
@@ -192,23 +192,23 @@ public final class DedicatedConnection {
 	 * interrupt does not end the wait, because an interrupted job thread must still be
 	 * able to record the end of its run. The interrupt flag is restored afterward.
 	 */
-	private static boolean awaitBegin(CompletableFuture<Boolean> begun) {
+	private static boolean awaitStart(CompletableFuture<Boolean> started) {
 		boolean interrupted = false;
-		while (!begun.isDone()) {
+		while (!started.isDone()) {
 			try {
-				begun.get(QUEUE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+				started.get(QUEUE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
 			}
 			catch (InterruptedException ex) {
 				interrupted = true;
 			}
 			catch (ExecutionException | TimeoutException ex) {
-				begun.complete(false);
+				started.complete(false);
 			}
 		}
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
-		return begun.join();
+		return started.join();
 	}
 
 	/** Returns the connection to the pool. Statements fail until it is opened again. */

@@ -36,20 +36,20 @@ final class ExclusiveTablesQuery {
 
 	private static final int SESSION = 1;
 
-	private static final int WORK = 2;
+	private static final int LOCK = 2;
 
 	private static final int CRON = 3;
 
 	private static final int JOB = 4;
 
 	private static final String WITHOUT_RUNS = String.join(" UNION ALL ",
-			branch(SESSION, List.of("{NOW}", "ID", "BOOT_ID", "RENEWED"),
+			unionSelect(SESSION, List.of("{NOW}", "ID", "BOOT_ID", "RENEWED"),
 					List.of("URI", "ENDED", "OFFERS", "WANTS", "HEIR"), "{SESSION}"),
-			branch(WORK, List.of("EPOCH", "SESSION_ID", "SINCE"), List.of("NAME", "REASON"), "{WORK}"),
-			branch(CRON, List.of("DONE"), List.of("JOB", "WORK_NAME"), "{CRON}"));
+			unionSelect(LOCK, List.of("EPOCH", "SESSION_ID", "SINCE"), List.of("NAME", "REASON"), "{WORK}"),
+			unionSelect(CRON, List.of("DONE"), List.of("JOB", "WORK_NAME"), "{CRON}"));
 
 	private static final String WITH_RUNS = WITHOUT_RUNS + " UNION ALL "
-			+ branch(JOB, concat(List.of("j.CREATED", "j.REQUESTED"), RunRowMapper.NUMERIC_COLUMNS),
+			+ unionSelect(JOB, concat(List.of("j.CREATED", "j.REQUESTED"), RunRowMapper.NUMERIC_COLUMNS),
 					concat(List.of("j.JOB", "j.WORK_NAME", "j.NAME", "j.SCHEDULE", "j.CALLER"),
 							RunRowMapper.TEXT_COLUMNS),
 					"{JOB} j LEFT JOIN {RUN} r ON r.JOB = j.JOB"
@@ -69,7 +69,7 @@ final class ExclusiveTablesQuery {
 		return withRuns ? WITH_RUNS : WITHOUT_RUNS;
 	}
 
-	private static String branch(int kind, List<String> numbers, List<String> texts, String from) {
+	private static String unionSelect(int kind, List<String> numbers, List<String> texts, String from) {
 		List<String> columns = concat(concat(numbers, Collections.nCopies(NUMERIC_COLUMN_COUNT - numbers.size(), "0")),
 				concat(texts, Collections.nCopies(TEXT_COLUMN_COUNT - texts.size(), "NULL")));
 		return "SELECT " + kind + ", " + String.join(", ", columns) + " FROM " + from;
@@ -92,7 +92,7 @@ final class ExclusiveTablesQuery {
 						names(row.getString(text + 2)), names(row.getString(text + 3)), row.getString(text + 4));
 				this.sessions.put(id, new SessionRow(id, profile, row.getLong(number + 3), row.getString(text + 1)));
 			}
-			case WORK -> this.locks.put(first, new LockRow(row.getLong(number), row.getLong(number + 1),
+			case LOCK -> this.locks.put(first, new LockRow(row.getLong(number), row.getLong(number + 1),
 					row.getLong(number + 2), row.getString(text + 1)));
 			case CRON -> this.crons.put(first, new CronRow(first, row.getString(text + 1), row.getLong(number)));
 			default -> this.jobs.put(first,

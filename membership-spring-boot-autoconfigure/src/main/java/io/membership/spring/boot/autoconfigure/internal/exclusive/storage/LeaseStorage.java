@@ -124,11 +124,11 @@ public final class LeaseStorage {
 	}
 
 	private void write(String template, long session, SessionProfile profile) throws SQLException {
-		List<String> offers = new ArrayList<>(profile.offeredLocks());
+		List<String> offeredLocks = new ArrayList<>(profile.offeredLocks());
 		if (recordsRuns()) {
-			offers.add(ExclusiveTablesSnapshot.RECORDS_RUNS);
+			offeredLocks.add(ExclusiveTablesSnapshot.RECORDS_RUNS);
 		}
-		update(template, profile.uri(), profile.bootId(), String.join("\n", offers),
+		update(template, profile.uri(), profile.bootId(), String.join("\n", offeredLocks),
 				String.join("\n", profile.requestedLocks()), profile.recoveryLock(), session);
 	}
 
@@ -142,9 +142,9 @@ public final class LeaseStorage {
 	}
 
 	/** Ends a session, unless it was renewed after a given time. */
-	public boolean endSession(long session, long renewed, SessionEndReason reason) throws SQLException {
+	public boolean endSession(long session, long renewedAt, SessionEndReason reason) throws SQLException {
 		return update("UPDATE {SESSION} SET ENDED = ? WHERE ID = ? AND RENEWED <= ? AND ENDED IS NULL",
-				reason.toString(), session, renewed);
+				reason.toString(), session, renewedAt);
 	}
 
 	public void deleteSession(long session) throws SQLException {

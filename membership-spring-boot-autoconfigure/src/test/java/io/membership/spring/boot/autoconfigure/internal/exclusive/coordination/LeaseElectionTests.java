@@ -365,7 +365,7 @@ class LeaseElectionTests {
 		}
 
 		WorkStatus status() {
-			return new LockStatusReport(this.session, this.hints, this.election, LEASE)
+			return new LockStatusReporter(this.session, this.hints, this.election, LEASE)
 				.describe(Set.of(LOCK), (name) -> List.of())
 				.get(0);
 		}

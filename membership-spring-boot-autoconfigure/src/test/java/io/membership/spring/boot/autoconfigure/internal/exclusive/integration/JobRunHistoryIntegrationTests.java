@@ -229,7 +229,7 @@ class JobRunHistoryIntegrationTests {
 		Instance worker = new Instance(Yearly.class);
 		worker.triggerScheduledTasks();
 		worker.heartbeat().skew = StalledLockHolderDetector.TIMEOUT_MILLIS;
-		assertThat(worker.work.registry().lock(LOCK).stallDetector().isClaiming()).isTrue();
+		assertThat(worker.work.registry().lock(LOCK).stallDetector().isHolderStalled()).isTrue();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - ?", StalledLockHolderDetector.TIMEOUT_MILLIS);
 		worker.heartbeat();
 		web.heartbeat();

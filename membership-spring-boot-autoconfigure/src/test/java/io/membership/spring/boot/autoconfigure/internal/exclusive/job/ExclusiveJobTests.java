@@ -622,7 +622,7 @@ class ExclusiveJobTests {
 			this.detector.update(jobs, runBetween ? skips - 1 : 0);
 			ExclusiveJobTests.this.now += StalledLockHolderDetector.TIMEOUT_MILLIS;
 
-			assertThat(this.detector.isClaiming()).isEqualTo(claims);
+			assertThat(this.detector.isHolderStalled()).isEqualTo(claims);
 		}
 
 		private boolean claimsAfter(Instance instance, long millis) {
@@ -631,7 +631,7 @@ class ExclusiveJobTests {
 				instance.heartbeat();
 				this.detector.update(List.of(instance.job), 0);
 			}
-			return this.detector.isClaiming();
+			return this.detector.isHolderStalled();
 		}
 
 	}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the boot id as an {@code int} but expose it as a {@code long}. That reduces each
  * instance from 48 to 40 bytes, and every packet allocates an instance.
  */
-public final class RumorSupplement {
+public final class RumorExtensionFields {
 
 	/**
 	 * The value of the capabilities or the boot id if the rumor does not include them.
@@ -27,7 +27,8 @@ public final class RumorSupplement {
 	public static final long MAX_BOOT_ID = 0xffff_ffffL;
 
 	/** The instance without any extension fields. */
-	public static final RumorSupplement NONE = new RumorSupplement(UNKNOWN, UNKNOWN, List.of(), List.of(), List.of());
+	public static final RumorExtensionFields NONE = new RumorExtensionFields(UNKNOWN, UNKNOWN, List.of(), List.of(),
+			List.of());
 
 	private final int capabilities;
 
@@ -52,12 +53,12 @@ public final class RumorSupplement {
 	 * @param refused the suspecting members that received ICMP port unreachable
 	 * @param keys the fingerprints of the subject's keys, primary key first; may be empty
 	 */
-	public RumorSupplement(int capabilities, long bootId, List<MemberUri> suspectedBy, List<MemberUri> refused,
+	public RumorExtensionFields(int capabilities, long bootId, List<MemberUri> suspectedBy, List<MemberUri> refused,
 			List<Integer> keys) {
 		this(capabilities, bootId, suspectedBy, refused, keys, 0);
 	}
 
-	private RumorSupplement(int capabilities, long bootId, List<MemberUri> suspectedBy, List<MemberUri> refused,
+	private RumorExtensionFields(int capabilities, long bootId, List<MemberUri> suspectedBy, List<MemberUri> refused,
 			List<Integer> keys, int address) {
 		this.capabilities = capabilities;
 		this.bootId = (bootId > 0 && bootId <= MAX_BOOT_ID) ? (int) bootId : 0;
@@ -73,8 +74,8 @@ public final class RumorSupplement {
 	 * @param bootId the member's boot id, or {@link #UNKNOWN}
 	 * @return the supplement
 	 */
-	public static RumorSupplement ofSelf(int capabilities, long bootId) {
-		return new RumorSupplement(capabilities, bootId, List.of(), List.of(), List.of());
+	public static RumorExtensionFields ofSelf(int capabilities, long bootId) {
+		return new RumorExtensionFields(capabilities, bootId, List.of(), List.of(), List.of());
 	}
 
 	/**
@@ -82,8 +83,8 @@ public final class RumorSupplement {
 	 * @param fingerprints the fingerprints, primary key first
 	 * @return the copy
 	 */
-	public RumorSupplement withKeys(List<Integer> fingerprints) {
-		return fingerprints.equals(this.keys) ? this : new RumorSupplement(this.capabilities, bootId(),
+	public RumorExtensionFields withKeys(List<Integer> fingerprints) {
+		return fingerprints.equals(this.keys) ? this : new RumorExtensionFields(this.capabilities, bootId(),
 				this.suspectedBy, this.refused, fingerprints, this.address);
 	}
 
@@ -93,9 +94,9 @@ public final class RumorSupplement {
 	 * @param ipv4 the IPv4 address as an unsigned number, or 0 for none
 	 * @return the copy
 	 */
-	public RumorSupplement withAddress(int ipv4) {
-		return (ipv4 == this.address) ? this
-				: new RumorSupplement(this.capabilities, bootId(), this.suspectedBy, this.refused, this.keys, ipv4);
+	public RumorExtensionFields withAddress(int ipv4) {
+		return (ipv4 == this.address) ? this : new RumorExtensionFields(this.capabilities, bootId(), this.suspectedBy,
+				this.refused, this.keys, ipv4);
 	}
 
 	/**
@@ -104,8 +105,8 @@ public final class RumorSupplement {
 	 * @param refused the suspecting members that received ICMP port unreachable
 	 * @return the supplement
 	 */
-	public static RumorSupplement ofSuspicion(List<MemberUri> suspectedBy, List<MemberUri> refused) {
-		return new RumorSupplement(UNKNOWN, UNKNOWN, suspectedBy, refused, List.of());
+	public static RumorExtensionFields ofSuspicion(List<MemberUri> suspectedBy, List<MemberUri> refused) {
+		return new RumorExtensionFields(UNKNOWN, UNKNOWN, suspectedBy, refused, List.of());
 	}
 
 	/**
@@ -164,7 +165,7 @@ public final class RumorSupplement {
 	 * boot id outside its supplement; see {@link Rumor#bootId()}.
 	 * @param previous the supplement of the member's previous table entry
 	 */
-	RumorSupplement retainedFields(RumorSupplement previous) {
+	RumorExtensionFields retainedFields(RumorExtensionFields previous) {
 		boolean complete = previous.equals(NONE) || (this.capabilities != UNKNOWN && this.bootId != 0);
 		if (complete && this.suspectedBy.isEmpty() && this.refused.isEmpty()) {
 			return this;
@@ -177,9 +178,9 @@ public final class RumorSupplement {
 	 * Returns a copy without the boot id and the address, which are specific to one
 	 * process.
 	 */
-	RumorSupplement withoutBootId() {
+	RumorExtensionFields withoutBootId() {
 		return (this.bootId == 0 && this.address == 0) ? this
-				: new RumorSupplement(this.capabilities, UNKNOWN, this.suspectedBy, this.refused, this.keys);
+				: new RumorExtensionFields(this.capabilities, UNKNOWN, this.suspectedBy, this.refused, this.keys);
 	}
 
 	/**
@@ -187,14 +188,14 @@ public final class RumorSupplement {
 	 */
 	@SuppressWarnings("ReferenceEquality") // The identity check skips the list
 											// comparisons
-	boolean equalsIgnoringProcess(RumorSupplement other) {
+	boolean equalsIgnoringProcess(RumorExtensionFields other) {
 		return this == other || (this.capabilities == other.capabilities && this.suspectedBy.equals(other.suspectedBy)
 				&& this.refused.equals(other.refused) && this.keys.equals(other.keys));
 	}
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof RumorSupplement that && this.bootId == that.bootId && this.address == that.address
+		return other instanceof RumorExtensionFields that && this.bootId == that.bootId && this.address == that.address
 				&& equalsIgnoringProcess(that);
 	}
 
@@ -207,7 +208,7 @@ public final class RumorSupplement {
 
 	@Override
 	public String toString() {
-		return "RumorSupplement[capabilities=" + this.capabilities + ", bootId=" + bootId() + ", suspectedBy="
+		return "RumorExtensionFields[capabilities=" + this.capabilities + ", bootId=" + bootId() + ", suspectedBy="
 				+ this.suspectedBy + ", refused=" + this.refused + ", keys=" + this.keys + ", address="
 				+ Integer.toHexString(this.address) + "]";
 	}

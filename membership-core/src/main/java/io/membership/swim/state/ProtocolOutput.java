@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Receives the protocol's output for the application: member list changes, published
  * events and metrics.
  */
-public interface ProtocolEventSink {
+public interface ProtocolOutput {
 
 	/**
 	 * Reports that a message from a member of another cluster was dropped.

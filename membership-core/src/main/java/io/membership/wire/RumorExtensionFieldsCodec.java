@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.message.RumorSupplement;
+import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
@@ -16,7 +16,7 @@ import org.msgpack.value.ValueType;
  * form the optional sixth element of a rumor, which is a map with small integer keys.
  * Unknown keys and invalid values are ignored.
  */
-final class RumorSupplementCodec {
+final class RumorExtensionFieldsCodec {
 
 	private static final int CAPABILITIES = 1;
 
@@ -37,13 +37,13 @@ final class RumorSupplementCodec {
 
 	private static final long MAX_UNSIGNED = 0xffff_ffffL;
 
-	private RumorSupplementCodec() {
+	private RumorExtensionFieldsCodec() {
 	}
 
 	static void write(Rumor rumor, MessagePackOutput out) {
-		RumorSupplement supplement = rumor.supplement();
-		boolean capabilities = supplement.capabilities() != RumorSupplement.UNKNOWN;
-		boolean bootId = rumor.bootId() != RumorSupplement.UNKNOWN;
+		RumorExtensionFields supplement = rumor.supplement();
+		boolean capabilities = supplement.capabilities() != RumorExtensionFields.UNKNOWN;
+		boolean bootId = rumor.bootId() != RumorExtensionFields.UNKNOWN;
 		boolean suspectingMembers = !supplement.suspectedBy().isEmpty();
 		boolean refused = !supplement.refused().isEmpty();
 		boolean keys = !supplement.keys().isEmpty();
@@ -82,49 +82,50 @@ final class RumorSupplementCodec {
 		uris.forEach(out::uri);
 	}
 
-	static RumorSupplement read(MessagePackInput in, UriCache uris) {
+	static RumorExtensionFields read(MessagePackInput in, UriCache uris) {
 		if (in.nextType() != ValueType.MAP) {
 			in.skip();
-			return RumorSupplement.NONE;
+			return RumorExtensionFields.NONE;
 		}
-		int capabilities = RumorSupplement.UNKNOWN;
-		long bootId = RumorSupplement.UNKNOWN;
+		int capabilities = RumorExtensionFields.UNKNOWN;
+		long bootId = RumorExtensionFields.UNKNOWN;
 		List<MemberUri> suspectingMembers = List.of();
 		List<MemberUri> refused = List.of();
 		List<Integer> keys = List.of();
-		long address = RumorSupplement.UNKNOWN;
+		long address = RumorExtensionFields.UNKNOWN;
 		int entries = in.mapHeader();
 		for (int i = 0; i < entries; i++) {
 			switch ((int) integer(in, Short.MAX_VALUE)) {
 				case CAPABILITIES -> capabilities = (int) integer(in, Integer.MAX_VALUE);
-				case BOOT_ID -> bootId = integer(in, RumorSupplement.MAX_BOOT_ID);
+				case BOOT_ID -> bootId = integer(in, RumorExtensionFields.MAX_BOOT_ID);
 				case SUSPECTING_MEMBERS -> suspectingMembers = list(in, MemberUri[]::new, uris::read);
 				case REFUSED -> refused = list(in, MemberUri[]::new, uris::read);
-				case KEYS -> keys = list(in, Integer[]::new, RumorSupplementCodec::key);
+				case KEYS -> keys = list(in, Integer[]::new, RumorExtensionFieldsCodec::key);
 				case ADDRESS -> address = integer(in, MAX_UNSIGNED);
 				default -> in.skip();
 			}
 		}
-		RumorSupplement supplement = new RumorSupplement(capabilities, bootId, suspectingMembers, refused, keys);
-		return (address != RumorSupplement.UNKNOWN) ? supplement.withAddress((int) address) : supplement;
+		RumorExtensionFields supplement = new RumorExtensionFields(capabilities, bootId, suspectingMembers, refused,
+				keys);
+		return (address != RumorExtensionFields.UNKNOWN) ? supplement.withAddress((int) address) : supplement;
 	}
 
 	/**
 	 * Reads an integer from 0 to a maximum. Any other value is read as
-	 * {@link RumorSupplement#UNKNOWN}.
+	 * {@link RumorExtensionFields#UNKNOWN}.
 	 */
 	private static long integer(MessagePackInput in, long max) {
 		if (in.nextType() != ValueType.INTEGER) {
 			in.skip();
-			return RumorSupplement.UNKNOWN;
+			return RumorExtensionFields.UNKNOWN;
 		}
 		long value = in.integerBits();
-		return (value >= 0 && value <= max) ? value : RumorSupplement.UNKNOWN;
+		return (value >= 0 && value <= max) ? value : RumorExtensionFields.UNKNOWN;
 	}
 
 	private static @Nullable Integer key(MessagePackInput in) {
 		long key = integer(in, MAX_UNSIGNED);
-		return (key != RumorSupplement.UNKNOWN) ? (int) key : null;
+		return (key != RumorExtensionFields.UNKNOWN) ? (int) key : null;
 	}
 
 	/**

@@ -36,7 +36,7 @@ import io.membership.swim.state.Suspicion;
  * If the limit still suppresses a refusal, the crashed member is declared dead after the
  * normal suspect timeout.
  */
-public final class HostFailureDetector {
+public final class SameHostCrashProber {
 
 	/**
 	 * The maximum number of concurrent probes that this class starts. A host sends a
@@ -65,7 +65,7 @@ public final class HostFailureDetector {
 	 */
 	private final Map<String, Long> refusingHosts = new BoundedMap<>(MAX_REFUSAL_PROBES);
 
-	public HostFailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
+	public SameHostCrashProber(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			MemberTable table, CapabilityNegotiator capabilities, InflightProbes probes,
 			Consumer<MemberUri> startProbe) {
 		this.scheduler = scheduler;

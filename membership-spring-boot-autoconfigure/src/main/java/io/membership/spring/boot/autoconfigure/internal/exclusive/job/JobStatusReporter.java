@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the {@link JobStatus} and {@link JobRun} values for operators, from the most
  * recently read copy of the job tables.
  */
-public final class JobStatusReport {
+public final class JobStatusReporter {
 
 	private final ExclusiveTablesSnapshot snapshot;
 
@@ -31,7 +31,7 @@ public final class JobStatusReport {
 
 	private final Predicate<ExclusiveJob> overdue;
 
-	public JobStatusReport(ExclusiveTablesSnapshot snapshot, Collection<LocalLockState> locks,
+	public JobStatusReporter(ExclusiveTablesSnapshot snapshot, Collection<LocalLockState> locks,
 			Predicate<ExclusiveJob> overdue) {
 		this.snapshot = snapshot;
 		this.locks = locks;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the {@link WorkStatus} of each lock from the most recently read copy of the lock
  * tables. It does not query the database.
  */
-public final class LockStatusReport {
+public final class LockStatusReporter {
 
 	private final LeaseSession ownSession;
 
@@ -33,7 +33,7 @@ public final class LockStatusReport {
 
 	private final Duration lease;
 
-	LockStatusReport(LeaseSession ownSession, ClusterFailoverHints hints, LeaseElection election, Duration lease) {
+	LockStatusReporter(LeaseSession ownSession, ClusterFailoverHints hints, LeaseElection election, Duration lease) {
 		this.ownSession = ownSession;
 		this.hints = hints;
 		this.election = election;

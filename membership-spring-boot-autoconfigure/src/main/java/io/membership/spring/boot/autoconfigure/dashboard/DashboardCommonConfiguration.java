@@ -14,7 +14,7 @@ import org.springframework.context.annotation.Configuration;
  * event feed.
  */
 @Configuration(proxyBeanMethods = false)
-class DashboardFeedConfiguration {
+class DashboardCommonConfiguration {
 
 	private static final int MAX_FRAMES = 256;
 

@@ -22,7 +22,7 @@ import io.membership.swim.state.Scheduler;
  * nodes have a separate queue. Forged gossip that fills another queue therefore cannot
  * delay those pings.
  */
-public final class PingQueue {
+public final class MissingMemberPinger {
 
 	/**
 	 * The maximum queue length. Further addresses are dropped, and are queued again when
@@ -48,8 +48,8 @@ public final class PingQueue {
 
 	private List<MemberUri> queue = new ArrayList<>(0);
 
-	public PingQueue(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock, Pace pace,
-			Predicate<MemberUri> isMissing, Consumer<MemberUri> ping) {
+	public MissingMemberPinger(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			Pace pace, Predicate<MemberUri> isMissing, Consumer<MemberUri> ping) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.pace = pace;

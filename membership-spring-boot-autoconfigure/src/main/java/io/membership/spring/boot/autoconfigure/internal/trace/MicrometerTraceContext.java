@@ -15,7 +15,8 @@ import org.springframework.beans.factory.BeanFactory;
  * observation is {@code null} if the span was created directly with the tracer. This is
  * the only class that depends on Micrometer Tracing.
  */
-record CapturedSpan(Tracer tracer, Span span, @Nullable Observation observation) implements CapturedTraceContext {
+record MicrometerTraceContext(Tracer tracer, Span span,
+		@Nullable Observation observation) implements CapturedTraceContext {
 
 	/**
 	 * Returns a supplier that captures the current thread's span, or {@code null} if the
@@ -29,7 +30,8 @@ record CapturedSpan(Tracer tracer, Span span, @Nullable Observation observation)
 		}
 		return () -> {
 			Span span = tracer.currentSpan();
-			return (span != null) ? new CapturedSpan(tracer, span, registry.get().getCurrentObservation()) : NONE;
+			return (span != null) ? new MicrometerTraceContext(tracer, span, registry.get().getCurrentObservation())
+					: NONE;
 		};
 	}
 
@@ -54,7 +56,7 @@ record CapturedSpan(Tracer tracer, Span span, @Nullable Observation observation)
 	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof CapturedSpan captured
+		return other instanceof MicrometerTraceContext captured
 				&& captured.span.context().spanId().equals(this.span.context().spanId());
 	}
 

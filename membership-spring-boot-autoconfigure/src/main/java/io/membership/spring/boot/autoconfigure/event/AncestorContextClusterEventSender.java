@@ -27,7 +27,7 @@ import org.springframework.core.Ordered;
  * that were already sent. The record of sent events is static, because several nodes can
  * share one root context.
  */
-final class AncestorContextEventForwarder implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
+final class AncestorContextClusterEventSender implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
 
 	/**
 	 * The event objects that this thread has already sent to the cluster. An entry is
@@ -46,7 +46,7 @@ final class AncestorContextEventForwarder implements ApplicationListener<Payload
 
 	private @Nullable ConfigurableApplicationContext root;
 
-	AncestorContextEventForwarder(ApplicationContext context, Consumer<PayloadApplicationEvent<?>> sender) {
+	AncestorContextClusterEventSender(ApplicationContext context, Consumer<PayloadApplicationEvent<?>> sender) {
 		this.sender = sender;
 		for (ApplicationContext next = context
 			.getParent(); next instanceof ConfigurableApplicationContext ancestor; next = ancestor.getParent()) {

@@ -8,34 +8,34 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link SupplementInterner}.
+ * Tests for {@link ExtensionFieldsInterner}.
  */
-class SupplementInternerTests {
+class ExtensionFieldsInternerTests {
 
-	private final SupplementInterner interner = new SupplementInterner();
+	private final ExtensionFieldsInterner interner = new ExtensionFieldsInterner();
 
 	@Test
 	void equalSupplementsShareOneInstance() {
-		RumorSupplement first = this.interner.intern(withKeys(3, 7, 8));
+		RumorExtensionFields first = this.interner.intern(withKeys(3, 7, 8));
 		assertThat(this.interner.intern(withKeys(3, 7, 8))).isSameAs(first).isEqualTo(withKeys(3, 7, 8));
 	}
 
 	@Test
 	void bootIdIsRemoved() {
-		RumorSupplement first = this.interner.intern(RumorSupplement.ofSelf(3, 4));
-		assertThat(this.interner.intern(RumorSupplement.ofSelf(3, 5))).isSameAs(first)
-			.isEqualTo(RumorSupplement.ofSelf(3, RumorSupplement.UNKNOWN));
+		RumorExtensionFields first = this.interner.intern(RumorExtensionFields.ofSelf(3, 4));
+		assertThat(this.interner.intern(RumorExtensionFields.ofSelf(3, 5))).isSameAs(first)
+			.isEqualTo(RumorExtensionFields.ofSelf(3, RumorExtensionFields.UNKNOWN));
 	}
 
 	@Test
 	void supplementWithOnlyABootIdBecomesNone() {
-		assertThat(this.interner.intern(RumorSupplement.ofSelf(RumorSupplement.UNKNOWN, 4)))
-			.isSameAs(RumorSupplement.NONE);
+		assertThat(this.interner.intern(RumorExtensionFields.ofSelf(RumorExtensionFields.UNKNOWN, 4)))
+			.isSameAs(RumorExtensionFields.NONE);
 	}
 
 	@Test
 	void internedInstanceIsReturnedUnchanged() {
-		RumorSupplement first = this.interner.intern(withKeys(3, 7, 8));
+		RumorExtensionFields first = this.interner.intern(withKeys(3, 7, 8));
 		assertThat(this.interner.intern(first)).isSameAs(first);
 	}
 
@@ -52,15 +52,16 @@ class SupplementInternerTests {
 	 */
 	@Test
 	void oldestInstanceIsEvicted() {
-		RumorSupplement first = this.interner.intern(withKeys(3, 1));
+		RumorExtensionFields first = this.interner.intern(withKeys(3, 1));
 		for (int key = 2; key <= 9; key++) {
 			this.interner.intern(withKeys(3, key));
 		}
 		assertThat(this.interner.intern(withKeys(3, 1))).isNotSameAs(first);
 	}
 
-	private static RumorSupplement withKeys(int capabilities, Integer... keys) {
-		return RumorSupplement.ofSelf(capabilities, RumorSupplement.UNKNOWN).withKeys(new ArrayList<>(List.of(keys)));
+	private static RumorExtensionFields withKeys(int capabilities, Integer... keys) {
+		return RumorExtensionFields.ofSelf(capabilities, RumorExtensionFields.UNKNOWN)
+			.withKeys(new ArrayList<>(List.of(keys)));
 	}
 
 }

@@ -28,15 +28,15 @@ import org.springframework.util.ClassUtils;
  * nested classes at any depth. It does not apply to enums, collections, or classes that
  * have their own serializer and deserializer.
  */
-public final class KotlinTypeGuard {
+public final class JacksonKotlinModuleCheck {
 
-	private static final String NAME = KotlinTypeGuard.class.getName();
+	private static final String NAME = JacksonKotlinModuleCheck.class.getName();
 
 	private static final String METADATA = "kotlin.Metadata";
 
 	private static final String MODULE = "tools.jackson.module.kotlin.KotlinModule";
 
-	private KotlinTypeGuard() {
+	private JacksonKotlinModuleCheck() {
 	}
 
 	/**
@@ -72,7 +72,7 @@ public final class KotlinTypeGuard {
 		catch (RuntimeException ex) {
 			// Fail only for a rejected Kotlin class. Other mapping problems are reported
 			// later, when a value is converted
-			throwIfRefused(ex);
+			throwIfRejected(ex);
 		}
 		catch (LinkageError ex) {
 			// The type depends on a library that this application lacks, which can happen
@@ -90,18 +90,18 @@ public final class KotlinTypeGuard {
 			return conversion.get();
 		}
 		catch (RuntimeException ex) {
-			throwIfRefused(ex);
+			throwIfRejected(ex);
 			throw ex;
 		}
 	}
 
-	private static void throwIfRefused(RuntimeException failure) {
-		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof KotlinClassRejectedException refusal) {
-			throw new IllegalStateException(refusal.getMessage());
+	private static void throwIfRejected(RuntimeException failure) {
+		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof KotlinClassRejectedException rejection) {
+			throw new IllegalStateException(rejection.getMessage());
 		}
 	}
 
-	private static void refuseKotlin(Class<?> type) {
+	private static void rejectKotlinClass(Class<?> type) {
 		for (Class<?> next = type; next != null; next = next.getSuperclass()) {
 			if (Stream.of(next.getDeclaredAnnotations())
 				.anyMatch((annotation) -> annotation.annotationType().getName().equals(METADATA))) {
@@ -117,7 +117,7 @@ public final class KotlinTypeGuard {
 		@Override
 		public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription.Supplier bean,
 				List<BeanPropertyWriter> properties) {
-			refuseKotlin(bean.getBeanClass());
+			rejectKotlinClass(bean.getBeanClass());
 			return properties;
 		}
 
@@ -130,7 +130,7 @@ public final class KotlinTypeGuard {
 		@Override
 		public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier bean,
 				BeanDeserializerBuilder builder) {
-			refuseKotlin(bean.getBeanClass());
+			rejectKotlinClass(bean.getBeanClass());
 			return builder;
 		}
 

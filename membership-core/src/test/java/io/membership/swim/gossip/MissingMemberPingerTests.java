@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the rate limit of {@link PingQueue} and the backoff between its rounds.
+ * Tests the rate limit of {@link MissingMemberPinger} and the backoff between its rounds.
  */
-class PingQueueTests {
+class MissingMemberPingerTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.isolated();
 
@@ -27,8 +27,8 @@ class PingQueueTests {
 
 	private final Set<MemberUri> responded = new HashSet<>();
 
-	private final PingQueue queue = SwimTestData.fixture(this.environment)
-		.newPingQueue(PingQueue.Pace.BATCHED, (uri) -> !this.responded.contains(uri), this.pinged::add);
+	private final MissingMemberPinger queue = SwimTestData.fixture(this.environment)
+		.newPingQueue(MissingMemberPinger.Pace.BATCHED, (uri) -> !this.responded.contains(uri), this.pinged::add);
 
 	@Test
 	void roundPingsMissingMembersInBatchesAndThenPauses() {
@@ -57,9 +57,9 @@ class PingQueueTests {
 				() -> Duration.ofMillis(50));
 		assertThat(Stream.generate(backoff::next).limit(4).map(Duration::toMillis)).containsExactly(10L, 20L, 40L, 50L);
 		run(49);
-		assertThat(backoff.isDue()).isFalse();
+		assertThat(backoff.tryAcquire()).isFalse();
 		run(52);
-		assertThat(backoff.isDue()).isTrue();
+		assertThat(backoff.tryAcquire()).isTrue();
 		assertThat(backoff.currentDelay()).hasMillis(10);
 	}
 
