@@ -412,7 +412,7 @@ class MembershipAutoConfigurationTests {
 			.run((context) -> assertThat(output.getOut().lines().filter((line) -> line.contains("WARN")))
 				.singleElement()
 				.asString()
-				.contains("192.0.2.1 does not resolve to an address of this host", "forwards UDP port",
+				.contains("192.0.2.1 does not resolve to an address of this machine", "forwards UDP port",
 						"'membership.advertise.host'"));
 	}
 

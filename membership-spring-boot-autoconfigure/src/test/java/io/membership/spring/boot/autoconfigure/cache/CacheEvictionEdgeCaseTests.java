@@ -270,7 +270,7 @@ class CacheEvictionEdgeCaseTests {
 	void warnsAboutACacheThatNoManagerHas(CapturedOutput output) {
 		runnerWith(new ConcurrentMapCacheManager("rates", "fees"))
 			.withPropertyValues("membership.cache.evict=rate,fees")
-			.run((context) -> assertThat(output).containsOnlyOnce("the cache 'rate'")
+			.run((context) -> assertThat(output).containsOnlyOnce("The cache 'rate'")
 				.contains("[fees, rates]")
 				.doesNotContain("'fees'"));
 	}
