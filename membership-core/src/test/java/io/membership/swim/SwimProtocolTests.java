@@ -56,6 +56,14 @@ class SwimProtocolTests {
 		settle();
 	}
 
+	/** Otherwise a health check just after startup could find the protocol stalled. */
+	@Test
+	void periodCountsFromConstructionUntilProbingStarts() {
+		this.cluster.advance(Duration.ofMinutes(1));
+		SwimProtocol starting = this.cluster.node(9).protocol();
+		assertThat(starting.state().periodBegunNanos()).isEqualTo(this.cluster.time().nanoTime());
+	}
+
 	@Test
 	void initializedNodeAnswersPingsButProbesOnlyAfterItStarts() {
 		VirtualNode appearing = cluster().node(3);

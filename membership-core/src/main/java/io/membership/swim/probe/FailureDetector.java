@@ -87,6 +87,7 @@ public final class FailureDetector implements Probe.Listener {
 			IcmpRefusalFilter refusalFilter, ClusterJoiner joiner, IsolationDetector isolation, ProbeSchedule schedule,
 			SelfReachabilityCheck selfCheck, SameHostCrashProber sameHostProber, FailureReporter reporter) {
 		this.scheduler = scheduler;
+		this.periodStartNanos = scheduler.nanoTime();
 		this.options = options;
 		this.health = health;
 		this.table = table;
