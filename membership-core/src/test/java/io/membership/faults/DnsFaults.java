@@ -129,7 +129,7 @@ class DnsFaults {
 			MemberUri early = NamespaceCluster.uri(nodes.host(2));
 			nodes.start(nodes.host(2), early, nodes.command(early, "seeds=dns:///seeds.mesh")
 				.withOptions("-Djava.security.properties=" + policy));
-			nodes.output().await(early, "No seeds", NamespaceCluster.TIMEOUT);
+			nodes.output().await(early, "Seed lookup from", NamespaceCluster.TIMEOUT);
 
 			Stopwatch watch = new Stopwatch();
 			names.send("seeds.mesh " + nodes.host(1).address());
