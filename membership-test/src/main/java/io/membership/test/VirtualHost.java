@@ -77,6 +77,10 @@ public final class VirtualHost implements Platform {
 
 	private long clockOffsetMicros;
 
+	private @Nullable VirtualProcessor processor;
+
+	private @Nullable VirtualUplink uplink;
+
 	VirtualHost(VirtualNetwork network, int number, String name, SplittableRandom random) {
 		this.network = network;
 		this.number = number;
@@ -159,6 +163,76 @@ public final class VirtualHost implements Platform {
 	 */
 	public void setClock(Duration ahead) {
 		this.network.locked(() -> this.clockOffsetMicros = ahead.toNanos() / 1000);
+	}
+
+	/**
+	 * Runs this host's node on a CPU of limited speed, which other hosts may share. The
+	 * node may already be running.
+	 * @param processor the processor, which replaces any previous one
+	 * @throws IllegalArgumentException if the processor belongs to another network
+	 */
+	public void runOn(VirtualProcessor processor) {
+		checkSameNetwork(processor.network(), "processor");
+		this.network.locked(() -> {
+			if (this.processor != processor) {
+				this.processor = processor;
+				this.threads.forEach(VirtualProtocolThread::onProcessorChanged);
+			}
+			return true;
+		});
+	}
+
+	/**
+	 * Sends this host's packets through a link of limited bandwidth, which other hosts
+	 * may share. The node may already be running.
+	 * @param uplink the uplink, which replaces any previous one for new packets
+	 * @throws IllegalArgumentException if the uplink belongs to another network
+	 */
+	public void sendThrough(VirtualUplink uplink) {
+		checkSameNetwork(uplink.network(), "uplink");
+		this.network.locked(() -> this.uplink = uplink);
+	}
+
+	private void checkSameNetwork(VirtualNetwork owner, String resource) {
+		if (owner != this.network) {
+			throw new IllegalArgumentException("The host " + this.name + " cannot use the " + resource
+					+ " of another VirtualNetwork. Create the host and the " + resource + " with the same network.");
+		}
+	}
+
+	@Nullable VirtualProcessor processor() {
+		return this.processor;
+	}
+
+	/** Returns whether this host has a processor or an uplink. */
+	boolean isLimited() {
+		return this.processor != null || this.uplink != null;
+	}
+
+	/**
+	 * Adds {@linkplain ProcessorCosts CPU time} to this host's processor, if it has one.
+	 * The caller must hold the network's lock.
+	 */
+	void charge(long nanos) {
+		if (this.processor != null) {
+			this.processor.charge(nanos);
+		}
+	}
+
+	/**
+	 * Sends a packet within this host's limits. The caller must hold the network's lock.
+	 * @param length the size of the packet without headers
+	 * @param send passes the packet to the network; it is not called if the uplink drops
+	 * the packet
+	 */
+	void transmit(int length, Runnable send) {
+		charge(ProcessorCosts.SEND + ProcessorCosts.PER_BYTE * length);
+		if (this.uplink != null) {
+			this.uplink.send(length, send);
+		}
+		else {
+			send.run();
+		}
 	}
 
 	/**

@@ -148,6 +148,33 @@ public final class VirtualNetwork {
 	}
 
 	/**
+	 * Creates a CPU of limited speed. Assign hosts to it with {@link VirtualHost#runOn}.
+	 * The work of all other hosts takes no virtual time.
+	 * @param speed the capacity that the hosts share, where 1 is one whole CPU, or
+	 * {@link Double#POSITIVE_INFINITY} for no limit
+	 * @return the processor
+	 * @throws IllegalArgumentException if {@code speed} is not positive
+	 */
+	public VirtualProcessor processor(double speed) {
+		return new VirtualProcessor(this, speed);
+	}
+
+	/**
+	 * Creates a link of limited bandwidth. Assign hosts to it with
+	 * {@link VirtualHost#sendThrough}. All other hosts have unlimited bandwidth.
+	 * @param bytesPerSecond the bandwidth that the hosts share, or
+	 * {@link Double#POSITIVE_INFINITY} for no limit
+	 * @param maxQueueDelay the size of the queue; a packet that would have to wait longer
+	 * is dropped
+	 * @return the uplink
+	 * @throws IllegalArgumentException if {@code bytesPerSecond} is not positive or
+	 * {@code maxQueueDelay} is negative
+	 */
+	public VirtualUplink uplink(double bytesPerSecond, Duration maxQueueDelay) {
+		return new VirtualUplink(this, bytesPerSecond, maxQueueDelay);
+	}
+
+	/**
 	 * Sets the DNS address records of a name, effective from the next lookup. By default,
 	 * a name resolves to the host with that name.
 	 * @param name the DNS name
@@ -342,6 +369,11 @@ public final class VirtualNetwork {
 	/** Returns the DNS records. The caller must hold the lock while using them. */
 	VirtualDnsRecords names() {
 		return this.names;
+	}
+
+	/** Returns the number of calls of {@link #loseDatagrams}. */
+	int lossGeneration() {
+		return this.lossGeneration;
 	}
 
 	VirtualLifelines lifelines() {

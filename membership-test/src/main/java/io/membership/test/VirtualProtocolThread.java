@@ -21,10 +21,16 @@ import io.membership.swim.Cancellable;
  * The protocol thread of one node on a {@link VirtualNetwork}. No real thread exists:
  * tasks run on the thread that advances virtual time or calls the node's API. Guarded by
  * the network's lock.
+ * <p>
+ * If the host has a {@link VirtualProcessor}, timers and input wait in a
+ * {@link NodeBacklog} until the processor runs them.
  */
 final class VirtualProtocolThread implements ProtocolThread {
 
 	private static final long MIN_RETRY_DELAY = Duration.ofMillis(10).toNanos();
+
+	private static final Runnable CANCELED = () -> {
+	};
 
 	private final VirtualNetwork network;
 
@@ -38,6 +44,8 @@ final class VirtualProtocolThread implements ProtocolThread {
 
 	private final Queue<Runnable> deferred = new ArrayDeque<>();
 
+	private final NodeBacklog backlog;
+
 	private volatile boolean stopped;
 
 	VirtualProtocolThread(VirtualNetwork network, VirtualHost host, Runnable afterEachTask,
@@ -46,6 +54,7 @@ final class VirtualProtocolThread implements ProtocolThread {
 		this.host = host;
 		this.afterEachTask = afterEachTask;
 		this.onError = onError;
+		this.backlog = new NodeBacklog(host, this::runTask);
 	}
 
 	@Override
@@ -69,13 +78,33 @@ final class VirtualProtocolThread implements ProtocolThread {
 		}
 		this.network.locked(() -> {
 			if (this.network.current() != null) {
-				this.network.after(0, () -> runTask(task));
+				this.network.after(0, () -> runQueuedTask(task));
 			}
 			else {
 				runTask(task);
 			}
 			return true;
 		});
+	}
+
+	/**
+	 * Runs a queued task. It may be part of an API call, so a pause does not defer it.
+	 */
+	private void runQueuedTask(Runnable task) {
+		if (hasProcessor() && !this.host.isFrozen()) {
+			this.backlog.addTimer(task, () -> false);
+		}
+		else {
+			runTask(task);
+		}
+	}
+
+	private boolean hasProcessor() {
+		return this.host.processor() != null;
+	}
+
+	void onProcessorChanged() {
+		this.backlog.resume();
 	}
 
 	@Override
@@ -106,14 +135,23 @@ final class VirtualProtocolThread implements ProtocolThread {
 		else if (left > 0) {
 			this.network.after(left, () -> expire(timer, due));
 		}
+		else if (hasProcessor()) {
+			this.backlog.addTimer(timer, timer::isCanceled);
+		}
 		else {
 			runTask(timer);
 		}
 	}
 
-	/** Runs a task, or defers it while the host is frozen. */
-	private void runUnlessFrozen(Runnable task) {
-		if (this.host.isFrozen()) {
+	/**
+	 * Handles an event of a socket, or defers it while the host is frozen or its
+	 * processor is busy.
+	 */
+	private void onSocketEvent(Runnable task) {
+		if (hasProcessor()) {
+			this.backlog.addSocketEvent(task);
+		}
+		else if (this.host.isFrozen()) {
 			this.deferred.add(task);
 		}
 		else {
@@ -126,7 +164,12 @@ final class VirtualProtocolThread implements ProtocolThread {
 	 * tasks, as a real node does.
 	 */
 	void catchUp() {
-		this.readers.forEach(this::runTask);
+		if (hasProcessor()) {
+			this.backlog.resume();
+		}
+		else {
+			this.readers.forEach(this::runTask);
+		}
 		for (Runnable task = this.deferred.poll(); task != null; task = this.deferred.poll()) {
 			runTask(task);
 		}
@@ -161,8 +204,13 @@ final class VirtualProtocolThread implements ProtocolThread {
 	public void register(DatagramPort port, Runnable onReadable) {
 		this.network.locked(() -> {
 			this.readers.add(onReadable);
-			((VirtualUdpPort) port).listen(() -> {
-				if (!this.host.isFrozen()) {
+			VirtualUdpPort virtualPort = (VirtualUdpPort) port;
+			this.backlog.register(virtualPort, onReadable);
+			virtualPort.listen(() -> {
+				if (hasProcessor()) {
+					this.backlog.onInput();
+				}
+				else if (!this.host.isFrozen()) {
 					runTask(onReadable);
 				}
 			});
@@ -177,23 +225,32 @@ final class VirtualProtocolThread implements ProtocolThread {
 
 	@Override
 	public StreamPort createStreams(Predicate<InetAddress> isAllowed) {
-		return new VirtualTcpPort(this.network, this::runUnlessFrozen, isAllowed);
+		return new VirtualTcpPort(this.network, this::onSocketEvent, isAllowed);
 	}
 
 	@Override
 	public RefusalDetector createRefusalDetector() {
-		return new VirtualRefusalDetector(this.network, this::runUnlessFrozen);
+		return new VirtualRefusalDetector(this.network, this.host, this::onSocketEvent);
 	}
 
 	@Override
 	public LifelinePort createLifelines(Predicate<InetAddress> isAllowed) {
-		return this.network.lifelines().port(this::runUnlessFrozen, isAllowed);
+		return this.network.lifelines().port(this::onLifelineEvent, isAllowed);
+	}
+
+	/** Handles an event of a lifeline, which opens or closes a socket. */
+	private void onLifelineEvent(Runnable task) {
+		onSocketEvent(() -> {
+			this.host.charge(ProcessorCosts.SOCKET);
+			task.run();
+		});
 	}
 
 	@Override
 	public void close() {
 		this.network.locked(() -> {
 			this.stopped = true;
+			this.backlog.close();
 			this.host.onThreadClosed(this);
 			return true;
 		});
@@ -229,8 +286,11 @@ final class VirtualProtocolThread implements ProtocolThread {
 
 		@Override
 		public void cancel() {
-			this.task = () -> {
-			};
+			this.task = CANCELED;
+		}
+
+		boolean isCanceled() {
+			return this.task == CANCELED;
 		}
 
 	}

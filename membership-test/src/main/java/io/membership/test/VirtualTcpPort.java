@@ -54,10 +54,20 @@ final class VirtualTcpPort implements StreamPort {
 		VirtualConnection connection = new VirtualConnection(from, to, onClosed);
 		this.connections.add(connection);
 		this.network.dialers().add(this);
+		// The connection is opened now and closed later
+		charge(from, 2 * ProcessorCosts.SOCKET);
 		if (!this.network.refusesConnection(from, to, () -> connection.runAtDialer(connection::closeAndNotify))) {
 			this.network.sendSegment(from, to, 0, () -> connection.onSyn(onOpen));
 		}
 		return connection;
+	}
+
+	/** Adds CPU time to the processor of the host that has the given address. */
+	private void charge(InetSocketAddress address, long nanos) {
+		VirtualUdpPort port = this.network.port(address);
+		if (port != null) {
+			port.owner().charge(nanos);
+		}
 	}
 
 	/** Resets this port's outgoing connections that run over one of the given paths. */
@@ -159,11 +169,24 @@ final class VirtualTcpPort implements StreamPort {
 		@Override
 		public void send(byte[] packet) {
 			VirtualTcpPort other = Objects.requireNonNull(this.peer);
+			VirtualUdpPort sender = VirtualTcpPort.this.network.port(this.from);
+			if (sender != null) {
+				sender.owner().transmit(packet.length, () -> sendTo(other, packet));
+			}
+			else {
+				sendTo(other, packet);
+			}
+		}
+
+		private void sendTo(VirtualTcpPort other, byte[] packet) {
 			this.isStalled = this.isStalled
 					|| !VirtualTcpPort.this.network.sendSegment(this.from, this.to, packet.length, () -> {
 						Reader listening = other.reader;
 						if (listening != null && listener() == other) {
-							other.thread.accept(() -> listening.read(packet, this.from, this.from));
+							other.thread.accept(() -> {
+								charge(this.to, ProcessorCosts.PER_BYTE * packet.length);
+								listening.read(packet, this.from, this.from);
+							});
 						}
 						else {
 							notifyDialer(this::closeAndNotify);

@@ -16,6 +16,15 @@ final class VirtualUdpPort implements DatagramPort {
 	/** The default size of the receive buffer on Linux. */
 	private static final int RECEIVE_BUFFER = 212_992;
 
+	/**
+	 * The kernel memory for the receive buffer of a real node. Linux caps the requested
+	 * size at {@code net.core.rmem_max}, and then doubles it.
+	 */
+	private static final int KERNEL_BUFFER = 2 * RECEIVE_BUFFER;
+
+	private static final Runnable IGNORE_REFUSAL = () -> {
+	};
+
 	private final VirtualNetwork network;
 
 	private final VirtualHost host;
@@ -25,6 +34,13 @@ final class VirtualUdpPort implements DatagramPort {
 	private final Queue<QueuedPacket> receiveQueue = new ArrayDeque<>();
 
 	private int queuedBytes;
+
+	private int queuedKernelBytes;
+
+	/** Whether the node may read only one packet in the current task. */
+	private boolean offersOnePacket;
+
+	private boolean hasReadOfferedPacket;
 
 	private Runnable onReadable = () -> {
 	};
@@ -44,6 +60,10 @@ final class VirtualUdpPort implements DatagramPort {
 		return this.host.number();
 	}
 
+	VirtualHost owner() {
+		return this.host;
+	}
+
 	/** Sets the callback that runs whenever a packet arrives. */
 	void listen(Runnable onReadable) {
 		this.onReadable = onReadable;
@@ -54,10 +74,47 @@ final class VirtualUdpPort implements DatagramPort {
 	 * the buffer is full.
 	 */
 	void arrive(byte[] packet, InetSocketAddress from) {
-		if (!this.host.isSuspended() && this.queuedBytes + packet.length <= RECEIVE_BUFFER) {
+		if (!this.host.isSuspended() && hasRoomFor(packet)) {
 			this.queuedBytes += packet.length;
+			this.queuedKernelBytes += kernelBytes(packet);
 			this.receiveQueue.add(new QueuedPacket(packet, from));
 			this.onReadable.run();
+		}
+	}
+
+	/**
+	 * Returns whether a packet fits into the receive buffer. On a limited processor, the
+	 * buffer determines how long packets wait, so the kernel's overhead counts too.
+	 */
+	private boolean hasRoomFor(byte[] packet) {
+		return (this.host.processor() != null) ? this.queuedKernelBytes + kernelBytes(packet) <= KERNEL_BUFFER
+				: this.queuedBytes + packet.length <= RECEIVE_BUFFER;
+	}
+
+	/** Estimates the memory that Linux allocates for a packet, including metadata. */
+	private static int kernelBytes(byte[] packet) {
+		if (packet.length <= 130) {
+			return 768;
+		}
+		return (packet.length <= 600) ? 1280 : 2304;
+	}
+
+	boolean isReadable() {
+		return !this.closed && !this.receiveQueue.isEmpty();
+	}
+
+	/**
+	 * Runs a reader that finds at most one packet, so that virtual time can pass before
+	 * the next packet.
+	 */
+	void offerOnePacket(Runnable reader) {
+		this.offersOnePacket = true;
+		try {
+			reader.run();
+		}
+		finally {
+			this.offersOnePacket = false;
+			this.hasReadOfferedPacket = false;
 		}
 	}
 
@@ -94,19 +151,27 @@ final class VirtualUdpPort implements DatagramPort {
 
 	@Override
 	public boolean receive(Receiver receiver) {
-		QueuedPacket next = this.receiveQueue.poll();
+		QueuedPacket next = this.hasReadOfferedPacket ? null : this.receiveQueue.poll();
 		if (next == null) {
 			return false;
 		}
+		this.hasReadOfferedPacket = this.offersOnePacket;
 		this.queuedBytes -= next.packet.length;
+		this.queuedKernelBytes -= kernelBytes(next.packet);
+		this.host.charge(ProcessorCosts.PER_BYTE * next.packet.length);
 		receiver.receive(next.packet, next.packet.length, next.from);
 		return true;
 	}
 
 	@Override
 	public void send(byte[] packet, InetSocketAddress to) {
-		this.network.send(this.localAddress, to, packet, () -> {
-		});
+		InetSocketAddress from = this.localAddress;
+		if (this.host.isLimited()) {
+			this.host.transmit(packet.length, () -> this.network.send(from, to, packet, IGNORE_REFUSAL));
+		}
+		else {
+			this.network.send(from, to, packet, IGNORE_REFUSAL);
+		}
 	}
 
 	@Override
