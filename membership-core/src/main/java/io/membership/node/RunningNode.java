@@ -412,9 +412,9 @@ final class RunningNode {
 			this.changeLogger.logSummaries();
 		}
 		if (this.listeners.checkOwners()) {
-			// A key moves to its new owner only after a delay. Schedule an empty task, so
-			// that the event loop wakes up after that delay and this method checks the
-			// owners again.
+			// The owners of a job may have changed, and a new owner takes over only after
+			// the handover delay. Schedule an empty task to wake the event loop after
+			// that delay, so that this method checks the owners again.
 			this.loop.schedule(options().protocolPeriod(), () -> {
 			});
 		}

@@ -67,8 +67,8 @@ public abstract class MembershipProtocolProperties {
 	private @Nullable Boolean suspicionScaling;
 
 	/**
-	 * Shortened suspect timeout that applies when two members have failed to probe a
-	 * member and one of them found its port closed. Refreshable.
+	 * Shorter suspect timeout, used when a suspect has not answered the probes of two
+	 * members and one of those probes found the suspect's port closed. Refreshable.
 	 */
 	private @Nullable Duration refusedTimeout;
 
@@ -89,9 +89,10 @@ public abstract class MembershipProtocolProperties {
 	private @Nullable Integer maxMembers;
 
 	/**
-	 * Maximum number of packets per second to process from one source, which is either a
-	 * member or an address that has sent only invalid packets. Excess packets are dropped
-	 * without being decoded. Use 0 for no limit. Refreshable.
+	 * Maximum number of packets per second to process from one source. Each member, and
+	 * any other sender of valid packets, has its own limit. Senders of only invalid
+	 * packets are limited per IP address. Excess packets are dropped without being
+	 * decoded. Use 0 for no limit. Refreshable.
 	 */
 	private @Nullable Integer maxDatagramsPerSource;
 
@@ -227,8 +228,8 @@ public abstract class MembershipProtocolProperties {
 
 		/**
 		 * Whether to keep idle TCP connections (lifelines) to up to four other members,
-		 * so that a killed process is detected immediately. Setting up a connection
-		 * briefly opens an ephemeral port. Refreshable.
+		 * so that a killed process is detected immediately. To set up a lifeline, a node
+		 * briefly listens on a random TCP port. Refreshable.
 		 */
 		private boolean enabled = true;
 

@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the callers of each service in each zone. A caller is an instance of this
- * application that has recently called the service. Each instance publishes the list of
- * services that it calls in its member payload.
+ * Counts the callers of each service in each zone, so that zone-aware load balancing can
+ * spread the load evenly. A caller is an instance of this application that has recently
+ * called the service. Each instance uses its member payload to publish which services it
+ * calls.
  * <p>
  * Instances of other applications are not counted, because they call at different rates.
  * Ignoring them is safe: if each application spreads its own calls evenly, the total load
@@ -147,8 +148,9 @@ final class CallerZoneTracker implements MembershipListener, AutoCloseable {
 		}
 		catch (InvalidPayloadException ex) {
 			if (this.unpublished.isEmpty()) {
-				logger.warn("This instance cannot use zone-aware load balancing for additional services, because its "
-						+ "cluster metadata is full. Remove entries from 'membership.payload', or raise "
+				logger.warn("This instance's metadata ('membership.payload') is too full to list all the services "
+						+ "that it calls. Calls to the unlisted services are spread over all zones, without "
+						+ "zone-aware load balancing. Remove entries from 'membership.payload', or raise "
 						+ "'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
 			}
 		}

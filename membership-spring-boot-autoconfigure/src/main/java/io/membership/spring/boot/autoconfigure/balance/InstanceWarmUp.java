@@ -162,10 +162,10 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 				this.membership.setPayload(PAYLOAD_KEY, List.of(VERSION, nowMillis()));
 			}
 			catch (InvalidPayloadException ex) {
-				logger.warn("This instance may receive full traffic before it has warmed up, because its cluster "
-						+ "metadata is too full to announce when warm-up began. Remove entries from "
-						+ "'membership.payload', or raise 'membership.max-packet-size' on all members. Cause: {}",
-						ex.getMessage());
+				logger.warn("This instance's metadata ('membership.payload') is too full to announce when warm-up "
+						+ "began. The instance may receive full traffic before it has warmed up. Remove entries "
+						+ "from 'membership.payload', or raise 'membership.max-packet-size' on all members. "
+						+ "Cause: {}", ex.getMessage());
 			}
 		}
 	}

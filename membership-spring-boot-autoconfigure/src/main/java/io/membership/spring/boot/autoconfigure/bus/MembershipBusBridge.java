@@ -103,9 +103,9 @@ final class MembershipBusBridge implements BusBridge {
 			throw new BusDeliveryException("Cannot send " + event.getClass().getSimpleName()
 					+ " to other instances, because the event is too large ("
 					+ json.getBytes(StandardCharsets.UTF_8).length
-					+ " bytes of JSON). Send several smaller events. To distribute configuration changes, "
-					+ "update the configuration source and call the busrefresh actuator endpoint instead. " + "Cause: "
-					+ ex.getMessage(), ex);
+					+ " bytes of JSON). Send several smaller events. If the event carries configuration "
+					+ "changes, update the configuration source and call the busrefresh actuator endpoint "
+					+ "instead. Cause: " + ex.getMessage(), ex);
 		}
 	}
 

@@ -82,8 +82,8 @@ final class CacheKeyCodec {
 		Function<String, Object> parser = PARSERS.get(text.charAt(0));
 		if (parser == null) {
 			throw new IllegalArgumentException(
-					"Another instance sent a cache eviction whose key this instance cannot decode. This "
-							+ "version of the membership library does not support the key's type. Key: " + text);
+					"Cannot decode the key of a cache eviction from another instance. This version of the "
+							+ "membership library does not support the key's type. Key: " + text);
 		}
 		return parser.apply(text.substring(1));
 	}

@@ -163,10 +163,10 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 				&& (manager.getCacheNames().isEmpty()
 						|| !Collections.disjoint(manager.getCacheNames(), this.cacheNames))
 				&& this.completedChecks.add("announces " + type)) {
-			logger.warn("Evictions from the cache manager {} may not reach other instances. Either this bean is "
-					+ "declared outside the main application context, or a BeanPostProcessor injects it and so "
-					+ "creates it too early. Correct that, so that 'membership.cache.evict' can apply to the "
-					+ "bean.", type);
+			logger.warn("Evictions from the cache manager {} may not reach other instances, because "
+					+ "'membership.cache.evict' could not be applied to that bean. Declare the bean in the main "
+					+ "application context. If a BeanPostProcessor depends on the bean, the bean is created too "
+					+ "early: inject it there with ObjectProvider or @Lazy.", type);
 		}
 	}
 

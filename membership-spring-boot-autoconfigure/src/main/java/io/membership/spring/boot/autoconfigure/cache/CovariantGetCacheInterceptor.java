@@ -65,8 +65,8 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	private static Object createProxy(Class<?> type, EvictionBroadcastingCache cache) {
 		if (Modifier.isFinal(type.getModifiers())) {
 			logger.warn("Evictions made through the class {} do not reach other instances, because the class is "
-					+ "final. Declare the cache manager as CacheManager, not as its concrete type, where you "
-					+ "get the cache '{}'.", type.getName(), cache.getName());
+					+ "final. In the code that gets the cache '{}', declare the cache manager as CacheManager "
+					+ "instead of its concrete type.", type.getName(), cache.getName());
 			return cache.target();
 		}
 		ProxyFactory factory = factory(type);

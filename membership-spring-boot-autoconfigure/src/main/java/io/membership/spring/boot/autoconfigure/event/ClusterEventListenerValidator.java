@@ -130,11 +130,13 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 			.sorted()
 			.toList();
 		if (!missed.isEmpty() && !listener.supportsEventType(ResolvableType.forClass(Object.class))) {
-			logger.warn("{} does not receive {} from other instances. This listener needs a transaction, but "
-					+ "events from other instances arrive outside a transaction. Use "
-					+ "@TransactionalEventListener(fallbackExecution = true). If that replaces "
-					+ "@ApplicationModuleListener, also add @Async and @Transactional(propagation = "
-					+ "REQUIRES_NEW).", listener.getListenerId(), missed);
+			logger.warn(
+					"The listener {} does not receive {} from other instances. It needs a transaction, but "
+							+ "those events arrive outside a transaction. "
+							+ "Use @TransactionalEventListener(fallbackExecution = true). "
+							+ "If the method has @ApplicationModuleListener, remove that annotation and also add "
+							+ "@Async and @Transactional(propagation = REQUIRES_NEW).",
+					listener.getListenerId(), missed);
 		}
 	}
 

@@ -58,8 +58,8 @@ final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEv
 		catch (InvalidPayloadException ex) {
 			metadata.put(METADATA_KEY, null);
 			throw new InvalidMembershipPropertyException(PROPERTY, true, String.valueOf(ex.getMessage()),
-					"The gRPC port does not fit into this instance's cluster metadata. Shorten "
-							+ "'membership.payload', or raise 'membership.max-packet-size' on all members.");
+					"The gRPC port does not fit into this instance's metadata. "
+							+ "Shorten 'membership.payload', or raise 'membership.max-packet-size' on all members.");
 		}
 	}
 

@@ -18,8 +18,9 @@ public class MembershipOwnershipProperties {
 	static final String PREFIX = "membership.ownership";
 
 	/**
-	 * Minimum number of instances, including this one, that must participate in a job
-	 * before this instance can own it. A majority prevents split brain.
+	 * Minimum number of instances, including this one, that must be candidates for a job
+	 * before this instance can own it. Set it to a majority of the instances to prevent
+	 * split brain.
 	 */
 	private int minimumMembers = 1;
 
@@ -36,9 +37,9 @@ public class MembershipOwnershipProperties {
 	private List<String> roles = new ArrayList<>();
 
 	/**
-	 * How long a call of an owner-only method waits for the owner to become known,
-	 * counted from startup. If a duration suffix is not specified, seconds are used. With
-	 * 0, such calls are skipped.
+	 * Time after startup during which calls of owner-only methods wait for the owner to
+	 * become known. With 0, a call is skipped if the owner is not known yet. If a
+	 * duration suffix is not specified, seconds are used.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration startupTimeout = Duration.ofSeconds(15);

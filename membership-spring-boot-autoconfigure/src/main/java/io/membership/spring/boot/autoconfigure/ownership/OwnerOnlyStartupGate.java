@@ -178,12 +178,15 @@ final class OwnerOnlyStartupGate {
 			return "The application has stopped.";
 		}
 		if (!isNodeRunning()) {
-			return "The node starts after all beans are created. Call the method later, for example on ApplicationReadyEvent.";
+			return "The membership node starts only after all beans are created. Call the method later, for "
+					+ "example on ApplicationReadyEvent.";
 		}
 		if (hasTimedOut()) {
-			return "Check that 'membership.ownership.minimum-members' instances run, or raise 'membership.ownership.startup-timeout'.";
+			return "Check that the number of running instances is at least "
+					+ "'membership.ownership.minimum-members', or raise 'membership.ownership.startup-timeout'.";
 		}
-		return "The calling thread must not block, or too many calls are waiting. Call the method from a scheduler or an ApplicationRunner.";
+		return "The call could not wait, either because its thread must not block or because too many calls are "
+				+ "already waiting. Call the method from a scheduler or an ApplicationRunner.";
 	}
 
 }

@@ -49,7 +49,7 @@ class UnofferedServiceAutoConfigurationTests {
 						.hasSize(2));
 				Awaitility.await().untilAsserted(() -> assertThat(output).contains("org.springframework.cloud"));
 			}
-			assertThat(output).containsOnlyOnce("is, because Spring Cloud is not on the class path");
+			assertThat(output).containsOnlyOnce("discovery, because Spring Cloud is not on the class path");
 		});
 	}
 

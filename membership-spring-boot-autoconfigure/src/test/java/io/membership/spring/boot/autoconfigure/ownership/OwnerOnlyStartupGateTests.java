@@ -70,7 +70,8 @@ class OwnerOnlyStartupGateTests {
 	@Test
 	void callDuringBeanCreationWarnsOnce(CapturedOutput output) {
 		this.contextRunner.withBean(EagerCaller.class)
-			.run((context) -> assertThat(output).containsOnlyOnce(skipped("ask") + "The node starts after"));
+			.run((context) -> assertThat(output)
+				.containsOnlyOnce(skipped("ask") + "The membership node starts only after"));
 	}
 
 	@Test
@@ -105,7 +106,7 @@ class OwnerOnlyStartupGateTests {
 					Mono.fromCallable(context.getBean(Jobs.class)::ask).subscribeOn(Schedulers.single()).block())
 				.isNull());
 
-		assertThat(output).contains(skipped("ask") + "The calling thread must not block");
+		assertThat(output).contains(skipped("ask") + "The call could not wait");
 		await().until(() -> output.toString().contains(skipped("listen") + "The application has stopped"));
 	}
 

@@ -373,8 +373,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 			Exception error) {
 		if (KUBERNETES_SERVICE_URL.matcher(text).matches()) {
 			return new InvalidMembershipPropertyException(name, text,
-					"Kubernetes set this property by accident, through an environment variable that was "
-							+ "generated for a Service with a matching name",
+					"Kubernetes set this property by accident. It generates environment variables for "
+							+ "each Service, and the name of one of them matches this property",
 					"Set 'enableServiceLinks: false' in the pod spec, or rename the service.", error);
 		}
 		return new InvalidMembershipPropertyException(name, text, "It is not " + expected,

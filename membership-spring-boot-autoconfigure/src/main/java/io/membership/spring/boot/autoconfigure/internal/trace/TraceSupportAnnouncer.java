@@ -72,9 +72,11 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 			this.node.setPayload(PAYLOAD_KEY, entry);
 		}
 		catch (InvalidPayloadException ex) {
-			logger.warn("Cluster events are sent without trace context, because this node's cluster metadata is "
-					+ "too full to announce tracing support. Remove entries from 'membership.payload', or raise"
-					+ " 'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
+			logger.warn(
+					"Cluster events are sent without trace context, because this node's metadata "
+							+ "('membership.payload') is too full to announce tracing support. Remove entries from "
+							+ "'membership.payload', or raise 'membership.max-packet-size' on all members. Cause: {}",
+					ex.getMessage());
 		}
 	}
 

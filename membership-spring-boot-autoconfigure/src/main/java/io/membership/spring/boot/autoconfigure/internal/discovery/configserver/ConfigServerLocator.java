@@ -91,8 +91,8 @@ public final class ConfigServerLocator implements ConfigServerInstanceProvider.F
 					.toList();
 			}
 			else {
-				log.warn("Cannot look up the Config Server in the cluster. Set 'membership.seeds'. Other ways to find"
-						+ " members only start after the application has loaded its configuration.");
+				log.warn("Cannot look up the Config Server in the cluster. While the application is loading its "
+						+ "configuration, it can find members only through seeds. Set 'membership.seeds'.");
 			}
 		}
 		return apply(serviceId);

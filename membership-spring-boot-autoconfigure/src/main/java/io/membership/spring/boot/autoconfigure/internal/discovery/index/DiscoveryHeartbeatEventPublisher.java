@@ -137,8 +137,8 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 			stackTrace.setStackTrace(this.publishingThread.getStackTrace());
 			logger.warn(
 					"A HeartbeatEvent listener is slow and delays further events: listener={} elapsed={}s "
-							+ "waiting={} events. All listeners therefore learn about changes to service instances "
-							+ "late. The stack trace shows where the slow listener is blocked.",
+							+ "waiting={} events. Changes to service instances reach all listeners late. The stack "
+							+ "trace shows where the slow listener is blocked.",
 					this.publisher.toString(), delay.toSeconds(), this.version - eventVersion, stackTrace);
 			scheduleSlowListenerWarning(eventVersion, delay.multipliedBy(2));
 		}

@@ -24,10 +24,10 @@ public final class MissingSpringCloudWarning implements MembershipListener {
 	public void onEvent(MembershipEvent event) {
 		if (event.member().payload().containsKey(ServiceDescription.PAYLOAD_KEY)
 				&& this.logged.compareAndSet(false, true)) {
-			logger.warn("This web application is not registered for service discovery, although member {} is, "
-					+ "because Spring Cloud is not on the class path. Add "
-					+ "org.springframework.cloud:spring-cloud-commons to make this application discoverable, or"
-					+ " set 'membership.discovery.register' to false.", event.member().uri());
+			logger.warn("This web application is not registered for service discovery, because Spring Cloud is not "
+					+ "on the class path. Another member of the cluster ({}) is registered. Add "
+					+ "org.springframework.cloud:spring-cloud-commons to make this application discoverable, or set "
+					+ "'membership.discovery.register' to false.", event.member().uri());
 		}
 	}
 

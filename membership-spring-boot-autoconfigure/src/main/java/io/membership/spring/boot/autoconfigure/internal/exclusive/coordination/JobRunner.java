@@ -79,8 +79,8 @@ public final class JobRunner {
 		}
 		if (outer != null) {
 			lock.counter(RunRecorder.MISSED).increment();
-			logger.warn("Skipped a call from an exclusive job to another @Exclusive method, because the called "
-					+ "method's lock is not available: lock={} outerLock={}. Use the same lock name for both "
+			logger.warn("An exclusive job called another @Exclusive method. The call was skipped, because the "
+					+ "called method's lock is not available: lock={} outerLock={}. Use the same lock name for both "
 					+ "@Exclusive methods.", lock.name(), outer.work());
 		}
 		return false;

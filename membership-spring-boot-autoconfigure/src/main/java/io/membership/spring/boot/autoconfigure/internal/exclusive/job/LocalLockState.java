@@ -242,10 +242,11 @@ public final class LocalLockState {
 	public synchronized void onRunReturned(boolean fenced) {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
-			logger.warn("The exclusive job with the lock '{}' had no transaction protected by that lock, so it "
-					+ "could keep writing after another instance has taken over. Write in a @Transactional "
-					+ "method on the job's own thread. For external systems, send Lease.epoch() with each "
-					+ "write, and reject older values there.", this.name);
+			logger.warn("The exclusive job with the lock '{}' had no transaction protected by that lock. The job "
+					+ "could keep writing after another instance has taken over. Make database writes in a "
+					+ "@Transactional method on the job's own thread. If the job writes to an external system, send "
+					+ "the fencing token Lease.epoch() with each write, and make that system reject older tokens.",
+					this.name);
 		}
 		this.hasCheckedFencing = true;
 	}

@@ -148,9 +148,9 @@ public final class LeaseSession {
 	}
 
 	/**
-	 * Handles a renewal that has not succeeded in time. This method prevents new runs. It
-	 * also tells the cluster that this process has lost the database, so that another
-	 * instance can take over the locks early.
+	 * Handles a renewal that has not succeeded in time. This method stops exclusive jobs
+	 * from starting. It also tells the cluster that this process cannot reach the
+	 * database, so that another instance can take over the locks early.
 	 * <p>
 	 * If a job is running, the announcement is postponed until the job has ended. A
 	 * takeover would interrupt the job, and one slow renewal does not justify that.

@@ -76,9 +76,8 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 			return intercept(call, table);
 		}
 		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
-			logger.warn("A {} was started before the application had finished starting, and will not be recovered"
-					+ " if this instance crashes or stops. Start this work after startup, not during bean "
-					+ "creation.", this.kind);
+			logger.warn("A {} began during application startup. It will not be recovered if this instance crashes "
+					+ "or stops. Start this work after startup, not during bean creation.", this.kind);
 		}
 		return call.proceed();
 	}

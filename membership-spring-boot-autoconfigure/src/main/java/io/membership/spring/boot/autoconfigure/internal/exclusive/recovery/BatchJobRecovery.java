@@ -189,9 +189,9 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 		}
 		if (shouldRestart && hasStalled(repository.getJobExecutions(orphan.getJobInstance()))) {
 			logger.error(
-					"A Spring Batch job is not restarted again, because its last {} executions ended without "
-							+ "committing a chunk: job={} execution={}. Find out why the process that runs the job "
-							+ "keeps ending. Then restart the job manually.",
+					"A Spring Batch job will no longer be restarted automatically, because its last {} "
+							+ "executions ended without committing a chunk: job={} execution={}. Find out why the "
+							+ "process that runs the job keeps ending. Then restart the job manually.",
 					MAX_STALLED_EXECUTIONS, orphan.getJobInstance().getJobName(), id);
 			return false;
 		}

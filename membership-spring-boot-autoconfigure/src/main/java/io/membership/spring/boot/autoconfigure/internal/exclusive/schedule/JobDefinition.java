@@ -71,8 +71,9 @@ public record JobDefinition(String lockName, String key, String name, @Nullable 
 	}
 
 	/**
-	 * Returns whether the job has a row in the {@code CRON} table. All releases of this
-	 * library record there when an exclusive cron method last ran.
+	 * Returns whether the job has a row in the {@code CRON} table, which holds the last
+	 * run time of each exclusive cron method. Old and new releases of this library share
+	 * that table during a rolling upgrade.
 	 */
 	public boolean hasCronRow() {
 		return this.schedule instanceof CronSchedule && this.caller == null;

@@ -116,9 +116,9 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 			.filter((task) -> task.toString().equals(name))
 			.toList();
 		if (tasks.size() > 1 && this.warnedMethods.add(name)) {
-			logger.warn("The method {} has {} schedules and calls @Exclusive methods. It is unknown which "
-					+ "schedule a run belongs to, so missed or interrupted runs of those jobs will not be "
-					+ "repeated. Use a separate method for each schedule.", name, tasks.size());
+			logger.warn("The method {} has {} schedules and calls @Exclusive methods. Missed or interrupted runs of "
+					+ "those @Exclusive methods will not be repeated, because a run cannot be matched to one "
+					+ "schedule. Use a separate method for each schedule.", name, tasks.size());
 		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
 			return new ScheduledCaller(cron, new CronSchedule(CronTriggerTimes.of(cron), Clock.systemUTC()));
