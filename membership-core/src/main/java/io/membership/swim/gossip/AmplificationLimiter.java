@@ -37,10 +37,9 @@ import org.jspecify.annotations.Nullable;
  * by three times the packet's size, as in QUIC (RFC 9000 §8). A member that is reported
  * alive also gets a small initial credit.
  * <p>
- * If a message exceeds the credit, this class queues the message and pings the address.
- * PINGs and ACKs are an exception, and are always sent immediately. Such a message may
- * carry <em>rumors</em>, which are gossiped member states. The rumors that exceed the
- * credit are removed from the message and queued.
+ * If a message exceeds the credit, this class queues the message and pings the address. A
+ * PING, ACK or NACK is sent at once instead, but without the piggybacked <em>rumors</em>
+ * (gossiped member states) that exceed the credit. Those rumors are queued.
  * <p>
  * Addresses that the application supplies need no validation. Validation is disabled if
  * all protocol extensions are off, because Tarantool has no such limit.
@@ -270,13 +269,14 @@ public final class AmplificationLimiter {
 	 * is validated, the rumors are sent in a separate message. There are two special
 	 * cases:
 	 * <ul>
-	 * <li>If the original message is a regular ACK from this node, the whole ACK is
-	 * queued again. The recipient must be able to tell which cluster the rumors come
-	 * from. An ACK names the cluster, but a message with only rumors does not.</li>
+	 * <li>If the original message is this node's own full ACK (not a {@code ShortAck}),
+	 * the whole ACK is queued and later resent. The recipient must be able to tell which
+	 * cluster the rumors come from. An ACK names the cluster, but a message with only
+	 * rumors does not.</li>
 	 * <li>If the original message is a {@code ShortAck} and periodic gossip is enabled,
-	 * nothing is queued. Periodic gossip delivers the rumors later. Queuing could cause
-	 * an endless exchange: node A validates node B with a ping, B queues the rumors of
-	 * its ACK and therefore pings A, and A does the same in turn.</li>
+	 * nothing is queued. Periodic gossip delivers the rumors later. Queuing would trigger
+	 * a validation ping. The {@code ShortAck} for that ping could be truncated too, so
+	 * two nodes could ping each other indefinitely.</li>
 	 * </ul>
 	 */
 	private void queueRemainder(MemberUri to, Message message, List<Rumor> rumors) {

@@ -228,9 +228,9 @@ public final class LocalMemberAnnouncer {
 		if (!this.irrefutableLogged) {
 			this.irrefutableLogged = true;
 			logger.error("Member {} reports this node as {}, and this node cannot correct that status. The report "
-					+ "is probably forged or corrupt, because its incarnation number is at the maximum. Restart"
-					+ " this node with a different host or port, and set membership.encryption.key to "
-					+ "authenticate packets", evidence.reporter(), rumor.status());
+					+ "is probably forged or corrupt, because the version counter (incarnation) in the report is at "
+					+ "the maximum. Restart this node with a different host or port, and set "
+					+ "membership.encryption.key to authenticate packets", evidence.reporter(), rumor.status());
 		}
 	}
 

@@ -39,10 +39,10 @@ import io.membership.swim.state.Suspicion;
 public final class SameHostCrashProber {
 
 	/**
-	 * The maximum number of concurrent probes that this class starts. A host sends a
-	 * burst of only six ICMP errors, so the maximum is slightly above six. More probes
-	 * would get no further errors. They would also waste sockets, because each probe of a
-	 * running member occupies a socket for one second.
+	 * The maximum number of concurrent probes that this class starts. The value is close
+	 * to six, because a host sends at most six refusals in a burst. A much higher value
+	 * would yield no more refusals and would waste sockets: each probe of a running
+	 * member occupies a socket for one second.
 	 */
 	public static final int MAX_REFUSAL_PROBES = 8;
 
@@ -115,12 +115,14 @@ public final class SameHostCrashProber {
 	 * Handles another member's confirmation of a suspicion. If some member has found the
 	 * suspect's port closed, this method records that the suspect's host sends refusals.
 	 * <p>
-	 * Otherwise the host's ICMP rate limit may have suppressed the refusal, and each node
-	 * decides for itself whether to check the port. A node is a candidate for that check
-	 * in two cases:
+	 * Otherwise the host's ICMP rate limit may have suppressed the refusal, so a few
+	 * members check the port (see {@link #isAmongNearest}). This node checks the port in
+	 * two cases:
 	 * <ul>
-	 * <li>It runs on the suspect's host.</li>
-	 * <li>The suspect's host has recently sent refusals for other suspects.</li>
+	 * <li>It runs on the suspect's host, and is among the nearest members on that
+	 * host.</li>
+	 * <li>It runs on another host, is among the nearest of all members, and
+	 * {@link #needsMoreRefusals} returns {@code true}.</li>
 	 * </ul>
 	 */
 	public void onSuspicionConfirmed(Suspicion suspicion) {

@@ -67,8 +67,9 @@ public final class SelfReachabilityCheck {
 
 	private void warn(MemberUri self) {
 		String consequence = this.table.isTarantoolMode()
-				? "With extensions off (Tarantool-compatible mode), it therefore reports itself as suspect and then dead."
-				: "It stays alive, but other members can join it only if they reach that address.";
+				? "With extensions off (Tarantool-compatible mode), this node will report itself as suspect "
+						+ "and then dead."
+				: "This node keeps running, but other members can join it only if they can reach that address.";
 		logger.warn("This node cannot reach its own advertised address {}. {} The address may be wrong, a "
 				+ "firewall may block it, or NAT loopback may be off. Check that membership.advertise.host "
 				+ "and membership.advertise.port lead to this node. Behind NAT, forward the UDP port and "

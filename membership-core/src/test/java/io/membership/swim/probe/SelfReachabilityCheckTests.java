@@ -52,7 +52,7 @@ class SelfReachabilityCheckTests {
 		assertStaysAlive(node);
 		assertThat(warnings()).singleElement()
 			.asString()
-			.contains("cannot reach its own advertised address m1:3301", "It stays alive", "hairpinning",
+			.contains("cannot reach its own advertised address m1:3301", "This node keeps running", "hairpinning",
 					"membership.advertise.host");
 	}
 
