@@ -50,7 +50,15 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	 */
 	private static final double MAX_IDLE_BYTES = 600;
 
+	/**
+	 * The bytes that a member of an idle cluster sends per protocol period with the
+	 * default options.
+	 */
+	private static final double DEFAULT_IDLE_BYTES = 131;
+
 	private final FaultScenarioCluster cluster;
+
+	private double idleBytesPerPeriod = DEFAULT_IDLE_BYTES;
 
 	private long packets;
 
@@ -64,6 +72,14 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	public void sent(MessageType type, int length) {
 		this.packets++;
 		this.bytes += length + Link.HEADERS;
+	}
+
+	/**
+	 * Returns the bytes that the average member sent per protocol period after the latest
+	 * recovery, but at least the amount that is usual with the default options.
+	 */
+	double idleBytesPerPeriod() {
+		return this.idleBytesPerPeriod;
 	}
 
 	/**
@@ -195,6 +211,7 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 			.sum();
 		double packetsPerPeriod = this.packets / memberPeriods;
 		double bytesPerPeriod = this.bytes / memberPeriods;
+		this.idleBytesPerPeriod = Math.max(DEFAULT_IDLE_BYTES, bytesPerPeriod);
 		this.cluster
 			.log("%.1f packets and %.0f bytes per member and period".formatted(packetsPerPeriod, bytesPerPeriod));
 		return !usesAntiEntropy()

@@ -78,6 +78,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	private final ClusterRecoveryVerifier recovery = new ClusterRecoveryVerifier(this);
 
+	private final OverloadInjector overload = new OverloadInjector(this);
+
 	private final List<GuaranteeChecker> checkers = new ArrayList<>();
 
 	private final ReachabilityHistory reachability;
@@ -101,7 +103,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		this.log = log;
 		this.network = new VirtualNetwork(scenario.seed(), START_TIME);
 		this.network.limitRefusals();
-		this.reachability = new ReachabilityHistory(this.network);
+		this.reachability = new ReachabilityHistory(this.network, this.overload::isLimited);
 		this.encryption = encryption();
 		this.checkers.add(new FalseDeathChecker(this));
 		if (scenario.has(FaultScenarioSetting.TARANTOOL)) {
@@ -278,6 +280,10 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	ClusterRecoveryVerifier recovery() {
 		return this.recovery;
+	}
+
+	OverloadInjector overload() {
+		return this.overload;
 	}
 
 	Duration now() {
@@ -681,7 +687,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 	// Recovery
 
 	/**
-	 * Heals the network and DNS, and ensures that at least one seed node is running.
+	 * Heals the network and DNS, lifts all capacity limits, and ensures that at least one
+	 * seed node is running.
 	 */
 	void recover() {
 		new OutageInjector(this).heal();

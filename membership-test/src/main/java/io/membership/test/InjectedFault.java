@@ -50,7 +50,9 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		// Hosts pause, or their clocks jump
 		FREEZE, SUSPEND, STOP, STUTTER, STUTTER_AND_CUT, CLOCK,
 		// The application changes payloads, encryption keys, options or the member list
-		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD
+		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD,
+		// Some nodes share a processor or an uplink that is slow for a while
+		SLOW_CPU, SLOW_LINK
 
 	}
 
@@ -125,6 +127,8 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 			case REMOVE -> targets.forEach((node) -> cluster.remove(node, random));
 			case MARK_LEFT -> targets.forEach((node) -> cluster.markLeft(node, random));
 			case ADD -> targets.forEach((node) -> cluster.addStopped(node, random));
+			case SLOW_CPU -> cluster.overload().slowProcessor(random);
+			case SLOW_LINK -> cluster.overload().slowUplink(random);
 		}
 	}
 

@@ -160,7 +160,8 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	}
 
 	private void checkPartition(FaultScenarioNode node, int size) {
-		if (size >= this.quorum || node.host().isFrozen()) {
+		// A node cannot meet a deadline while its timers do not run on time
+		if (size >= this.quorum || node.host().isFrozen() || this.cluster.overload().hasSlowProcessor(node)) {
 			this.deadlines.remove(node);
 			return;
 		}

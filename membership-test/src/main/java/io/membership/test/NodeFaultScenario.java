@@ -70,6 +70,17 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 			InjectedFault.Kind.REJECT_AND_RESET, InjectedFault.Kind.PROXY, InjectedFault.Kind.PROXY_UDP_DROPPED,
 			InjectedFault.Kind.PROXY_UDP_REJECTED);
 
+	/** The faults that only {@link #withOverload} adds. */
+	private static final List<InjectedFault.Kind> OVERLOAD_FAULTS = List.of(InjectedFault.Kind.SLOW_CPU,
+			InjectedFault.Kind.SLOW_LINK);
+
+	/**
+	 * The faults from which {@link #random} chooses. A change of this list would change
+	 * the scenario of every random seed.
+	 */
+	private static final List<InjectedFault.Kind> GENERAL_FAULTS = List
+		.copyOf(EnumSet.range(InjectedFault.Kind.JOIN, InjectedFault.Kind.ADD));
+
 	/** Generates the scenario for a random seed. Most scenarios are small. */
 	static NodeFaultScenario random(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
@@ -88,10 +99,8 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 		List<InjectedFault> faults = new ArrayList<>();
 		int count = random.nextInt(1, (isLarge ? MAX_FAULTS_IF_LARGE : MAX_FAULTS) + 1);
 		for (int i = 0; i < count; i++) {
-			List<InjectedFault.Kind> kinds = (random.nextInt(5) == 0) ? MIDDLEBOX_FAULTS
-					: List.of(InjectedFault.Kind.values());
-			faults.add(new InjectedFault(kinds.get(random.nextInt(kinds.size())), random.nextInt(100_000),
-					random.nextBoolean() ? random.nextInt(MAX_DELAY_MILLIS) : 0));
+			List<InjectedFault.Kind> kinds = (random.nextInt(5) == 0) ? MIDDLEBOX_FAULTS : GENERAL_FAULTS;
+			faults.add(randomFault(kinds, random));
 		}
 		addRandomSetting(random, settings, 4, FaultScenarioSetting.LIFELINES, FaultScenarioSetting.LIFELINES,
 				FaultScenarioSetting.LIFELINES);
@@ -103,6 +112,22 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 		addRandomSetting(random, settings, 3, FaultScenarioSetting.ONE_BY_ONE);
 		addRandomSetting(random, settings, 3, FaultScenarioSetting.SHARED_HOSTS);
 		return new NodeFaultScenario(seed, size, List.copyOf(settings), List.copyOf(faults));
+	}
+
+	private static InjectedFault randomFault(List<InjectedFault.Kind> kinds, SplittableRandom random) {
+		return new InjectedFault(kinds.get(random.nextInt(kinds.size())), random.nextInt(100_000),
+				random.nextBoolean() ? random.nextInt(MAX_DELAY_MILLIS) : 0);
+	}
+
+	/**
+	 * Returns this scenario with a slow processor or a slow uplink inserted at a random
+	 * position among its faults.
+	 */
+	NodeFaultScenario withOverload() {
+		SplittableRandom random = new SplittableRandom(this.seed).split();
+		List<InjectedFault> extended = new ArrayList<>(this.faults);
+		extended.add(random.nextInt(extended.size() + 1), randomFault(OVERLOAD_FAULTS, random));
+		return new NodeFaultScenario(this.seed, this.size, this.settings, List.copyOf(extended));
 	}
 
 	private static int logUniform(int min, int max, SplittableRandom random) {

@@ -90,6 +90,7 @@ record OutageInjector(FaultScenarioCluster cluster) {
 	}
 
 	void heal() {
+		this.cluster.overload().liftLimits();
 		this.cluster.network().lifelines().block(false);
 		this.cluster.network().heal();
 		this.cluster.network().links(Link.LAN);

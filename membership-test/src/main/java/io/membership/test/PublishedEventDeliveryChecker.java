@@ -113,8 +113,11 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 			return "event returned to its publisher";
 		}
 		Duration tolerance = (original.at().compareTo(this.slowUntil) < 0) ? SLOW_TRANSIT_TOLERANCE : TRANSIT_TOLERANCE;
-		if (original.at()
-			.plus(tolerance)
+		// No member can measure how long the event waited in the queue of a slow
+		// processor or uplink, so the event may look that much younger
+		Duration limitedUntil = this.cluster.overload().limitedUntil();
+		Duration queuedUntil = (limitedUntil.compareTo(original.at()) > 0) ? limitedUntil : original.at();
+		if (queuedUntil.plus(tolerance)
 			.plus(this.hiddenAge.getOrDefault(event.name(), Duration.ZERO))
 			.compareTo(node.startedAt()) < 0) {
 			return "event is older than the receiver";

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Records the faults that were injected into a {@link FaultScenarioCluster}. Checkers use
@@ -16,18 +17,25 @@ final class ReachabilityHistory {
 
 	private final VirtualNetwork network;
 
+	private final Predicate<FaultScenarioNode> isLimited;
+
 	/** The successive states of the network; the last one is the current state. */
 	private final List<State> history = new ArrayList<>();
 
 	/**
 	 * For each member, the time at which its last individual fault ended. An individual
-	 * fault affects one member instead of a network path. Examples are a pause and a
-	 * wrong DNS record.
+	 * fault affects one member instead of a network path. Examples are a pause, a slow
+	 * processor and a wrong DNS record.
 	 */
 	private final Map<FaultScenarioNode, Duration> impairedUntil = new HashMap<>();
 
-	ReachabilityHistory(VirtualNetwork network) {
+	/**
+	 * Creates an empty history.
+	 * @param isLimited tests whether a member's CPU time or bandwidth is limited now
+	 */
+	ReachabilityHistory(VirtualNetwork network, Predicate<FaultScenarioNode> isLimited) {
 		this.network = network;
+		this.isLimited = isLimited;
 	}
 
 	/**
@@ -45,7 +53,7 @@ final class ReachabilityHistory {
 			this.history.add(new State(this.network.elapsed(), faults.copy(), middleboxes.copy()));
 		}
 		for (FaultScenarioNode node : running) {
-			if (node.host().isFrozen() || !isNameCorrect(node)) {
+			if (node.host().isFrozen() || this.isLimited.test(node) || !isNameCorrect(node)) {
 				impair(node, end);
 			}
 		}

@@ -33,6 +33,9 @@ public final class Swarm {
 	 */
 	private static final int MAX_FAILURES = 20;
 
+	/** The scenario of every third random seed runs a second time, with an overload. */
+	private static final int ONE_OVERLOAD_IN = 3;
+
 	private static final Duration SHRINK_TIMEOUT = Duration.ofMinutes(1);
 
 	/**
@@ -89,7 +92,11 @@ public final class Swarm {
 		long end = System.nanoTime() + wallTime.toNanos();
 		for (long seed = firstSeed; System.nanoTime() - end < 0 && this.failures.size() < MAX_FAILURES; seed++) {
 			run(ProtocolFaultScenario.random(seed));
-			run(NodeFaultScenario.random(seed));
+			NodeFaultScenario scenario = NodeFaultScenario.random(seed);
+			run(scenario);
+			if (seed % ONE_OVERLOAD_IN == 0) {
+				run(scenario.withOverload());
+			}
 		}
 		this.out.printf("%d scenarios, %d failures; time to converge: %s%n", this.scenarios, this.failures.size(),
 				distribution());

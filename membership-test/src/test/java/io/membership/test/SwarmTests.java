@@ -92,6 +92,34 @@ class SwarmTests {
 		FaultScenario.parse("nodes/1/6/lifelines,tarantool/" + fault + ",heal:1+9000").run();
 	}
 
+	/**
+	 * With the fault seed 1, the limit ends when the network is healed. With the other
+	 * seeds, the cluster must recover under a moderate limit.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0" })
+	void guaranteesHoldAfterAnOverload(String fault) {
+		FaultScenario.parse("nodes/1/6/lifelines,events,owners/" + fault).run();
+	}
+
+	@ParameterizedTest
+	@MethodSource("seedsOfNodes")
+	void overloadIsTheOnlyAdditionToTheScenarioOfASeed(long seed) {
+		NodeFaultScenario plain = NodeFaultScenario.random(seed);
+		List<InjectedFault> faults = new ArrayList<>(plain.withOverload().faults());
+		assertThat(faults).hasSize(plain.faults().size() + 1);
+		faults.removeIf(
+				(fault) -> fault.kind() == InjectedFault.Kind.SLOW_CPU || fault.kind() == InjectedFault.Kind.SLOW_LINK);
+		assertThat(faults).isEqualTo(plain.faults());
+	}
+
+	@Test
+	void seedKeepsItsScenario() {
+		assertThat(NodeFaultScenario.random(10))
+			.hasToString("nodes/10/15/local,gcm,forgetful,owners,one_seed,one_by_one,shared_hosts/"
+					+ "rename:8539+0,proxy:26746+0,crash:28514+9345,island:85180+3314");
+	}
+
 	/** Scenarios that failed in earlier long runs. */
 	@ParameterizedTest
 	@ValueSource(strings = { "nodes/3310/3/lifelines,named/swap:80929+0",
@@ -121,10 +149,11 @@ class SwarmTests {
 		assertThat(FaultScenario.parse(scenario.toString())).isEqualTo(scenario);
 	}
 
-	@Test
-	void scenarioIsDeterministic() {
-		FaultScenario scenario = FaultScenario
-			.parse("nodes/1/6/gcm,some/loss:1+0,join:2+3000,restart:3+3000,payloads:4+0");
+	@ParameterizedTest
+	@ValueSource(strings = { "nodes/1/6/gcm,some/loss:1+0,join:2+3000,restart:3+3000,payloads:4+0",
+			"nodes/1/6/lifelines/slow_cpu:14+0,slow_link:1+0,restart:3+3000" })
+	void scenarioIsDeterministic(String text) {
+		FaultScenario scenario = FaultScenario.parse(text);
 		List<String> once = new ArrayList<>();
 		List<String> again = new ArrayList<>();
 		scenario.run(once::add);
