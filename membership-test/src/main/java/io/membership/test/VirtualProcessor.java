@@ -137,7 +137,7 @@ public final class VirtualProcessor {
 				return;
 			}
 		}
-		this.execution.start(this.unpaidNanos);
+		this.execution.start((double) this.unpaidNanos);
 		this.unpaidNanos = 0;
 	}
 

@@ -29,9 +29,6 @@ final class VirtualProtocolThread implements ProtocolThread {
 
 	private static final long MIN_RETRY_DELAY = Duration.ofMillis(10).toNanos();
 
-	private static final Runnable CANCELED = () -> {
-	};
-
 	private final VirtualNetwork network;
 
 	private final VirtualHost host;
@@ -262,6 +259,8 @@ final class VirtualProtocolThread implements ProtocolThread {
 
 		private Runnable task;
 
+		private boolean canceled;
+
 		Timer(Runnable task, long delayNanos) {
 			this.task = task;
 			this.delayNanos = delayNanos;
@@ -286,11 +285,13 @@ final class VirtualProtocolThread implements ProtocolThread {
 
 		@Override
 		public void cancel() {
-			this.task = CANCELED;
+			this.canceled = true;
+			this.task = () -> {
+			};
 		}
 
 		boolean isCanceled() {
-			return this.task == CANCELED;
+			return this.canceled;
 		}
 
 	}

@@ -22,9 +22,6 @@ final class VirtualUdpPort implements DatagramPort {
 	 */
 	private static final int KERNEL_BUFFER = 2 * RECEIVE_BUFFER;
 
-	private static final Runnable IGNORE_REFUSAL = () -> {
-	};
-
 	private final VirtualNetwork network;
 
 	private final VirtualHost host;
@@ -167,11 +164,16 @@ final class VirtualUdpPort implements DatagramPort {
 	public void send(byte[] packet, InetSocketAddress to) {
 		InetSocketAddress from = this.localAddress;
 		if (this.host.isLimited()) {
-			this.host.transmit(packet.length, () -> this.network.send(from, to, packet, IGNORE_REFUSAL));
+			this.host.transmit(packet.length, () -> sendNow(from, to, packet));
 		}
 		else {
-			this.network.send(from, to, packet, IGNORE_REFUSAL);
+			sendNow(from, to, packet);
 		}
+	}
+
+	private void sendNow(InetSocketAddress from, InetSocketAddress to, byte[] packet) {
+		this.network.send(from, to, packet, () -> {
+		});
 	}
 
 	@Override

@@ -27,7 +27,7 @@ enum OverloadScenario {
 		@Override
 		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
 			List<VirtualHost> crowded = hosts.subList(MEMBERS / 2, MEMBERS);
-			double speed = 13 * crowded.size() * ProcessorCosts.IDLE_PER_SECOND / 1e9 / 2;
+			double speed = 13.0 * crowded.size() * ProcessorCosts.IDLE_PER_SECOND / 1e9 / 2;
 			List<VirtualProcessor> shared = List.of(network.processor(speed), network.processor(speed));
 			for (int i = 0; i < MEMBERS; i++) {
 				hosts.get(i).runOn((i < MEMBERS / 2) ? network.processor(1) : shared.get(i % 2));

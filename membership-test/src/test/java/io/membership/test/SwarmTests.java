@@ -93,8 +93,8 @@ class SwarmTests {
 	}
 
 	/**
-	 * With the fault seed 1, the limit ends when the network is healed. With the other
-	 * seeds, the cluster must recover under a moderate limit.
+	 * With the fault seed 1, the limit ends when the network is healed. With the seed 6,
+	 * the cluster must recover under a moderate limit.
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0" })
