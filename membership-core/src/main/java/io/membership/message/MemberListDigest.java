@@ -96,7 +96,11 @@ public final class MemberListDigest {
 		return isIncluded(known.status()) ? contribution(hash(known.uri()), known) : 0;
 	}
 
-	private static long contribution(long uriHash, Rumor known) {
+	/**
+	 * Returns the term that a member adds to a digest, given the {@link #hash} of its
+	 * URI.
+	 */
+	public static long contribution(long uriHash, Rumor known) {
 		long version = Hash64.fold(Hash64.fold(uriHash, known.status().code()), known.incarnation());
 		return isIncluded(known.status()) ? Hash64.fold(version, Payload.hashOf(known.payload())) : 0;
 	}

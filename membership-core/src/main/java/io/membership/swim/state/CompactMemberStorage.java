@@ -47,6 +47,13 @@ public final class CompactMemberStorage {
 
 	private int size;
 
+	/**
+	 * The slot that {@link #find} last found. Handling one rumor looks up the same member
+	 * several times, so this slot is checked before the index. It may now be empty or
+	 * hold another member.
+	 */
+	private int lastFound;
+
 	private int aliveCount;
 
 	private long excessPayloadBytes;
@@ -88,7 +95,15 @@ public final class CompactMemberStorage {
 
 	/** Returns the slot of a member, or {@link #ABSENT}. */
 	public int find(MemberUri uri) {
-		return this.index.find(uri);
+		Rumor last = this.states[this.lastFound];
+		if (last != null && last.uri().equals(uri)) {
+			return this.lastFound;
+		}
+		int slot = this.index.find(uri);
+		if (slot != ABSENT) {
+			this.lastFound = slot;
+		}
+		return slot;
 	}
 
 	/**
@@ -190,13 +205,14 @@ public final class CompactMemberStorage {
 		else if (wasOnRing && !isOnRing) {
 			this.ring.remove(uri);
 		}
-		updateTotals(before, -1);
-		updateTotals(after, 1);
+		long uriHash = MemberListDigest.hash(uri);
+		updateTotals(uriHash, before, -1);
+		updateTotals(uriHash, after, 1);
 	}
 
-	private void updateTotals(@Nullable Rumor member, int sign) {
+	private void updateTotals(long uriHash, @Nullable Rumor member, int sign) {
 		if (member != null) {
-			this.digest += sign * MemberListDigest.contribution(member);
+			this.digest += sign * MemberListDigest.contribution(uriHash, member);
 			this.excessPayloadBytes += (long) sign * excessPayloadBytesOf(member);
 			this.aliveCount += member.isAlive() ? sign : 0;
 		}

@@ -72,6 +72,12 @@ public final class MemberTable {
 
 	private final Supplier<MembershipOptions> options;
 
+	/** The options for which {@link #tarantoolMode} was computed. */
+	private @Nullable MembershipOptions lastOptions;
+
+	/** The cached result of {@link #isTarantoolMode}, which each rumor needs often. */
+	private boolean tarantoolMode;
+
 	private final CompactMemberStorage storage;
 
 	private final ExtensionFieldsInterner interner = new ExtensionFieldsInterner();
@@ -82,6 +88,13 @@ public final class MemberTable {
 	private final Function<MemberUri, Suspicion> newSuspicion;
 
 	private final Map<MemberUri, MemberFlags> flags = new HashMap<>(0);
+
+	/**
+	 * The number of members whose state is stale. It is nearly always 0, and
+	 * {@link #mayGossipAbout} then skips the lookup of the member's flags. That method
+	 * runs for each rumor that this node sends or receives.
+	 */
+	private int staleCount;
 
 	private int evidenceBytes;
 
@@ -120,8 +133,15 @@ public final class MemberTable {
 	 * ports. All code that deviates from Tarantool's behavior must check this method
 	 * first.
 	 */
+	@SuppressWarnings("ReferenceEquality") // Options are immutable, so the same instance
+											// gives the same result
 	public boolean isTarantoolMode() {
-		return TarantoolMode.isEnabled(this.options.get());
+		MembershipOptions current = this.options.get();
+		if (current != this.lastOptions) {
+			this.lastOptions = current;
+			this.tarantoolMode = TarantoolMode.isEnabled(current);
+		}
+		return this.tarantoolMode;
 	}
 
 	/** Returns the state of the local member. */
@@ -258,7 +278,9 @@ public final class MemberTable {
 		if (get(uri) != null) {
 			this.flags.compute(uri, (member, before) -> {
 				MemberFlags after = (before != null) ? before : new MemberFlags();
+				this.staleCount -= after.isStale() ? 1 : 0;
 				change.accept(after);
+				this.staleCount += after.isStale() ? 1 : 0;
 				return after.isEmpty() ? null : after;
 			});
 		}
@@ -281,7 +303,7 @@ public final class MemberTable {
 	 * long time, and stays stale until {@link #clearStale} is called.
 	 */
 	public boolean mayGossipAbout(MemberUri uri) {
-		return !flags(uri).isStale();
+		return this.staleCount == 0 || !flags(uri).isStale();
 	}
 
 	/**
@@ -608,6 +630,7 @@ public final class MemberTable {
 		this.storage.remove(slot);
 		endSuspicion(uri);
 		this.departed.remove(uri);
+		this.staleCount -= flags(uri).isStale() ? 1 : 0;
 		this.flags.remove(uri);
 		this.evidenceBytes -= bytesOf(removed.evidence());
 		this.output.unpublishMember(uri);

@@ -52,6 +52,16 @@ class CompactMemberStorageTests {
 	}
 
 	@Test
+	void repeatedLookupFollowsAMoveAndARemoval() {
+		int freed = this.store.find(uri(1));
+		assertThat(this.store.find(uri(MEMBERS))).isEqualTo(MEMBERS - 1);
+		this.store.remove(freed);
+		assertThat(this.store.find(uri(MEMBERS))).isEqualTo(freed);
+		this.store.remove(freed);
+		assertThat(this.store.find(uri(MEMBERS))).isEqualTo(CompactMemberStorage.ABSENT);
+	}
+
+	@Test
 	void aRemovedMemberIsNotFound() {
 		removeEven();
 		assertThat(this.store.find(uri(2))).isEqualTo(CompactMemberStorage.ABSENT);

@@ -56,6 +56,20 @@ class MemberFlagsTests {
 	}
 
 	@Test
+	void memberStaysStaleWhileOthersAreConfirmedOrRemoved() {
+		for (int number = 2; number <= 4; number++) {
+			this.table.apply(SwimTestData.alive(number), SwimTestData.EVIDENCE);
+			this.table.updateFlags(uri(number), (flags) -> flags.setStale(true));
+		}
+		this.table.clearStale(uri(2));
+		this.table.remove(uri(2), SwimTestData.EVIDENCE);
+		this.table.remove(uri(3), SwimTestData.EVIDENCE);
+		assertThat(this.table.mayGossipAbout(uri(4))).isFalse();
+		this.table.clearStale(uri(4));
+		assertThat(this.table.mayGossipAbout(uri(4))).isTrue();
+	}
+
+	@Test
 	void nonMembersAndClearedFlagsUseNoStorage() {
 		this.table.updateFlags(uri(3), (notes) -> notes.setStale(true));
 		this.table.updateFlags(uri(2), (notes) -> notes.setStale(true));
