@@ -1,5 +1,9 @@
 package io.membership;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * Parses and formats IPv4 addresses in dotted-decimal notation without leading zeros. An
  * address is represented as an {@code int} to save memory.
@@ -8,6 +12,16 @@ final class Ipv4Format {
 
 	/** The result of parsing text that is not an IPv4 address. */
 	static final long NONE = -1;
+
+	/**
+	 * The number of bytes after an address that {@link #write} may overwrite. It writes
+	 * three digits for every octet, because a loop over the actual digits is slower.
+	 */
+	static final int PADDING = 2;
+
+	private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+
+	private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
 	private static final int OCTETS = 4;
 
@@ -64,22 +78,22 @@ final class Ipv4Format {
 	}
 
 	/**
-	 * Writes the formatted address.
+	 * Writes the formatted address. The array must have room for {@link #PADDING} more
+	 * bytes after the address, which this method may overwrite.
 	 * @return the index after the last character
 	 */
 	static int write(int address, byte[] target, int begin) {
 		int position = begin;
-		for (int octet = 0; octet < OCTETS; octet++) {
-			if (octet > 0) {
-				target[position++] = '.';
-			}
+		for (int octet = 0; octet < OCTETS - 1; octet++) {
 			int text = OCTET_DIGITS[octet(address, octet)];
-			for (int digits = text >>> DIGIT_COUNT_SHIFT; digits > 0; digits--) {
-				target[position++] = (byte) text;
-				text >>>= Byte.SIZE;
-			}
+			INT.set(target, position, text);
+			position += text >>> DIGIT_COUNT_SHIFT;
+			target[position++] = '.';
 		}
-		return position;
+		int text = OCTET_DIGITS[octet(address, OCTETS - 1)];
+		SHORT.set(target, position, (short) text);
+		target[position + 2] = (byte) (text >>> Short.SIZE);
+		return position + (text >>> DIGIT_COUNT_SHIFT);
 	}
 
 	/** Returns one octet of an address, where index 0 is the most significant octet. */

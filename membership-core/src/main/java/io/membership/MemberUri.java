@@ -221,9 +221,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		if (this.text != null) {
 			return this.text.substring(0, this.text.lastIndexOf(':'));
 		}
-		byte[] ascii = new byte[Ipv4Format.length(this.ipv4)];
-		Ipv4Format.write(this.ipv4, ascii, 0);
-		return new String(ascii, StandardCharsets.ISO_8859_1);
+		byte[] ascii = new byte[Ipv4Format.length(this.ipv4) + Ipv4Format.PADDING];
+		return new String(ascii, 0, Ipv4Format.write(this.ipv4, ascii, 0), StandardCharsets.ISO_8859_1);
 	}
 
 	/**
@@ -272,6 +271,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 */
 	public int writeTo(byte[] target, int begin) {
 		if (this.text == null) {
+			// The colon and the port overwrite the padding after the address
 			int colon = Ipv4Format.write(this.ipv4, target, begin);
 			target[colon] = ':';
 			return DecimalDigitWriter.write(this.port, target, colon + 1);
@@ -292,8 +292,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 */
 	public boolean isWritten(byte[] ascii, int begin, int end) {
 		if (this.text == null) {
-			int colon = colon(ascii, begin, end);
-			return port(ascii, colon + 1, end) == this.port
+			int colon = end - DecimalDigitWriter.count(this.port) - 1;
+			return colon >= begin && ascii[colon] == ':' && port(ascii, colon + 1, end) == this.port
 					&& Ipv4Format.parse(ascii, begin, colon) == Integer.toUnsignedLong(this.ipv4);
 		}
 		if (end - begin != this.text.length()) {
@@ -314,8 +314,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof MemberUri uri && this.ipv4 == uri.ipv4 && this.port == uri.port
-				&& Objects.equals(this.text, uri.text);
+		return this == other || (other instanceof MemberUri uri && this.ipv4 == uri.ipv4 && this.port == uri.port
+				&& Objects.equals(this.text, uri.text));
 	}
 
 	@Override

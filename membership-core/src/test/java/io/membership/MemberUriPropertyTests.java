@@ -1,6 +1,7 @@
 package io.membership;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 import net.jqwik.api.Arbitraries;
@@ -47,6 +48,33 @@ class MemberUriPropertyTests {
 		assertThat(MemberUri.tryParse(target, 1, end)).isEqualTo(uri).hasSameHashCodeAs(uri);
 		MemberUri other = MemberUri.of(another, port);
 		assertThat(other.isWritten(target, 1, end)).isEqualTo(another.equals(host)).isEqualTo(other.equals(uri));
+	}
+
+	@Property(tries = 1000)
+	void ipv4UriFitsAnArrayOfExactlyItsLength(@ForAll("ipv4Uris") String text) {
+		byte[] target = new byte[text.length()];
+		MemberUri uri = MemberUri.parse(text);
+		assertThat(uri.writeTo(target, 0)).isEqualTo(target.length);
+		assertThat(target).asString(StandardCharsets.US_ASCII).isEqualTo(text);
+		assertThat(uri.isWritten(target, 0, target.length)).isTrue();
+	}
+
+	@Property(tries = 1000)
+	void ipv4UriMatchesNoTextWithAChangedOrMissingByte(@ForAll("ipv4Uris") String text, @ForAll byte replacement) {
+		MemberUri uri = MemberUri.parse(text);
+		for (int index = 0; index < text.length(); index++) {
+			byte[] changed = text.getBytes(StandardCharsets.US_ASCII);
+			assertThat(uri.isWritten(Arrays.copyOf(changed, index), 0, index)).isFalse();
+			changed[index] = replacement;
+			assertThat(uri.isWritten(changed, 0, changed.length)).isEqualTo(replacement == text.charAt(index));
+		}
+	}
+
+	@Provide
+	Arbitrary<String> ipv4Uris() {
+		Arbitrary<String> octets = Arbitraries.integers().between(0, 255).map(String::valueOf);
+		return Combinators.combine(octets.list().ofSize(4), Arbitraries.of(1, 80, 443, 3301, 65535))
+			.as((address, port) -> String.join(".", address) + ":" + port);
 	}
 
 	@Provide

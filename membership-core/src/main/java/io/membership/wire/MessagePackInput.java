@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 import io.membership.MemberUri;
+import io.membership.message.Hash64;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.core.ExtensionTypeHeader;
 import org.msgpack.core.MessageFormat;
@@ -47,8 +48,12 @@ final class MessagePackInput {
 
 	/** Returns the format of the next value, without consuming it. */
 	MessageFormat nextFormat() {
+		return MessageFormat.valueOf(nextByte());
+	}
+
+	private byte nextByte() {
 		require(1);
-		return MessageFormat.valueOf(this.encoded[this.position]);
+		return this.encoded[this.position];
 	}
 
 	/** Returns the type of the next value, without consuming it. */
@@ -88,8 +93,7 @@ final class MessagePackInput {
 	 * Skips the next value if it is a one-byte empty array, and returns whether it did.
 	 */
 	boolean skipIfEmptyArray() {
-		require(1);
-		boolean isEmpty = this.encoded[this.position] == Code.FIXARRAY_PREFIX;
+		boolean isEmpty = nextByte() == Code.FIXARRAY_PREFIX;
 		this.position += isEmpty ? 1 : 0;
 		return isEmpty;
 	}
@@ -97,20 +101,60 @@ final class MessagePackInput {
 	/** Skips a number of values. A negative number skips nothing. */
 	void skip(int values) {
 		for (long remaining = values; remaining > 0; remaining--) {
-			switch (nextType()) {
-				case ARRAY -> remaining += arrayHeader();
-				case MAP -> remaining += 2L * mapHeader();
-				case STRING, BINARY -> consume(stringHeader());
-				case EXTENSION -> {
-					int length = extensionLength();
-					consume(1);
-					consume(length);
-				}
-				case FLOAT -> consume((nextFormat() == MessageFormat.FLOAT32) ? 1 + Float.BYTES : 1 + Double.BYTES);
-				case INTEGER -> integerBits();
-				case NIL, BOOLEAN -> consume(1);
+			if (!skipIfShortScalar()) {
+				remaining += skipToElements();
 			}
 		}
+	}
+
+	/**
+	 * Skips the next value if it is a fixint, a fixstr or nil, and returns whether it
+	 * did. Most values in a packet have one of these formats, whose first byte gives
+	 * their length.
+	 */
+	boolean skipIfShortScalar() {
+		byte first = nextByte();
+		if (Code.isFixInt(first) || first == Code.NIL) {
+			this.position++;
+			return true;
+		}
+		if (Code.isFixStr(first)) {
+			consume(1 + (first & FIX_LENGTH_MASK));
+			return true;
+		}
+		return false;
+	}
+
+	/**
+	 * Skips a scalar value, or the header of an array or a map.
+	 * @return the number of values that the header announces, or 0 for a scalar
+	 */
+	private long skipToElements() {
+		long elements = 0;
+		switch (nextType()) {
+			case ARRAY -> elements = arrayHeader();
+			case MAP -> elements = 2L * mapHeader();
+			case STRING, BINARY -> consume(stringHeader());
+			case EXTENSION -> {
+				int length = extensionLength();
+				consume(1);
+				consume(length);
+			}
+			case FLOAT -> consume((nextFormat() == MessageFormat.FLOAT32) ? 1 + Float.BYTES : 1 + Double.BYTES);
+			case INTEGER -> integerBits();
+			case NIL, BOOLEAN -> consume(1);
+		}
+		return elements;
+	}
+
+	/** Returns whether the next value is an integer that takes a single byte. */
+	boolean nextIsFixInt() {
+		return Code.isFixInt(nextByte());
+	}
+
+	/** Reads an integer for which {@link #nextIsFixInt} has returned {@code true}. */
+	int fixInt() {
+		return int8();
 	}
 
 	boolean bool() {
@@ -240,6 +284,20 @@ final class MessagePackInput {
 	 */
 	@Nullable MemberUri uri(int start) {
 		return MemberUri.tryParse(this.encoded, start, this.position);
+	}
+
+	/** Returns a hash of the bytes consumed since a position, which reads 8 at a time. */
+	long hashSince(int start) {
+		long hash = 0;
+		int next = start;
+		for (; next + Long.BYTES <= this.position; next += Long.BYTES) {
+			hash = Hash64.fold(hash, (long) LONG.get(this.encoded, next));
+		}
+		long rest = 0;
+		for (; next < this.position; next++) {
+			rest = (rest << Byte.SIZE) + this.encoded[next];
+		}
+		return Hash64.fold(hash, rest);
 	}
 
 	/** Returns whether the bytes consumed since a position equal a URI. */

@@ -70,7 +70,7 @@ final class MessagePackValidator {
 
 	private boolean values(long count, int level) {
 		for (long i = 0; i < count; i++) {
-			if (!value(level)) {
+			if (!this.in.skipIfShortScalar() && !value(level)) {
 				return false;
 			}
 		}

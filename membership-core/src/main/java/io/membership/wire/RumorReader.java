@@ -94,6 +94,9 @@ final class RumorReader {
 		if (!present) {
 			return fallback;
 		}
+		if (this.in.nextIsFixInt()) {
+			return this.in.fixInt();
+		}
 		if (this.in.nextIsString() && this.numericStrings++ >= MAX_NUMERIC_STRINGS) {
 			this.in.skip();
 			return Double.NaN;

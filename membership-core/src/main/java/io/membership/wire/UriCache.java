@@ -25,11 +25,6 @@ final class UriCache {
 	/** The table has 2^14 slots, so that a thousand members rarely collide. */
 	private static final int BITS = 14;
 
-	/**
-	 * The multiplier of Knuth's multiplicative hashing: 2^32 divided by the golden ratio.
-	 */
-	private static final int HASH_MULTIPLIER = 0x9E3779B9;
-
 	private static final @Nullable MemberUri[] URIS = new MemberUri[1 << BITS];
 
 	private UnaryOperator<MemberUri> interner = UnaryOperator.identity();
@@ -49,7 +44,7 @@ final class UriCache {
 			return null;
 		}
 		int start = in.consume(in.stringHeader());
-		int slot = slot(in, start);
+		int slot = (int) (in.hashSince(start) >>> (Long.SIZE - BITS));
 		MemberUri cached = URIS[slot];
 		if (cached != null && in.matchesSince(start, cached)) {
 			return cached;
@@ -60,14 +55,6 @@ final class UriCache {
 			URIS[slot] = uri;
 		}
 		return uri;
-	}
-
-	private static int slot(MessagePackInput in, int start) {
-		int hash = 0;
-		for (int i = start; i < in.position(); i++) {
-			hash = 31 * hash + in.byteAt(i);
-		}
-		return (hash * HASH_MULTIPLIER) >>> (Integer.SIZE - BITS);
 	}
 
 }

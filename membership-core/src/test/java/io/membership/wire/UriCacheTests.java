@@ -60,11 +60,12 @@ class UriCacheTests {
 		}
 	}
 
-	/** The cache hashes like {@link String}, so "Aa" and "BB" collide. */
-	@Test
-	void collidingUrisAreDistinguished() {
-		assertThat(of("Aa:1")).isNotEqualTo(of("BB:1"));
-		assertThat(of("Aa:1")).hasToString("Aa:1");
+	/** There are more URIs than slots, so some of them must collide. */
+	@ParameterizedTest
+	@ValueSource(strings = { "m%d.%d:1", "10.0.%d.%d:1" })
+	void collidingUrisAreDistinguished(String pattern) {
+		assertThat(IntStream.range(0, 20_000).mapToObj((number) -> pattern.formatted(number / 256, number % 256)))
+			.allMatch((text) -> of(text).toString().equals(text));
 	}
 
 	/**
