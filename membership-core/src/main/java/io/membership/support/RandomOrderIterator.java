@@ -17,6 +17,9 @@ import java.util.random.RandomGenerator;
  */
 public final class RandomOrderIterator<T> implements Iterator<T> {
 
+	/** With this factor, drawing the members for a full packet grows the table once. */
+	private static final int GROWTH_FACTOR = 8;
+
 	private final RandomGenerator random;
 
 	private final int size;
@@ -57,11 +60,39 @@ public final class RandomOrderIterator<T> implements Iterator<T> {
 		if (!hasNext()) {
 			throw new NoSuchElementException();
 		}
+		return this.elementAt.apply(nextIndex());
+	}
+
+	/**
+	 * Draws up to {@code count} elements, and returns those that are not excluded.
+	 * <p>
+	 * This is faster than calling {@link #next} for each element if the elements are not
+	 * in the CPU cache. All indexes are drawn first, and the elements are then read in a
+	 * short loop, so the CPU can wait for several of them at the same time.
+	 */
+	public List<T> nextBatch(int count, Predicate<T> isExcluded) {
+		int[] indexes = new int[Math.min(count, this.size - this.drawn)];
+		for (int i = 0; i < indexes.length; i++) {
+			indexes[i] = nextIndex();
+		}
+		List<T> batch = new ArrayList<>(indexes.length);
+		for (int index : indexes) {
+			batch.add(this.elementAt.apply(index));
+		}
+		batch.removeIf(isExcluded);
+		return batch;
+	}
+
+	private int nextIndex() {
 		int chosen = this.random.nextInt(this.drawn, this.size);
-		int index = indexAt(chosen);
-		recordSwap(chosen, indexAt(this.drawn));
+		if (2 * this.drawn >= this.swaps.length && this.swaps.length < this.size) {
+			grow();
+		}
+		int slot = slotOf(chosen + 1L);
+		int index = indexIn(slot, chosen);
+		this.swaps[slot] = ((chosen + 1L) << Integer.SIZE) | indexIn(slotOf(this.drawn + 1L), this.drawn);
 		this.drawn++;
-		return this.elementAt.apply(index);
+		return index;
 	}
 
 	/** Draws up to {@code limit} elements that match a condition. */
@@ -76,22 +107,21 @@ public final class RandomOrderIterator<T> implements Iterator<T> {
 		return matches;
 	}
 
-	private int indexAt(int position) {
-		long swap = this.swaps[slotOf(position + 1L)];
+	/** Returns the array index at a position of the shuffled order, given its slot. */
+	private int indexIn(int slot, int position) {
+		long swap = this.swaps[slot];
 		return (swap != 0) ? (int) swap : position;
 	}
 
-	private void recordSwap(int position, int index) {
-		if (2 * this.drawn >= this.swaps.length && this.swaps.length < this.size) {
-			long[] oldSwaps = this.swaps;
-			this.swaps = new long[2 * oldSwaps.length];
-			for (long swap : oldSwaps) {
-				if (swap != 0) {
-					this.swaps[slotOf(swap >>> Integer.SIZE)] = swap;
-				}
+	private void grow() {
+		long[] oldSwaps = this.swaps;
+		int sufficient = 2 * Integer.highestOneBit(this.size);
+		this.swaps = new long[Math.min(GROWTH_FACTOR * oldSwaps.length, sufficient)];
+		for (long swap : oldSwaps) {
+			if (swap != 0) {
+				this.swaps[slotOf(swap >>> Integer.SIZE)] = swap;
 			}
 		}
-		this.swaps[slotOf(position + 1L)] = ((position + 1L) << Integer.SIZE) | index;
 	}
 
 	/** Returns the slot that contains the key, or the empty slot for inserting it. */

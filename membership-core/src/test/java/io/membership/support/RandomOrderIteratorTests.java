@@ -23,9 +23,22 @@ class RandomOrderIteratorTests {
 	private final SplittableRandom random = new SplittableRandom(1);
 
 	@ParameterizedTest
-	@ValueSource(ints = { 0, 1, 2, 7, 1000 })
+	@ValueSource(ints = { 0, 1, 2, 7, 32, 33, 64, 256, 257, 1000 })
 	void returnsEveryElementOnce(int size) {
 		assertThat(drawAll(size)).containsExactlyInAnyOrderElementsOf(IntStream.range(0, size).boxed().toList());
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 16, 17, 1000 })
+	void batchesHaveTheOrderOfSingleDraws(int size) {
+		RandomOrderIterator<Integer> single = new RandomOrderIterator<>(new SplittableRandom(1), size,
+				Integer::valueOf);
+		RandomOrderIterator<Integer> batched = iterator(size);
+		List<Integer> drawn = new ArrayList<>();
+		while (batched.hasNext()) {
+			drawn.addAll(batched.nextBatch(16, (number) -> number % 2 == 1));
+		}
+		assertThat(drawn).isEqualTo(single.take(size, (number) -> number % 2 == 0));
 	}
 
 	@Test
