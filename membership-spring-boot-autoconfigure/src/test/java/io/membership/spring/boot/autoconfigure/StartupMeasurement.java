@@ -62,18 +62,26 @@ final class StartupMeasurement {
 		return entry.endsWith("classes") || entry.getFileName().toString().startsWith("membership-");
 	}
 
+	/**
+	 * Starts the application once. Spring Cloud Bus is disabled, because it is on the
+	 * test class path, and its startup fails without a broker or this library.
+	 */
 	private static Cost start(String classPath) throws IOException, InterruptedException {
 		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
 				classPath, MeasuredApplication.class.getName(), "--server.port=0", "--membership.address=127.0.0.1",
-				"--membership.port=0", "--spring.main.banner-mode=off", "--logging.level.root=error")
+				"--membership.port=0", "--spring.cloud.bus.enabled=false", "--spring.main.banner-mode=off",
+				"--logging.level.root=error")
 			.redirectError(ProcessBuilder.Redirect.INHERIT)
 			.start();
 		try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-			return output.lines()
-				.filter((line) -> line.startsWith(MeasuredApplication.COST))
-				.findFirst()
-				.map(Cost::parse)
-				.orElseThrow();
+			StringBuilder log = new StringBuilder();
+			for (String line = output.readLine(); line != null; line = output.readLine()) {
+				if (line.startsWith(MeasuredApplication.COST)) {
+					return Cost.parse(line);
+				}
+				log.append('\n').append(line);
+			}
+			throw new IllegalStateException("The application did not start. Its output was:" + log);
 		}
 		finally {
 			process.destroyForcibly().waitFor();
