@@ -1,5 +1,6 @@
 package io.membership.benchmark;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -15,12 +16,13 @@ import java.util.stream.Stream;
 import io.membership.benchmark.engine.BenchmarkProcessController;
 import io.membership.benchmark.engine.BenchmarkedEngine;
 import io.membership.benchmark.engine.NodeEventCollector;
+import io.membership.process.ChildProcess;
 
 /**
  * Runs a benchmark cluster of one engine (membership library). The nodes form three
  * groups, each on its own host. The main group has most of the nodes, which share a few
- * processes. The second group has one tenth of the nodes, which can be killed together.
- * The third group is a single node in its own process.
+ * processes. The second group, usually a tenth of the nodes, can fail together. The third
+ * group is a single node in its own process.
  */
 final class BenchmarkCluster implements AutoCloseable {
 
@@ -40,7 +42,13 @@ final class BenchmarkCluster implements AutoCloseable {
 	 * The number of nodes that join at the same time. A hundred simultaneous joins can
 	 * overload 900 nodes on two CPUs for minutes.
 	 */
-	private static final int JOIN_BATCH_SIZE = 10;
+	static final int JOIN_BATCH_SIZE = 10;
+
+	private static final int SECOND_HOST = 1;
+
+	private static final int SINGLE_HOST = 2;
+
+	private static final long RECOVERY_POLL_MILLIS = 250;
 
 	private final BenchmarkedEngine engine;
 
@@ -52,7 +60,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
 	private final Map<BenchmarkProcessController, List<Integer>> mainGroup = new LinkedHashMap<>();
 
-	private final Map<BenchmarkProcessController, List<Integer>> tenth = new LinkedHashMap<>();
+	private final Map<BenchmarkProcessController, List<Integer>> secondGroup = new LinkedHashMap<>();
 
 	private final Map<BenchmarkProcessController, List<Integer>> single = new LinkedHashMap<>();
 
@@ -90,24 +98,46 @@ final class BenchmarkCluster implements AutoCloseable {
 		return (nodes + engine.nodesPerProcess() - 1) / engine.nodesPerProcess();
 	}
 
-	/** Starts the seed node, then all other nodes, and waits for convergence. */
+	/** Starts a cluster with a tenth in the second group. All nodes join at once. */
 	void start(int nodes) throws IOException, InterruptedException, TimeoutException {
-		int inTenth = nodes / 10;
-		launch(this.mainGroup, 0, nodes - inTenth - 1);
-		launch(this.tenth, 1, inTenth);
-		launch(this.single, 2, 1);
+		start(nodes, nodes / 10, 0);
+	}
+
+	/**
+	 * Starts the seed node, then all other nodes, and waits for convergence.
+	 * @param inSecondGroup the number of nodes in the second group
+	 * @param batchSize the number of nodes that join at the same time, or 0 for all
+	 */
+	void start(int nodes, int inSecondGroup, int batchSize) throws IOException, InterruptedException, TimeoutException {
+		launch(this.mainGroup, 0, nodes - inSecondGroup - 1);
+		launch(this.secondGroup, SECOND_HOST, inSecondGroup);
+		launch(this.single, SINGLE_HOST, 1);
 		Map.Entry<BenchmarkProcessController, List<Integer>> first = this.mainGroup.entrySet().iterator().next();
 		int seed = first.getValue().get(0);
 		first.getKey().start(List.of(seed), List.of());
 		awaitResponses("the first node starts", 1);
-		for (Map.Entry<BenchmarkProcessController, List<Integer>> process : processes()) {
-			List<Integer> others = process.getValue().stream().filter((port) -> port != seed).toList();
-			if (!others.isEmpty()) {
-				process.getKey().start(others, List.of(seed));
+		join(List.of(seed), (batchSize > 0) ? batchSize : nodes);
+	}
+
+	/** Starts all other nodes, and waits for convergence after each batch. */
+	private void join(List<Integer> alreadyRunning, int batchSize)
+			throws IOException, InterruptedException, TimeoutException {
+		List<Integer> running = new ArrayList<>(alreadyRunning);
+		List<Integer> missing = ports().stream().filter((port) -> !alreadyRunning.contains(port)).toList();
+		for (int first = 0; first < missing.size(); first += batchSize) {
+			List<Integer> batch = missing.subList(first, Math.min(first + batchSize, missing.size()));
+			for (Map.Entry<BenchmarkProcessController, List<Integer>> process : processes()) {
+				List<Integer> ports = process.getValue().stream().filter(batch::contains).toList();
+				if (!ports.isEmpty()) {
+					process.getKey().start(ports, List.of(seed()));
+				}
+			}
+			running.addAll(batch);
+			if (this.engine.formsCluster()) {
+				awaitConvergence(running);
 			}
 		}
-		awaitConvergence();
-		awaitResponses("all nodes start", nodes - 1);
+		awaitResponses("all nodes start", missing.size());
 	}
 
 	private void launch(Map<BenchmarkProcessController, List<Integer>> group, int host, int nodes)
@@ -150,7 +180,7 @@ final class BenchmarkCluster implements AutoCloseable {
 	void replaceSingle() throws IOException, InterruptedException, TimeoutException {
 		this.single.keySet().forEach(BenchmarkProcessController::close);
 		this.single.clear();
-		launch(this.single, 2, 1);
+		launch(this.single, SINGLE_HOST, 1);
 		single().start(List.of(singlePort()), List.of(seed()));
 		awaitConvergence();
 		awaitResponses("the new node starts", 1);
@@ -164,18 +194,9 @@ final class BenchmarkCluster implements AutoCloseable {
 	void replaceTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int missing = nodes - ports().size();
 		if (missing > 0) {
-			List<Integer> running = new ArrayList<>(ports());
-			launch(this.tenth, 1, missing);
-			for (Map.Entry<BenchmarkProcessController, List<Integer>> process : this.tenth.entrySet()) {
-				List<Integer> ports = process.getValue();
-				for (int first = 0; first < ports.size(); first += JOIN_BATCH_SIZE) {
-					List<Integer> next = ports.subList(first, Math.min(first + JOIN_BATCH_SIZE, ports.size()));
-					process.getKey().start(next, List.of(seed()));
-					running.addAll(next);
-					awaitConvergence(running);
-				}
-			}
-			awaitResponses("the new nodes start", missing);
+			List<Integer> running = ports();
+			launch(this.secondGroup, SECOND_HOST, missing);
+			join(running, JOIN_BATCH_SIZE);
 		}
 	}
 
@@ -184,7 +205,7 @@ final class BenchmarkCluster implements AutoCloseable {
 	 * cluster runs on loopback.
 	 */
 	List<Long> pidsOfHosts() {
-		return Stream.of(this.mainGroup, this.tenth, this.single)
+		return Stream.of(this.mainGroup, this.secondGroup, this.single)
 			.filter((group) -> this.hosts.usesNamespaces())
 			.flatMap((group) -> group.keySet().stream().limit(1))
 			.map(BenchmarkProcessController::pid)
@@ -206,9 +227,31 @@ final class BenchmarkCluster implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Waits until all nodes see each other as alive, and no status has changed for some
+	 * time.
+	 * @param since the time at which a fault ended
+	 * @param hold the time for which the member lists must stay correct
+	 * @return the seconds from the end of the fault until the last change, or infinity if
+	 * the changes do not end within the timeout
+	 */
+	double awaitRecovery(long since, Duration hold) throws InterruptedException {
+		List<Integer> all = ports();
+		while (System.nanoTime() - since < this.timeout.plus(hold).toNanos()) {
+			long lastChange = Math.max(since, this.events.lastStatusChange());
+			if (System.nanoTime() - lastChange >= hold.toNanos() && this.events.areAllAlive(all)
+					&& this.events.lastStatusChange() <= lastChange) {
+				return (lastChange - since) / 1e9;
+			}
+			// Poll, because the absence of events is awaited
+			Thread.sleep(RECOVERY_POLL_MILLIS);
+		}
+		return Double.POSITIVE_INFINITY;
+	}
+
 	/** Returns all processes with the ports of their nodes. */
 	private List<Map.Entry<BenchmarkProcessController, List<Integer>>> processes() {
-		return Stream.of(this.mainGroup, this.tenth, this.single)
+		return Stream.of(this.mainGroup, this.secondGroup, this.single)
 			.flatMap((group) -> group.entrySet().stream())
 			.toList();
 	}
@@ -259,11 +302,42 @@ final class BenchmarkCluster implements AutoCloseable {
 		return this.mainGroup.values().stream().mapToInt(List::size).sum();
 	}
 
+	/** Takes the link of the single node's host down until the result is closed. */
+	Closeable disconnectSingle() throws IOException {
+		return this.hosts.disconnect(SINGLE_HOST);
+	}
+
+	/** Makes the second group's host reject all traffic until the result is closed. */
+	Closeable rejectAtSecondGroup() throws IOException {
+		return this.hosts.reject(SECOND_HOST);
+	}
+
+	/** Pauses all processes of the second group until the result is closed. */
+	Closeable pauseSecondGroup() throws IOException {
+		List<ChildProcess.Pause> pauses = new ArrayList<>();
+		for (BenchmarkProcessController process : this.secondGroup.keySet()) {
+			pauses.add(process.pause());
+		}
+		return () -> {
+			for (ChildProcess.Pause pause : pauses) {
+				pause.close();
+			}
+		};
+	}
+
+	/** Returns the ports of the nodes outside the second group. */
+	List<Integer> portsOutsideSecondGroup() {
+		return Stream.of(this.mainGroup, this.single)
+			.flatMap((group) -> group.values().stream())
+			.flatMap(List::stream)
+			.toList();
+	}
+
 	/** Kills one tenth of the nodes at once and returns their ports. */
 	List<Integer> killTenth() {
-		List<Integer> killed = this.tenth.values().stream().flatMap(List::stream).toList();
-		this.tenth.keySet().forEach(BenchmarkProcessController::close);
-		this.tenth.clear();
+		List<Integer> killed = this.secondGroup.values().stream().flatMap(List::stream).toList();
+		this.secondGroup.keySet().forEach(BenchmarkProcessController::close);
+		this.secondGroup.clear();
 		return killed;
 	}
 

@@ -1,5 +1,6 @@
 package io.membership.benchmark;
 
+import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,7 +22,7 @@ class BenchmarkClusterTests {
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	@ParameterizedTest
-	@ValueSource(strings = { "membership", "scalecube", "jgroups", "hazelcast", "pekko" })
+	@ValueSource(strings = { "membership", "membership-3414fb0f", "scalecube", "jgroups", "hazelcast", "pekko" })
 	void clusterConvergesAndDetectsLeave(String id) throws Exception {
 		List<Long> pids;
 		try (BenchmarkCluster cluster = new BenchmarkCluster(BenchmarkedEngines.of(id), TIMEOUT)) {
@@ -38,6 +39,19 @@ class BenchmarkClusterTests {
 			pids = cluster.pids();
 		}
 		assertThat(pids).hasSize(2).noneMatch((pid) -> ProcessHandle.of(pid).isPresent());
+	}
+
+	@Test
+	void clusterRecoversAfterHalfOfItPaused() throws Exception {
+		try (BenchmarkCluster cluster = new BenchmarkCluster(BenchmarkedEngines.of("membership"), TIMEOUT)) {
+			cluster.start(4, 2, 2);
+			List<Integer> running = cluster.portsOutsideSecondGroup();
+			assertThat(running).hasSize(2);
+			try (Closeable pause = cluster.pauseSecondGroup()) {
+				cluster.events().require("a suspicion", TIMEOUT, () -> !cluster.events().areAllAlive(cluster.ports()));
+			}
+			assertThat(cluster.awaitRecovery(System.nanoTime(), Duration.ofSeconds(1))).isFinite();
+		}
 	}
 
 	@Test

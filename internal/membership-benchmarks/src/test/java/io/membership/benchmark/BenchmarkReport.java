@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.membership.benchmark.engine.BenchmarkedEngine;
@@ -31,8 +29,6 @@ import io.membership.test.report.SampleDistribution;
 final class BenchmarkReport {
 
 	private static final String PAGE = "benchmarks";
-
-	private static final Pattern NAME = Pattern.compile("(?:cluster|beside)-(.*)-(\\d+)\\.tsv");
 
 	/** The file with all medians and their ranges. */
 	private static final String FIGURES = "benchmarks.tsv";
@@ -51,14 +47,15 @@ final class BenchmarkReport {
 			[benchmarks.tsv](benchmarks.tsv) has the ranges, more cluster sizes, and `membership` with other options: `membership-gcm` uses
 			encryption, and `membership-reference` has no extensions.
 
-			Each cluster spanned several network namespaces. Up to N = 200, other processes [kept the CPUs busy](benchmarks/engines.tsv), mostly
-			at a lower priority. A thousand nodes need the CPUs to themselves. After a long overload, they may suspect each other for minutes.""";
+			Each table names the build of `membership` that it shows: the last commit that changed the engine. The row *release* is the
+			released jar of that commit, run with the same driver. [engines.tsv](benchmarks/engines.tsv) has the versions of the other
+			engines, and notes each cluster that started on a busy machine.""";
 
 	private static final String METHOD = """
 			One node runs in its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second process, and the
 			rest run in as few processes as possible. When the benchmark runs as root on Linux, each of these three groups has its own network
 			namespace, so refusals are rate-limited as they are between real hosts. Times are taken from the events of the surviving nodes. The
-			time limit for *never* is 40 s, or 120 s for slow engines.""";
+			time limit for *never* is the setting `patience` (40 s unless the command says otherwise), and three times that for slow engines.""";
 
 	private static final String REPETITION = """
 			```shell
@@ -66,8 +63,8 @@ final class BenchmarkReport {
 			```
 
 			The `light` run takes five minutes and writes to `target`. The `full` run takes hours and regenerates this page. The Javadoc of
-			`ClusterBenchmark` describes further settings and their requirements. To measure single operations, use
-			`-Dtest=Microbenchmarks -Dmembership.micro=forks=2`.""";
+			`ClusterBenchmark` describes further settings and their requirements. Each engine, size and part can be measured separately, and
+			the page is written from all saved results. [commands.tsv](benchmarks/commands.tsv) has the settings behind every figure.""";
 
 	private static final String COMMAND = "mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,"
 			+ ":membership-benchmarks \\\n\t-Dsurefire.failIfNoSpecifiedTests=false";
@@ -78,11 +75,14 @@ final class BenchmarkReport {
 	private static final List<Table> TABLES = List.of(new Table("Start", "seconds after the last node starts",
 			"Seconds from the start of the last node until the cluster converges. Nodes that share a process start one after the other.",
 			BenchmarkScenarios.ALL_FROM_LAST),
+			new Table("Cluster formation", "seconds after the first node starts",
+					"Seconds from the start of the first node until every node knows all others.",
+					BenchmarkScenarios.FORMATION),
 			new Table("Idle", "bytes per member and second",
 					"Bytes per second that each member sends in an idle cluster, including IP headers.",
 					BenchmarkScenarios.BYTES),
 			new Table("Idle, side by side", "CPU ms per member and second",
-					"Milliseconds of CPU time per member and second in an idle cluster. All engines ran at the same time, and were measured after at least 15 minutes.",
+					"Milliseconds of CPU time per member and second in an idle cluster. All engines ran at the same time, and were measured after a warm-up (`warm`, 15 minutes unless the command says otherwise). The send-and-echo loop (`EchoLoopDriver`) has the JVM options, processes, threads and packet rate of `membership`, but no protocol.",
 					IdleCpuComparison.CPU),
 			new Table("Memory", "kB per node",
 					"Kilobytes of memory per node: the heap after a garbage collection, or the resident memory of an"
@@ -90,11 +90,32 @@ final class BenchmarkReport {
 					BenchmarkScenarios.MEMORY),
 			event("A member is killed", BenchmarkScenarios.KILL),
 			event("A member is stopped (SIGSTOP)", BenchmarkScenarios.STOP),
+			suspicion("A stopped member is suspected", BenchmarkScenarios.STOP),
+			new Table("A host is lost", "seconds until detected by all members",
+					"Seconds from taking down the link of a member's host until the last member has declared it dead.",
+					BenchmarkScenarios.LOST + BenchmarkScenarios.LAST),
+			suspicion("A lost host is suspected", BenchmarkScenarios.LOST),
 			event("A member leaves", BenchmarkScenarios.LEAVE),
 			event("A member changes its metadata", BenchmarkScenarios.PAYLOAD)
 				.withPlotName("a-member-says-something-new-about-itself"),
+			new Table("Traffic of a metadata change", "bytes of the whole cluster",
+					"Bytes that the whole cluster sends for one metadata change, beyond its idle traffic, until it is quiet again."
+							+ " The figure is imprecise for an engine whose idle traffic comes in bursts.",
+					BenchmarkScenarios.PAYLOAD_BYTES),
 			event("A tenth of the members are killed at once", BenchmarkScenarios.TENTH)
-				.withPlotName("one-in-ten-is-killed-together"));
+				.withPlotName("one-in-ten-is-killed-together"),
+			new Table("Half of the members pause", "seconds until all are alive again",
+					"Half of the nodes are stopped for 5 s. Seconds from SIGCONT until every node sees all others as alive, and continues to do so.",
+					BenchmarkScenarios.HALF_RECOVERY),
+			new Table("False deaths when half of the members pause", "false deaths per member",
+					"The number of times that an average member declares another dead during that pause and the recovery.",
+					BenchmarkScenarios.HALF_DEATHS),
+			deaths("Deaths from a short pause", "One process is stopped for 2 s.", BenchmarkScenarios.PAUSE_DEATHS),
+			deaths("Deaths from a short outage", "The link of one member's host is down for 3 s.",
+					BenchmarkScenarios.OUTAGE_DEATHS),
+			deaths("Deaths from another host's fault",
+					"The firewall of a host with a fifth of the members rejects all traffic for 2 s. Only the members on the other hosts are counted.",
+					BenchmarkScenarios.BYSTANDER_DEATHS));
 
 	/**
 	 * The cluster sizes to show when a table has too many columns. The plot shows all
@@ -116,31 +137,47 @@ final class BenchmarkReport {
 				"Seconds until the last member has detected the change.", metric + BenchmarkScenarios.LAST);
 	}
 
-	/** Returns the name of the result file for an engine and cluster size. */
-	static String file(String engine, String nodes) {
-		return "cluster-" + engine + "-" + nodes + ".tsv";
+	private static Table suspicion(String title, String fault) {
+		return new Table(title, "seconds until suspected by all members",
+				"Seconds until the last member sees the silent member as suspect or dead. Only `membership` and Tarantool's module"
+						+ " report suspicion to the driver. For the other engines, this is the time until the member is reported as down.",
+				fault + BenchmarkScenarios.SUSPECTED + BenchmarkScenarios.LAST);
+	}
+
+	private static Table deaths(String title, String fault, String metric) {
+		return new Table(title, "",
+				fault + " The table counts how often one member declared another dead, in all runs together.", metric,
+				"", true);
 	}
 
 	void write(Path output) throws IOException {
-		Map<String, Map<Integer, ExperimentResults>> results = load();
+		SavedResults saved = new SavedResults(this.directory);
+		Map<String, Map<Integer, ExperimentResults>> results = saved.byEngine();
 		ExperimentResults single = ExperimentResults.load(this.directory.resolve(Microbenchmarks.FILE));
 		ExperimentResults remote = ExperimentResults.load(this.directory.resolve(NodeFootprintScenario.FILE));
+		ExperimentResults remoteRelease = ExperimentResults
+			.load(this.directory.resolve(NodeFootprintScenario.RELEASE_FILE));
 		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE).paragraph(introduction());
-		String verification = this.explanations.of("verifying-deaths");
-		if (!verification.isEmpty()) {
-			section.heading(2, "The cost of verifying deaths").paragraph(verification);
+		new PerformanceGoals(results, single, remote, remoteRelease).write(this.explanations, section);
+		Set<String> builds = new TreeSet<>(saved.currentBuilds());
+		Stream.of(single, remote).filter((other) -> !other.isEmpty()).map(SavedResults::buildOf).forEach(builds::add);
+		if (!builds.isEmpty()) {
+			section.paragraph("The goals are judged on build `" + String.join("` and `", builds) + "`.");
 		}
-		new PerformanceGoals(results, single, remote).write(this.explanations, section);
-		TABLES.forEach((table) -> table.write(results, section));
-		writeCpuLimitTable(results, section);
+		TABLES.forEach((table) -> table.write(saved, section));
+		writeCpuLimitTable(saved, section);
+		writeFailures(results, section);
 		section.heading(2, "Appendix").heading(3, "How it is measured").paragraph(METHOD);
 		section.heading(3, "How to repeat it").paragraph(REPETITION.formatted(COMMAND));
-		writeEngines(results, section);
-		NodeFootprintScenario.write(remote, section);
+		writeEngines(results, Map.of("one node that knows many members", remote,
+				"one released node that knows many members", remoteRelease, "single operations", single), section);
+		NodeFootprintScenario.write(remote, remoteRelease, section);
 		Microbenchmarks.write(single, section);
-		section.heading(3, "Profiles").paragraph(this.explanations.of("profiles"));
+		if (!single.isEmpty()) {
+			section.paragraph("The operations are from build `" + SavedResults.buildOf(single) + "`.");
+		}
 		section.save(output);
-		Files.write(output.resolve(FIGURES), tsvLines(results));
+		Files.write(output.resolve(FIGURES), tsvLines(saved));
 		System.out.println("The report is " + output.resolve(PAGE + ".md").toAbsolutePath().normalize());
 	}
 
@@ -149,24 +186,26 @@ final class BenchmarkReport {
 				System.getProperty("os.name"));
 	}
 
-	private Map<String, Map<Integer, ExperimentResults>> load() throws IOException {
-		Map<String, Map<Integer, ExperimentResults>> results = new LinkedHashMap<>();
-		BenchmarkedEngines.all().forEach((engine) -> results.put(engine.id(), new TreeMap<>()));
-		try (Stream<Path> files = Files.list(this.directory)) {
-			for (Path file : files.sorted().toList()) {
-				Matcher name = NAME.matcher(file.getFileName().toString());
-				if (name.matches() && results.containsKey(name.group(1))) {
-					results.get(name.group(1))
-						.computeIfAbsent(Integer.valueOf(name.group(2)), (nodes) -> new ExperimentResults())
-						.addAll(ExperimentResults.load(file));
-				}
-			}
+	/** Lists the runs that failed, which explain missing figures. */
+	private static void writeFailures(Map<String, Map<Integer, ExperimentResults>> results,
+			MarkdownPageBuilder section) {
+		List<List<String>> rows = new ArrayList<>();
+		results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> measured.failures()
+			.stream()
+			.distinct()
+			.forEach((failure) -> rows
+				.add(List.of(BenchmarkedEngines.of(id).product(), nodes.toString(), failure.replace("|", "\\|"))))));
+		if (!rows.isEmpty()) {
+			section.heading(2, "Failed runs")
+				.paragraph(
+						"If nodes that joined all at once formed no cluster, the other figures for that size are from nodes"
+								+ " that joined " + BenchmarkCluster.JOIN_BATCH_SIZE + " at a time.")
+				.table(List.of("engine", "N", "reason"), rows);
 		}
-		return results;
 	}
 
 	private static void writeEngines(Map<String, Map<Integer, ExperimentResults>> results,
-			MarkdownPageBuilder section) {
+			Map<String, ExperimentResults> otherResults, MarkdownPageBuilder section) {
 		List<List<String>> rows = new ArrayList<>();
 		Map<String, List<String>> commands = new TreeMap<>();
 		for (BenchmarkedEngine engine : BenchmarkedEngines.all()) {
@@ -175,6 +214,8 @@ final class BenchmarkReport {
 			sizes(measured).forEach((command, sizes) -> commands.computeIfAbsent(command, (key) -> new ArrayList<>())
 				.add("`" + engine.id() + "` " + String.join(", ", sizes)));
 		}
+		new TreeMap<>(otherResults).forEach((name, measured) -> measured.commands()
+			.forEach((command) -> commands.computeIfAbsent(command, (key) -> new ArrayList<>()).add(name)));
 		section.heading(3, "Engines")
 			.file("engines", List.of("name", "engine", "how it is set up", "remark"), rows)
 			.file("commands", List.of("command", "measured"),
@@ -203,25 +244,28 @@ final class BenchmarkReport {
 		List<String> remarks = new ArrayList<>();
 		measured.forEach((nodes, results) -> {
 			SampleDistribution idle = results.sample(nodes + " nodes", BenchmarkScenarios.IDLE);
-			if (!idle.isEmpty() && idle.median() < IdleMachineWaiter.MIN_IDLE_FRACTION) {
-				remarks.add("the machine was busy before it ran " + nodes + " nodes (" + Math.round(idle.median() * 100)
+			if (!idle.isEmpty() && idle.min() < IdleMachineWaiter.MIN_IDLE_FRACTION) {
+				remarks.add("the machine was busy before it ran " + nodes + " nodes (" + Math.round(idle.min() * 100)
 						+ " % idle)");
 			}
-			results.failures().forEach((failure) -> remarks.add("ended with " + nodes + " nodes: " + failure));
+			results.failures()
+				.stream()
+				.distinct()
+				.forEach((failure) -> remarks.add("with " + nodes + " nodes: " + failure));
 		});
 		return String.join("; ", remarks);
 	}
 
 	/** Returns all cluster results as TSV lines, one per metric. */
-	private static List<String> tsvLines(Map<String, Map<Integer, ExperimentResults>> results) {
-		List<String> lines = new ArrayList<>(
-				List.of(String.join("\t", "engine", "N", "measure", "median", "smallest", "largest", "measurements")));
-		results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
+	private static List<String> tsvLines(SavedResults saved) {
+		List<String> lines = new ArrayList<>(List
+			.of(String.join("\t", "engine", "N", "measure", "median", "smallest", "largest", "measurements", "build")));
+		saved.byEngine().forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
 			String group = nodes + " nodes";
 			measured.metrics(group).forEach((metric) -> {
 				SampleDistribution sample = measured.sample(group, metric);
 				lines.add(String.join("\t", id, nodes.toString(), metric, plain(sample.median()), plain(sample.min()),
-						plain(sample.max()), String.valueOf(sample.size())));
+						plain(sample.max()), String.valueOf(sample.size()), saved.build(id, nodes, metric)));
 			});
 		}));
 		return lines;
@@ -239,8 +283,7 @@ final class BenchmarkReport {
 	}
 
 	/** Writes the table of results under a CPU limit, with one row per engine. */
-	private static void writeCpuLimitTable(Map<String, Map<Integer, ExperimentResults>> results,
-			MarkdownPageBuilder section) {
+	private static void writeCpuLimitTable(SavedResults saved, MarkdownPageBuilder section) {
 		Map<String, String> columns = new LinkedHashMap<>();
 		CPU_LIMITS
 			.forEach((share) -> columns.put(BenchmarkScenarios.starved(share), "false positives at " + share + " %"));
@@ -248,7 +291,7 @@ final class BenchmarkReport {
 				"detection by all members at " + share + " %, seconds"));
 		String group = BenchmarkScenarios.STARVATION_CLUSTER_SIZE + " nodes";
 		Map<String, ExperimentResults> starved = new LinkedHashMap<>();
-		results.forEach((id, sizes) -> {
+		saved.byEngine().forEach((id, sizes) -> {
 			ExperimentResults measured = sizes.getOrDefault(BenchmarkScenarios.STARVATION_CLUSTER_SIZE,
 					new ExperimentResults());
 			if (measured.metrics(group).stream().anyMatch(columns::containsKey)) {
@@ -274,41 +317,44 @@ final class BenchmarkReport {
 			.paragraph("All processes of a cluster of " + BenchmarkScenarios.STARVATION_CLUSTER_SIZE
 					+ " share a CPU limit, as in a pod. Each column gives the limit in percent"
 					+ " of one CPU. A false positive is a running member that another member declares dead."
-					+ " A member is then killed under the same limit.")
+					+ " A member is then killed under the same limit. "
+					+ saved.describeBuilds(columns.keySet().iterator().next()))
 			.table(header, rows);
 	}
 
 	/**
 	 * A table of one metric's medians, with a row per engine and a column per cluster
-	 * size. Variants of this project's engine appear only in the plot.
+	 * size. This project's engine with other options appears only in the plot.
 	 *
 	 * @param title the heading
 	 * @param label the label of the plot's Y axis
 	 * @param explanation the paragraph above the table
 	 * @param metric the metric's name
 	 * @param plotName the plot's file name, without the extension
+	 * @param showsTotals whether the cells are sums over all runs, which are not plotted
 	 */
-	private record Table(String title, String label, String explanation, String metric, String plotName) {
+	private record Table(String title, String label, String explanation, String metric, String plotName,
+			boolean showsTotals) {
 
 		Table(String title, String label, String explanation, String metric) {
-			this(title, label, explanation, metric, title.toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", "-"));
+			this(title, label, explanation, metric, title.toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", "-"), false);
 		}
 
 		Table withPlotName(String name) {
-			return new Table(this.title, this.label, this.explanation, this.metric, name);
+			return new Table(this.title, this.label, this.explanation, this.metric, name, this.showsTotals);
 		}
 
-		void write(Map<String, Map<Integer, ExperimentResults>> results, MarkdownPageBuilder section) {
-			Map<String, Map<Integer, Double>> medians = new LinkedHashMap<>();
+		void write(SavedResults saved, MarkdownPageBuilder section) {
+			Map<String, Map<Integer, SampleDistribution>> samples = new LinkedHashMap<>();
 			Set<Integer> columns = new TreeSet<>();
-			results.forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
+			saved.byEngine().forEach((id, sizes) -> sizes.forEach((nodes, measured) -> {
 				SampleDistribution sample = measured.sample(nodes + " nodes", this.metric);
 				if (!sample.isEmpty()) {
-					medians.computeIfAbsent(id, (engine) -> new TreeMap<>()).put(nodes, sample.median());
+					samples.computeIfAbsent(id, (engine) -> new TreeMap<>()).put(nodes, sample);
 					columns.add(nodes);
 				}
 			}));
-			if (medians.isEmpty()) {
+			if (samples.isEmpty()) {
 				return;
 			}
 			if (columns.size() > SIZES.size() && columns.stream().anyMatch(SIZES::contains)) {
@@ -318,19 +364,29 @@ final class BenchmarkReport {
 			columns.forEach((nodes) -> header.add("N = " + nodes));
 			List<List<String>> rows = new ArrayList<>();
 			LinePlot plot = new LinePlot(this.title, "nodes", this.label).logarithmicX().logarithmicY();
-			medians.forEach((id, sizes) -> {
+			samples.forEach((id, sizes) -> {
 				List<String> row = new ArrayList<>(List.of(BenchmarkedEngines.of(id).product()));
-				columns.forEach((nodes) -> row.add(cell(sizes.getOrDefault(nodes, Double.NaN))));
-				if (!id.startsWith("membership-")) {
+				columns.forEach((nodes) -> row.add(text(sizes.getOrDefault(nodes, SampleDistribution.of(List.of())))));
+				if (!id.startsWith("membership-") || id.equals(PerformanceGoals.RELEASE)) {
 					rows.add(row);
 				}
 				plot.line(id,
 						sizes.entrySet()
 							.stream()
-							.map((size) -> new LinePlot.Point(size.getKey(), size.getValue()))
+							.filter((size) -> size.getValue().median() > 0)
+							.map((size) -> new LinePlot.Point(size.getKey(), size.getValue().median()))
 							.toList());
 			});
-			section.heading(2, this.title).paragraph(this.explanation).table(header, rows).plot(this.plotName, plot);
+			section.heading(2, this.title)
+				.paragraph(this.explanation + " " + saved.describeBuilds(this.metric))
+				.table(header, rows);
+			if (!this.showsTotals) {
+				section.plot(this.plotName, plot);
+			}
+		}
+
+		private String text(SampleDistribution sample) {
+			return (this.showsTotals && !sample.isEmpty()) ? PerformanceGoals.total(sample) : cell(sample.median());
 		}
 
 	}

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.membership.benchmark.engine.BenchmarkedEngines;
 import io.membership.test.report.ExperimentResults;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,19 +30,24 @@ class BenchmarkReportTests {
 		ExperimentResults failed = new ExperimentResults();
 		failed.addFailure("all see all 1000");
 		failed.addCommand("full engines=jgroups nodes=1000");
-		failed.save(this.directory.resolve(BenchmarkReport.file("jgroups", "1000")));
+		failed.save(this.directory.resolve(SavedResults.file("jgroups", 1000, BenchmarkPart.KILL)));
 		new BenchmarkReport(this.directory, MissedGoalExplanations.parse("## kill-20\n\nThe cause is unknown."))
 			.write(this.directory.resolve("docs"));
 		this.report = Files.readString(this.directory.resolve("docs/benchmarks.md"));
 	}
 
 	private void save(String engine, int nodes, String metric, double... values) throws IOException {
+		save(engine, nodes, BenchmarkPart.KILL, "aaaa", metric, values);
+	}
+
+	private void save(String engine, int nodes, BenchmarkPart part, String build, String metric, double... values)
+			throws IOException {
 		ExperimentResults results = new ExperimentResults();
-		results.addCommand("full nodes=" + nodes);
+		results.addCommand("full nodes=" + nodes + " build=" + build);
 		for (double value : values) {
 			results.add(nodes + " nodes", metric, value);
 		}
-		results.save(this.directory.resolve(BenchmarkReport.file(engine, String.valueOf(nodes))));
+		results.save(this.directory.resolve(SavedResults.file(engine, nodes, part)));
 	}
 
 	@Test
@@ -57,22 +63,24 @@ class BenchmarkReportTests {
 	@Test
 	void rangesAreInAFileOfTheirOwn() throws IOException {
 		assertThat(Files.readAllLines(this.directory.resolve("docs/benchmarks.tsv"))).containsExactly(
-				"engine\tN\tmeasure\tmedian\tsmallest\tlargest\tmeasurements",
-				"membership\t20\tkill -9, last\t0.25\t0.1\t1\t3", "membership\t200\tkill -9, last\t0.5\t0.5\t0.5\t1",
-				"jgroups\t20\tkill -9, last\tnever\tnever\tnever\t1");
+				"engine\tN\tmeasure\tmedian\tsmallest\tlargest\tmeasurements\tbuild",
+				"membership\t20\tkill -9, last\t0.25\t0.1\t1\t3\taaaa",
+				"membership\t200\tkill -9, last\t0.5\t0.5\t0.5\t1\taaaa",
+				"jgroups\t20\tkill -9, last\tnever\tnever\tnever\t1\t" + BenchmarkedEngines.of("jgroups").title());
 	}
 
 	@Test
 	void listsEngineVersionsAndFailures() throws IOException {
 		assertThat(table("engines"))
-			.containsPattern("jgroups\tJGroups 5\\.\\S+\tits tcp.xml[^\t]*\tended with 1000 nodes: all see all 1000\n");
+			.containsPattern("jgroups\tJGroups 5\\.\\S+\tits tcp.xml[^\t]*\twith 1000 nodes: all see all 1000\n");
+		assertThat(this.report).contains("| JGroups | 1000 | all see all 1000 |");
 		assertThat(table("engines")).containsPattern("pekko\tApache Pekko cluster 1\\..*\tnot run\n");
 	}
 
 	@Test
 	void listsSizesMeasuredByEachCommand() throws IOException {
-		assertThat(table("commands")).contains("full nodes=20\tmembership 20; jgroups 20\n",
-				"full nodes=200\tmembership 200\n", "full engines=jgroups nodes=1000\tjgroups 1000\n");
+		assertThat(table("commands")).contains("full nodes=20 build=aaaa\tmembership 20; jgroups 20\n",
+				"full nodes=200 build=aaaa\tmembership 200\n", "full engines=jgroups nodes=1000\tjgroups 1000\n");
 	}
 
 	private String table(String name) throws IOException {
@@ -92,16 +100,33 @@ class BenchmarkReportTests {
 
 	@Test
 	void goalsComeFirst() {
-		assertThat(this.report).containsSubsequence("## Goals", "2 of 2 are met", "## Engines");
-		assertThat(this.report).doesNotContain("The cause is unknown");
+		assertThat(this.report).containsSubsequence("## Goals", "met: 1, missed: 1,", "The cause is unknown",
+				"judged on build `aaaa`", "## A member is killed");
 	}
 
 	@Test
-	void keepsTheHandWrittenSectionOnVerifyingDeaths() throws IOException {
-		MissedGoalExplanations explanations = MissedGoalExplanations.load();
-		new BenchmarkReport(this.directory, explanations).write(this.directory.resolve("docs"));
-		assertThat(this.directory.resolve("docs/benchmarks.md")).content()
-			.contains("## The cost of verifying deaths\n\n" + explanations.of("verifying-deaths") + "\n\n## Goals");
+	void releaseHasARowBesideTheCurrentEngine() throws IOException {
+		save(PerformanceGoals.RELEASE, 20, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 0.04);
+		write();
+		assertThat(this.report).contains("| membership | 0.25 | 0.50 |\n| membership, release 3414fb0f | 0.04 | – |");
+		assertThat(this.directory.resolve("docs/benchmarks.tsv")).content().contains("\t0.04\t1\t3414fb0f\n");
+	}
+
+	@Test
+	void partsFromSeparateRunsKeepTheirBuilds() throws IOException {
+		String leave = BenchmarkScenarios.LEAVE + BenchmarkScenarios.LAST;
+		save("membership", 20, BenchmarkPart.LEAVE, "bbbb", leave, 0.1);
+		save("membership", 200, BenchmarkPart.LEAVE, "cccc", leave, 0.2);
+		write();
+		assertThat(this.report.replace('\n', ' ')).containsSubsequence("## A member is killed", "from build `aaaa`.",
+				"## A member leaves", "from build `bbbb` (N = 20) and build `cccc` (N = 200).");
+	}
+
+	@Test
+	void deathsAreSummedOverAllRuns() throws IOException {
+		save("membership", 20, BenchmarkPart.OUTAGE, "aaaa", BenchmarkScenarios.OUTAGE_DEATHS, 0, 0, 19);
+		write();
+		assertThat(this.report).contains("| membership | 19 in 3 runs |");
 	}
 
 	@Test
@@ -129,9 +154,9 @@ class BenchmarkReportTests {
 	void falsePositivesAreListedByCpuLimit() throws IOException {
 		save("membership", 50, BenchmarkScenarios.starved("3"), 0);
 		ExperimentResults scarce = ExperimentResults
-			.load(this.directory.resolve(BenchmarkReport.file("membership", "50")));
+			.load(this.directory.resolve(SavedResults.file("membership", 50, BenchmarkPart.KILL)));
 		scarce.add("50 nodes", BenchmarkScenarios.IDLE, 0.75);
-		scarce.save(this.directory.resolve(BenchmarkReport.file("membership", "50")));
+		scarce.save(this.directory.resolve(SavedResults.file("membership", 50, BenchmarkPart.KILL)));
 		write();
 		assertThat(this.report).contains("| engine | false positives at 3 % |", "| membership | 0 |");
 		assertThat(table("engines")).contains("busy before it ran 50 nodes (75 % idle)");

@@ -1,14 +1,15 @@
 package io.membership.benchmark;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.membership.benchmark.engine.NodeEventType;
-import io.membership.process.ChildProcess;
 import io.membership.process.CommandLineSettings;
 import io.membership.test.report.ExperimentResults;
 
@@ -19,7 +20,7 @@ final class BenchmarkScenarios {
 
 	static final String IDLE = "idle share of the machine before";
 
-	static final String ALL_FROM_FIRST = "all see all, from the second start";
+	static final String FORMATION = "all see all, from the first start";
 
 	static final String ALL_FROM_LAST = "all see all, from the last start";
 
@@ -66,6 +67,31 @@ final class BenchmarkScenarios {
 
 	static final String STOP = "SIGSTOP";
 
+	static final String LOST = "lost host";
+
+	/** The metric name suffix for the time until a member is suspected or dead. */
+	static final String SUSPECTED = ", suspected";
+
+	static final String PAUSE_DEATHS = "pause of 2 s: deaths";
+
+	static final String OUTAGE_DEATHS = "outage of 3 s: deaths";
+
+	static final String BYSTANDER_DEATHS = "rejecting firewall: deaths between other hosts";
+
+	static final String HALF_RECOVERY = "half paused: all alive again";
+
+	static final String HALF_DEATHS = "half paused: false deaths per member";
+
+	static final String PAYLOAD_BYTES = "payload: additional bytes";
+
+	private static final Duration PAUSE_TIME = Duration.ofSeconds(2);
+
+	private static final Duration OUTAGE_TIME = Duration.ofSeconds(3);
+
+	private static final Duration REJECT_TIME = Duration.ofSeconds(2);
+
+	private static final Duration HALF_PAUSE_TIME = Duration.ofSeconds(5);
+
 	static final String LEAVE = "leave";
 
 	static final String PAYLOAD = "payload";
@@ -78,50 +104,56 @@ final class BenchmarkScenarios {
 
 	private final CommandLineSettings settings;
 
-	private final ExperimentResults results;
+	private final int nodes;
 
-	private final String group;
+	/** The time at which the cluster counts as settled after its start. */
+	private final long settled;
 
-	BenchmarkScenarios(BenchmarkCluster cluster, CommandLineSettings settings, ExperimentResults results,
-			String group) {
+	/** The results of the running part. */
+	private ExperimentResults results = new ExperimentResults();
+
+	/** The idle traffic of the whole cluster, or NaN until it is measured. */
+	private double idleBytesPerSecond = Double.NaN;
+
+	/** Creates the scenarios for a cluster that has just started. */
+	BenchmarkScenarios(BenchmarkCluster cluster, CommandLineSettings settings, int nodes) {
 		this.cluster = cluster;
 		this.settings = settings;
-		this.results = results;
-		this.group = group;
+		this.nodes = nodes;
+		this.settled = System.nanoTime() + seconds("settle").toNanos();
 	}
 
-	/** Runs all scenarios that the settings select. */
-	void run(int nodes) throws IOException, InterruptedException, TimeoutException {
-		start(nodes);
-		long settled = System.nanoTime() + Duration.ofSeconds(this.settings.number("settle")).toNanos();
-		if (isSelected("payload") && this.cluster.engine().hasPayload()) {
-			repeat(this::payload);
-		}
-		if (isSelected("idle")) {
+	/** Runs one part, and adds its measurements to the given results. */
+	void run(BenchmarkPart part, ExperimentResults partResults)
+			throws IOException, InterruptedException, TimeoutException {
+		this.results = partResults;
+		if (part != BenchmarkPart.START) {
 			// Engines do not signal the end of their startup work, so wait a fixed time
-			TimeUnit.NANOSECONDS.sleep(settled - System.nanoTime());
-			idle();
+			TimeUnit.NANOSECONDS.sleep(this.settled - System.nanoTime());
 		}
-		if (isSelected("watch") && nodes >= LARGE && this.cluster.engine().id().equals(PerformanceGoals.SUBJECT)) {
-			watch();
-		}
-		if (isSelected("leave")) {
-			repeat(this::leave);
-		}
-		if (isSelected("kill")) {
-			repeat(this::kill);
-		}
-		if (isSelected("stop")) {
-			repeat(this::stop);
-		}
-		boolean healthy = !isSelected("starve") || nodes != STARVATION_CLUSTER_SIZE || starve();
-		if (healthy && isSelected("tenth") && nodes >= 10) {
-			repeat((repetition) -> killTenth(nodes));
+		switch (part) {
+			case START -> recordStart();
+			case IDLE -> idle();
+			case PAYLOAD -> payload();
+			case WATCH -> watch();
+			case LEAVE -> repeat(this::leave);
+			case KILL -> repeat(this::kill);
+			case STOP -> repeat((repetition) -> silence(STOP, this::pauseSingle));
+			case LOST -> repeat((repetition) -> silence(LOST, this.cluster::disconnectSingle));
+			case PAUSE ->
+				repeat((repetition) -> countDeaths(PAUSE_DEATHS, this::pauseSingle, PAUSE_TIME, this.cluster.ports()));
+			case OUTAGE -> repeat((repetition) -> countDeaths(OUTAGE_DEATHS, this.cluster::disconnectSingle,
+					OUTAGE_TIME, this.cluster.ports()));
+			case STARVE -> starve();
+			case TENTH -> repeat((repetition) -> killTenth());
+			case REJECT -> repeat((repetition) -> countDeaths(BYSTANDER_DEATHS, this.cluster::rejectAtSecondGroup,
+					REJECT_TIME, this.cluster.portsOutsideSecondGroup()));
+			case HALF -> repeat((repetition) -> pauseHalf());
 		}
 	}
 
-	private boolean isSelected(String part) {
-		return this.settings.list("parts").contains(part);
+	private Duration seconds(String setting) {
+		return Duration.ofSeconds(this.settings.number(setting));
 	}
 
 	/** Repeats a scenario until the repetition count or the time budget is reached. */
@@ -136,8 +168,8 @@ final class BenchmarkScenarios {
 	}
 
 	private void add(String metric, double value) {
-		System.out.printf("%s: %s %.3f%n", this.group, metric, value);
-		this.results.add(this.group, metric, value);
+		System.out.printf("%s, %d nodes: %s %.3f%n", this.cluster.engine().id(), this.nodes, metric, value);
+		this.results.add(this.nodes + " nodes", metric, value);
 	}
 
 	/** Records the detection times of the first and the last node. */
@@ -147,12 +179,10 @@ final class BenchmarkScenarios {
 				(times.getCount() == expected) ? (times.getMax() - since) / NANOS : Double.POSITIVE_INFINITY);
 	}
 
-	private void start(int nodes) throws IOException, InterruptedException, TimeoutException {
-		this.cluster.start(nodes);
+	private void recordStart() {
 		LongSummaryStatistics starts = this.cluster.events().times(NodeEventType.START, 0);
-		long second = this.cluster.events().times(NodeEventType.START, starts.getMin() + 1).getMin();
 		long complete = this.cluster.events().lastUp();
-		add(ALL_FROM_FIRST, (complete - second) / NANOS);
+		add(FORMATION, (complete - starts.getMin()) / NANOS);
 		add(ALL_FROM_LAST, Math.max(0, complete - starts.getMax()) / NANOS);
 	}
 
@@ -170,6 +200,7 @@ final class BenchmarkScenarios {
 		if (!this.cluster.pidsOfHosts().isEmpty()) {
 			add(PACKETS, (after.packets() - before.packets()) / memberSeconds);
 			add(BYTES, (after.bytes() - before.bytes()) / memberSeconds);
+			this.idleBytesPerSecond = (after.bytes() - before.bytes()) / memberSeconds * this.nodes;
 		}
 		double threads = 0;
 		double memory = 0;
@@ -195,7 +226,30 @@ final class BenchmarkScenarios {
 		add(WATCHED_FALSE, (double) this.cluster.events().countDownEvents(all, all, begin));
 	}
 
-	private void payload(int repetition) throws IOException, InterruptedException {
+	private void payload() throws IOException, InterruptedException, TimeoutException {
+		List<Long> hosts = this.cluster.pidsOfHosts();
+		if (!hosts.isEmpty() && Double.isNaN(this.idleBytesPerSecond)) {
+			long before = ProcFiles.sent(hosts).bytes();
+			long begin = System.nanoTime();
+			// Sleep through the measurement interval
+			TimeUnit.NANOSECONDS.sleep(seconds("idle").toNanos());
+			this.idleBytesPerSecond = (ProcFiles.sent(hosts).bytes() - before) * NANOS / (System.nanoTime() - begin);
+		}
+		repeat((repetition) -> {
+			shiftPhase();
+			TrafficMeter meter = new TrafficMeter(hosts, this.idleBytesPerSecond);
+			changePayload(repetition);
+			if (hosts.isEmpty()) {
+				// Traffic is not counted on loopback, so wait a fixed time
+				TimeUnit.NANOSECONDS.sleep(TrafficMeter.QUIET_TIME.toNanos());
+			}
+			else {
+				add(PAYLOAD_BYTES, meter.awaitQuiet(this.cluster.timeout()));
+			}
+		});
+	}
+
+	private void changePayload(int repetition) throws IOException, InterruptedException {
 		int subject = this.cluster.seed();
 		List<Integer> others = this.cluster.portsExcept(subject);
 		String value = "value-" + repetition;
@@ -236,21 +290,84 @@ final class BenchmarkScenarios {
 	 */
 	private void rest() throws InterruptedException {
 		TimeUnit.SECONDS.sleep(this.settings.number("rest"));
+		shiftPhase();
 	}
 
-	private void stop(int repetition) throws IOException, InterruptedException, TimeoutException {
-		int stopped = this.cluster.singlePort();
-		try (ChildProcess.Pause stop = this.cluster.single().pause()) {
-			long since = System.nanoTime();
-			awaitDown(List.of(stopped), since);
-			add(STOP, detectionTimes(stopped, since), others(stopped), since);
+	/**
+	 * Waits for a random part of a second, so that the repetitions fall on different
+	 * phases of the engine's timers.
+	 */
+	private static void shiftPhase() throws InterruptedException {
+		TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(1000));
+	}
+
+	private Closeable pauseSingle() throws IOException {
+		return this.cluster.single().pause()::close;
+	}
+
+	/**
+	 * Silences the single node, and measures the time until it is suspected and until it
+	 * is dead. The times include the command that injects the fault.
+	 */
+	private void silence(String metric, Fault fault) throws IOException, InterruptedException, TimeoutException {
+		rest();
+		int silent = this.cluster.singlePort();
+		this.cluster.events().recordSuspicionsOf(silent);
+		long since = System.nanoTime();
+		try (Closeable active = fault.inject()) {
+			awaitDown(List.of(silent), since);
+			add(metric + SUSPECTED,
+					this.cluster.events()
+						.times(this.cluster.portsExcept(silent), NodeEventType.SUSPECT, silent, null, since),
+					others(silent), since);
+			add(metric, detectionTimes(silent, since), others(silent), since);
 			this.cluster.single().close();
 		}
 		this.cluster.replaceSingle();
 	}
 
-	private void killTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
-		this.cluster.replaceTenth(nodes);
+	/**
+	 * Injects a brief fault, and counts how often the given nodes declare each other dead
+	 * until the cluster has recovered.
+	 */
+	private void countDeaths(String metric, Fault fault, Duration duration, List<Integer> counted)
+			throws IOException, InterruptedException, TimeoutException {
+		rest();
+		long since = System.nanoTime();
+		double recovery = injectAndRecover(fault, duration);
+		add(metric, (double) this.cluster.events().countDownEvents(counted, counted, since));
+		requireRecovered(recovery);
+	}
+
+	private void pauseHalf() throws IOException, InterruptedException, TimeoutException {
+		shiftPhase();
+		List<Integer> all = this.cluster.ports();
+		long since = System.nanoTime();
+		double recovery = injectAndRecover(this.cluster::pauseSecondGroup, HALF_PAUSE_TIME);
+		add(HALF_RECOVERY, recovery);
+		add(HALF_DEATHS, (double) this.cluster.events().countDownEvents(all, all, since) / all.size());
+		requireRecovered(recovery);
+	}
+
+	/** Returns the seconds from the end of a fault until the cluster has recovered. */
+	private double injectAndRecover(Fault fault, Duration duration) throws IOException, InterruptedException {
+		long end;
+		try (Closeable active = fault.inject()) {
+			TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+			end = System.nanoTime();
+		}
+		return this.cluster.awaitRecovery(end, seconds("hold"));
+	}
+
+	private void requireRecovered(double recovery) throws TimeoutException {
+		if (Double.isInfinite(recovery)) {
+			throw new TimeoutException(
+					"Not within " + this.cluster.timeout().toSeconds() + " s: all see all as alive after the fault");
+		}
+	}
+
+	private void killTenth() throws IOException, InterruptedException, TimeoutException {
+		this.cluster.replaceTenth(this.nodes);
 		rest();
 		long since = System.nanoTime();
 		List<Integer> killed = this.cluster.killTenth();
@@ -277,23 +394,19 @@ final class BenchmarkScenarios {
 					() -> gone.stream().allMatch((port) -> detectionTimes(port, since).getCount() == others(port)));
 	}
 
-	/**
-	 * Runs the cluster under each CPU limit.
-	 * @return whether the cluster converged after every limit
-	 */
-	private boolean starve() throws IOException, InterruptedException, TimeoutException {
+	/** Runs the cluster under each CPU limit. */
+	private void starve() throws IOException, InterruptedException, TimeoutException {
 		if (!CpuLimit.isPossible()) {
-			return true;
+			this.results.addFailure("the part starve needs a writable cgroup CPU controller");
+			return;
 		}
 		for (String percent : this.settings.list("quota")) {
 			if (!starve(percent)) {
-				this.results.addFailure("not all see all again within " + this.cluster.timeout().toSeconds()
+				throw new TimeoutException("not all see all again within " + this.cluster.timeout().toSeconds()
 						+ " s after " + percent + " % of a processor");
-				return false;
 			}
 			killStarved(percent);
 		}
-		return true;
 	}
 
 	/** Counts false positives under one CPU limit and during the recovery from it. */
@@ -355,6 +468,14 @@ final class BenchmarkScenarios {
 	 */
 	static String throttled(String percent) {
 		return THROTTLED + percent + PERCENT;
+	}
+
+	/** A fault that lasts until the result of its injection is closed. */
+	@FunctionalInterface
+	private interface Fault {
+
+		Closeable inject() throws IOException;
+
 	}
 
 	/** One repetition of a scenario. */

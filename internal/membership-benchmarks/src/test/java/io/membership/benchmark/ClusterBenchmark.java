@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -11,13 +12,15 @@ import java.util.stream.Stream;
 
 import io.membership.benchmark.engine.BenchmarkedEngine;
 import io.membership.benchmark.engine.BenchmarkedEngines;
+import io.membership.benchmark.engine.ExternalPrograms;
+import io.membership.benchmark.engine.ReleasedEngine;
 import io.membership.process.ChildProcess;
 import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
 import io.membership.test.report.ExperimentResults;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.openjdk.jmh.runner.RunnerException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,22 +34,33 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The {@code light} preset takes under five minutes, and {@code full} takes hours.
  * Settings after the preset override it:
  * <ul>
- * <li>{@code engines=membership,scalecube}; an empty list only regenerates the report
+ * <li>{@code engines=membership,scalecube}; an empty list only regenerates the report.
+ * {@code membership-3414fb0f} is the latest release, and {@code echo} is the baseline of
+ * the part {@code beside}.
  * <li>{@code nodes=20,100}
- * <li>{@code parts=idle,watch,payload,leave,kill,stop,starve,tenth,beside,remote}
+ * <li>{@code parts=start,kill}: any {@link BenchmarkPart}, {@code beside}, {@code remote}
+ * and {@code operations}
+ * <li>{@code starts=3}: clusters that the part {@code start} forms
+ * <li>{@code batch=0}: nodes that join at the same time, or 0 for all. Any other value
+ * omits the part {@code start}. If all nodes at once form no cluster, the failure is
+ * recorded, and the other parts run on a cluster that is formed in batches of 10.
+ * <li>{@code hold=10}: seconds for which all member lists must stay correct after a fault
+ * <li>{@code micro=forks=2,seconds=1}: settings of {@link Microbenchmarks} for the part
+ * {@code operations}
  * <li>{@code watch=600}: seconds for which the part {@code watch} counts false positives
  * in a {@code membership} cluster of 1,000 nodes
  * <li>{@code beside=5,20,50,100}: cluster sizes for the part {@code beside}, which
- * measures the idle CPU time of {@code membership}, {@code memberlist} and {@code
+ * measures the idle CPU time of {@code membership}, the release, {@code echo},
+ * {@code memberlist} and {@code
  * scalecube} concurrently, after a warm-up of {@code warm=900} seconds
  * <li>{@code members=9999}: simulated members for the part {@code remote}, which measures
  * one node's heap, and its CPU time over {@code quiet=60} seconds
  * <li>{@code repetitions=10}, or fewer if they exceed {@code budget=30} seconds in total
- * <li>{@code rest=6}: seconds that a node is a member before it is killed
+ * <li>{@code rest=6}: seconds that a node is a member before a fault
  * <li>{@code patience=40}: timeout in seconds for convergence and detection, extended for
  * slow engines
- * <li>{@code settle=30}: minimum seconds between startup and the idle measurement, which
- * lasts {@code idle=30} seconds
+ * <li>{@code settle=30}: minimum seconds between startup and the first part. The idle
+ * measurement lasts {@code idle=30} seconds
  * <li>{@code starve=30}: seconds for which a cluster of 50 runs under each CPU limit in
  * {@code quota=20,10,5,3} (percent of one CPU for all nodes together). One node is then
  * killed under the same limit. Needs root on Linux.
@@ -54,23 +68,38 @@ import static org.assertj.core.api.Assertions.assertThat;
  * idle
  * <li>{@code processes=110}: clusters that need more processes are skipped
  * <li>{@code reference=DIRECTORY}: the location of Tarantool's Lua module
+ * <li>{@code release=FILE}: the location of the released jar
+ * <li>{@code build=NAME}: the build that the report names for the figures, by default the
+ * last commit that changed the engine
  * <li>{@code output=DIRECTORY}: the location of the report
  * </ul>
  * As root on Linux, each cluster spans three {@link BenchmarkHosts hosts}, and traffic is
- * counted.
+ * counted. The parts {@code lost}, {@code outage} and {@code reject} need these hosts,
+ * and {@code reject} also needs nftables.
  * <p>
  * Maven downloads the Java engines, which run with a 2 GB heap and the serial collector.
  * memberlist needs the Debian packages {@code golang-go} and {@code
- * golang-github-hashicorp-memberlist-dev}, and Serf needs {@code serf}. Results are
- * saved, so engines can be measured in separate runs.
+ * golang-github-hashicorp-memberlist-dev}, and Serf needs {@code serf}.
+ * <p>
+ * Results are saved in {@code target/benchmarks}, in one file for each engine, size and
+ * part. A run replaces only the files that it measures, and writes the report from all
+ * files. {@code mvn clean} deletes them.
  */
 public final class ClusterBenchmark {
 
 	private static final Path RESULTS = Path.of("target", "benchmarks");
 
+	/** The Git pathspec of the engine's sources. */
+	private static final String ENGINE_SOURCES = ":/membership-core/src/main";
+
+	private static final List<String> PARTS = Stream
+		.concat(Stream.of(BenchmarkPart.values()).map(BenchmarkPart::id), Stream.of("beside", "remote", "operations"))
+		.toList();
+
 	private static final Map<String, String> FULL = Map.ofEntries(Map.entry("engines", BenchmarkedEngines.ids()),
-			Map.entry("nodes", "5,20,50,100,200,500,1000"),
-			Map.entry("parts", "idle,watch,payload,leave,kill,stop,starve,tenth,beside,remote"),
+			Map.entry("nodes", "5,20,50,100,200,500,1000"), Map.entry("parts", String.join(",", PARTS)),
+			Map.entry("starts", "3"), Map.entry("batch", "0"), Map.entry("hold", "10"), Map.entry("micro", "forks=2"),
+			Map.entry("build", ""), Map.entry("release", ReleasedEngine.DEFAULT_JAR),
 			Map.entry("beside", "5,20,50,100"), Map.entry("warm", "900"), Map.entry("repetitions", "10"),
 			Map.entry("budget", "30"), Map.entry("patience", "40"), Map.entry("settle", "30"), Map.entry("idle", "30"),
 			Map.entry("starve", "30"), Map.entry("quota", "20,10,5,3"), Map.entry("wait", "60"),
@@ -78,8 +107,8 @@ public final class ClusterBenchmark {
 			Map.entry("processes", "110"), Map.entry("reference", ""), Map.entry("output", "../../docs"));
 
 	private static final List<String> LIGHT = List.of("engines=membership,scalecube,jgroups,hazelcast", "nodes=20",
-			"parts=idle,payload,leave,kill", "repetitions=3", "budget=20", "patience=40", "settle=5", "idle=10",
-			"output=target/benchmarks");
+			"parts=start,idle,payload,leave,kill", "starts=1", "repetitions=3", "budget=20", "patience=40", "settle=5",
+			"idle=10", "output=target/benchmarks");
 
 	private final CommandLineSettings settings = new CommandLineSettings(FULL);
 
@@ -92,6 +121,22 @@ public final class ClusterBenchmark {
 			this.settings.read(LIGHT.toArray(String[]::new));
 		}
 		this.settings.read(arguments);
+		for (String part : this.settings.list("parts")) {
+			if (!PARTS.contains(part)) {
+				throw new IllegalArgumentException("Unknown part '" + part + "'. Use one of " + PARTS);
+			}
+		}
+		if (this.settings.text("build").isEmpty()) {
+			this.command += " build=" + currentBuild();
+		}
+	}
+
+	/** Returns the last commit that changed the engine, and marks uncommitted changes. */
+	private static String currentBuild() {
+		String commit = ExternalPrograms.firstOutputLine("git", "log", "-1", "--abbrev=8", "--format=%h", "--",
+				ENGINE_SOURCES);
+		String change = ExternalPrograms.firstOutputLine("git", "status", "--porcelain", "--", ENGINE_SOURCES);
+		return commit.isEmpty() ? "unknown" : commit + (change.isEmpty() ? "" : "-dirty");
 	}
 
 	@Test
@@ -113,106 +158,122 @@ public final class ClusterBenchmark {
 		ClusterBenchmark benchmark = new ClusterBenchmark();
 		benchmark.read(String.join(" ", arguments));
 		System.setProperty(BenchmarkedEngines.TARANTOOL_DIRECTORY_PROPERTY, benchmark.settings.text("reference"));
+		System.setProperty(ReleasedEngine.JAR_PROPERTY, benchmark.settings.text("release"));
 		Files.createDirectories(RESULTS);
-		for (String id : benchmark.settings.list("engines")) {
-			BenchmarkedEngine engine = BenchmarkedEngines.of(id);
-			if (engine.unavailableReason() == null) {
-				benchmark.run(engine);
-			}
+		List<BenchmarkedEngine> engines = benchmark.availableEngines();
+		for (BenchmarkedEngine engine : engines) {
+			benchmark.run(engine);
 		}
-		if (benchmark.settings.list("parts").contains("beside")) {
-			benchmark.runSideBySide();
+		List<String> ids = engines.stream().map(BenchmarkedEngine::id).toList();
+		List<String> parts = benchmark.settings.list("parts");
+		if (parts.contains("beside")) {
+			benchmark.runSideBySide(ids);
 		}
-		if (benchmark.settings.list("parts").contains("remote")
-				&& benchmark.settings.list("engines").contains(PerformanceGoals.SUBJECT)) {
-			benchmark.runRemoteMembers();
+		if (parts.contains("remote") && ids.contains(PerformanceGoals.SUBJECT)) {
+			benchmark.runRemoteMembers(false);
+		}
+		if (parts.contains("remote") && ids.contains(PerformanceGoals.RELEASE)) {
+			benchmark.runRemoteMembers(true);
+		}
+		if (parts.contains("operations") && ids.contains(PerformanceGoals.SUBJECT)) {
+			benchmark.runOperations();
 		}
 		new BenchmarkReport(RESULTS, MissedGoalExplanations.load()).write(Path.of(benchmark.settings.text("output")));
 		Runtime.getRuntime().halt(0);
 	}
 
+	private List<BenchmarkedEngine> availableEngines() {
+		List<BenchmarkedEngine> available = new ArrayList<>();
+		for (BenchmarkedEngine engine : this.settings.list("engines").stream().map(BenchmarkedEngines::of).toList()) {
+			String obstacle = engine.unavailableReason();
+			if (obstacle == null) {
+				available.add(engine);
+			}
+			else {
+				System.out.println(engine.id() + " is not run: " + obstacle);
+			}
+		}
+		return available;
+	}
+
 	/**
-	 * Measures the idle CPU time of this library, memberlist and ScaleCube at the same
-	 * time. The CPU goals compare this library with those two.
+	 * Measures the idle CPU time of this library at the same time as that of the engines
+	 * with which it is compared.
 	 */
-	private void runSideBySide() throws IOException, InterruptedException {
+	private void runSideBySide(List<String> selected) throws IOException, InterruptedException {
 		List<BenchmarkedEngine> engines = Stream
-			.of(PerformanceGoals.SUBJECT, PerformanceGoals.MEMBERLIST, PerformanceGoals.SCALECUBE)
-			.filter(this.settings.list("engines")::contains)
+			.of(PerformanceGoals.SUBJECT, PerformanceGoals.RELEASE, PerformanceGoals.ECHO, PerformanceGoals.MEMBERLIST,
+					PerformanceGoals.SCALECUBE)
+			.filter(selected::contains)
 			.map(BenchmarkedEngines::of)
-			.filter((engine) -> engine.unavailableReason() == null)
 			.toList();
+		if (engines.isEmpty()) {
+			return;
+		}
 		for (int nodes : this.settings.list("beside").stream().map(Integer::valueOf).toList()) {
 			awaitIdleMachine("side by side", nodes);
 			try (IdleCpuComparison benchmark = new IdleCpuComparison(engines, nodes, this.settings, this::results)) {
-				benchmark.run();
+				try {
+					benchmark.run();
+				}
+				catch (TimeoutException | IOException ex) {
+					System.out.println("side by side, " + nodes + " nodes: " + ex.getMessage());
+					benchmark.addFailure("the part beside failed for one of its engines: " + ex.getMessage());
+				}
 				benchmark.save(RESULTS);
-			}
-			catch (TimeoutException ex) {
-				System.out.println("side by side, " + nodes + " nodes: " + ex.getMessage());
-				return;
 			}
 		}
 	}
 
-	private void runRemoteMembers() throws IOException, InterruptedException {
-		ExperimentResults results = new ExperimentResults();
+	private void runRemoteMembers(boolean released) throws IOException, InterruptedException {
+		ExperimentResults results = results();
 		try {
-			new NodeFootprintScenario(this.settings, results).run();
+			new NodeFootprintScenario(this.settings, results).run(released);
 		}
 		catch (TimeoutException | IOException ex) {
 			results.addFailure(String.valueOf(ex.getMessage()));
 		}
-		results.save(RESULTS.resolve(NodeFootprintScenario.FILE));
+		results.save(RESULTS.resolve(released ? NodeFootprintScenario.RELEASE_FILE : NodeFootprintScenario.FILE));
 	}
 
-	/** Measures each cluster size in order, and stops at the first failure. */
+	/** Runs the microbenchmarks, and adds the command and build to their results. */
+	private void runOperations() throws IOException, RunnerException {
+		System.setProperty("membership.micro", String.join(" ", this.settings.list("micro")));
+		new Microbenchmarks().measure();
+		ExperimentResults results = results();
+		results.addAll(ExperimentResults.load(RESULTS.resolve(Microbenchmarks.FILE)));
+		results.save(RESULTS.resolve(Microbenchmarks.FILE));
+	}
+
+	/** Measures each cluster size in order, until a size forms no cluster. */
 	private void run(BenchmarkedEngine engine) throws IOException, InterruptedException {
-		for (String nodes : this.settings.list("nodes")) {
-			ExperimentResults results = results();
+		int failedSize = 0;
+		for (int nodes : this.settings.list("nodes").stream().map(Integer::valueOf).toList()) {
+			ClusterRun run = new ClusterRun(engine, nodes, this.settings, RESULTS, this::results);
 			long begin = System.nanoTime();
-			int processes = BenchmarkCluster.processes(engine, Integer.parseInt(nodes));
-			String failure = (processes <= this.settings.number("processes"))
-					? attempt(engine, Integer.parseInt(nodes), results) : "it would take " + processes + " processes";
-			if (failure != null) {
-				System.out.println(engine.id() + " " + nodes + ": " + failure);
-				results.addFailure(failure);
+			if (failedSize > 0 && nodes > failedSize) {
+				run.skip("not tried, because " + failedSize + " nodes could not run");
 			}
-			results.addTime((System.nanoTime() - begin) / 1e9, 0);
-			System.out.printf("%s: %s nodes took %.0f s%n", engine.id(), nodes, results.wallSeconds());
-			results.save(RESULTS.resolve(BenchmarkReport.file(engine.id(), nodes)));
-			if (failure != null) {
-				return;
+			else if (!run.run()) {
+				failedSize = nodes;
 			}
+			System.out.printf("%s: %d nodes took %.0f s%n", engine.id(), nodes, (System.nanoTime() - begin) / 1e9);
 		}
 	}
 
-	private @Nullable String attempt(BenchmarkedEngine engine, int nodes, ExperimentResults results)
-			throws IOException, InterruptedException {
-		results.add(nodes + " nodes", BenchmarkScenarios.IDLE, awaitIdleMachine(engine.id(), nodes));
-		try (BenchmarkCluster cluster = new BenchmarkCluster(engine,
-				Duration.ofSeconds(this.settings.number("patience")))) {
-			new BenchmarkScenarios(cluster, this.settings, results, nodes + " nodes").run(nodes);
-			return null;
-		}
-		catch (TimeoutException ex) {
-			return String.valueOf(ex.getMessage());
-		}
-	}
-
-	private double awaitIdleMachine(String description, int nodes) throws IOException, InterruptedException {
+	private void awaitIdleMachine(String description, int nodes) throws IOException, InterruptedException {
 		double idle = IdleMachineWaiter.await(ProcessHandle.current().descendants().toList(),
 				Duration.ofSeconds(this.settings.number("wait")));
 		System.out.printf("%s: %d nodes start when %.0f %% of the processors are idle%n", description, nodes,
 				idle * 100);
-		return idle;
 	}
 
 	/** Returns empty results that record the benchmark's command line. */
 	private ExperimentResults results() {
 		ExperimentResults results = new ExperimentResults();
 		// Keep local paths out of the published report
-		results.addCommand(this.command.replaceAll(" output=\\S*", "").replaceAll("reference=\\S*", "reference=…"));
+		results.addCommand(
+				this.command.replaceAll(" (output|release)=\\S*", "").replaceAll("reference=\\S*", "reference=…"));
 		return results;
 	}
 

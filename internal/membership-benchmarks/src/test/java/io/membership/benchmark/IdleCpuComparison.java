@@ -87,6 +87,11 @@ final class IdleCpuComparison implements AutoCloseable {
 		return seconds;
 	}
 
+	/** Records a failure in the results of all engines. */
+	void addFailure(String reason) {
+		this.clusters.values().forEach((results) -> results.addFailure(reason));
+	}
+
 	void save(Path directory) throws IOException {
 		for (Map.Entry<BenchmarkCluster, ExperimentResults> measured : this.clusters.entrySet()) {
 			measured.getValue().save(directory.resolve(file(measured.getKey().engine().id(), this.nodes)));

@@ -5,6 +5,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
+import io.membership.benchmark.engine.ReleasedEngine;
 import io.membership.process.ChildProcess;
 import io.membership.process.CommandLineSettings;
 import io.membership.process.JavaCommand;
@@ -30,6 +32,8 @@ import io.membership.test.report.ReportNumberFormat;
 final class NodeFootprintScenario {
 
 	static final String FILE = "remote-members.tsv";
+
+	static final String RELEASE_FILE = "remote-members-release.tsv";
 
 	static final String GROUP = "remote members";
 
@@ -78,13 +82,18 @@ final class NodeFootprintScenario {
 		this.results = results;
 	}
 
-	void run() throws IOException, InterruptedException, TimeoutException {
+	/**
+	 * Runs the measurements.
+	 * @param released whether to measure the latest release instead of the current engine
+	 */
+	void run(boolean released) throws IOException, InterruptedException, TimeoutException {
 		int port = freePort();
 		// Make every full GC compact the whole heap. Otherwise the JVM fills gaps with
 		// int arrays, which the class histogram counts.
 		JavaCommand command = JavaCommand.of(ProfiledNodeProcess.class, HOST, port)
 			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:MarkSweepAlwaysCompactCount=1");
-		try (ChildProcess node = command.start(this.lines::add);
+		try (ChildProcess node = released ? ReleasedEngine.start(command, this.lines::add)
+				: command.start(this.lines::add);
 				SimulatedPeers peers = new SimulatedPeers(this.settings.number("members"),
 						new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
 			await("started");
@@ -194,7 +203,7 @@ final class NodeFootprintScenario {
 	}
 
 	/** Writes the report section, unless there are no results. */
-	static void write(ExperimentResults results, MarkdownPageBuilder section) {
+	static void write(ExperimentResults results, ExperimentResults release, MarkdownPageBuilder section) {
 		if (results.sample(GROUP, KNOWN).isEmpty() && results.failures().isEmpty()) {
 			return;
 		}
@@ -205,10 +214,12 @@ final class NodeFootprintScenario {
 		if (results.sample(GROUP, CONTACTED).isEmpty()) {
 			return;
 		}
-		section.table(List.of("members", "known, bytes", "talked to, bytes"),
-				List.of(List.of(ReportNumberFormat.count(median(results, MEMBERS)),
-						ReportNumberFormat.count(Math.rint(median(results, KNOWN))),
-						ReportNumberFormat.count(Math.rint(median(results, CONTACTED))))));
+		release.failures().forEach((failure) -> section.paragraph("The release ended: " + failure));
+		List<List<String>> rows = new ArrayList<>(List.of(heapRow(SavedResults.buildOf(results), results)));
+		if (!release.sample(GROUP, CONTACTED).isEmpty()) {
+			rows.add(heapRow(ReleasedEngine.BUILD, release));
+		}
+		section.table(List.of("build", "members", "known, bytes", "talked to, bytes"), rows);
 		section.file("heap", List.of("class", "known, bytes", "talked to, bytes"), classes(results));
 		if (!results.sample(GROUP, QUIET).isEmpty()) {
 			double perPing = (median(results, BUSY) - median(results, QUIET))
@@ -220,9 +231,15 @@ final class NodeFootprintScenario {
 							.map((metric) -> List.of(ReportNumberFormat.count(Math.rint(rate(results, metric))),
 									ReportNumberFormat.fixed(median(results, metric), 2)))
 							.toList())
-				.paragraph("Receiving and answering one PING takes " + ReportNumberFormat.fixed(perPing, 1)
-						+ " µs, system calls included.");
+				.paragraph("With build `" + SavedResults.buildOf(results) + "`, receiving and answering one PING takes "
+						+ ReportNumberFormat.fixed(perPing, 1) + " µs, system calls included.");
 		}
+	}
+
+	private static List<String> heapRow(String build, ExperimentResults results) {
+		return List.of("`" + build + "`", ReportNumberFormat.count(median(results, MEMBERS)),
+				ReportNumberFormat.count(Math.rint(median(results, KNOWN))),
+				ReportNumberFormat.count(Math.rint(median(results, CONTACTED))));
 	}
 
 	private static double rate(ExperimentResults results, String metric) {

@@ -30,6 +30,11 @@ public interface BenchmarkedEngine {
 	/** Returns the maximum number of nodes per process. */
 	int nodesPerProcess();
 
+	/** Whether the nodes have member lists. A baseline without a protocol has none. */
+	default boolean formsCluster() {
+		return true;
+	}
+
 	/** Whether members have metadata that can change at runtime. */
 	boolean hasPayload();
 

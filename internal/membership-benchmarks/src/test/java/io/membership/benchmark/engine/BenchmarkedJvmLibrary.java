@@ -1,6 +1,7 @@
 package io.membership.benchmark.engine;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -19,6 +20,9 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	MEMBERSHIP("membership", Membership.class, "default options, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
 
+	MEMBERSHIP_3414FB0F("membership, release " + ReleasedEngine.BUILD, Membership.class,
+			"`compatibility/membership-core.jar` with default options, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
+
 	MEMBERSHIP_GCM("membership, encrypted", Membership.class,
 			"default options and a key, AES-256-GCM, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
 
@@ -28,15 +32,19 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	MEMBERSHIP_REFERENCE("membership, no extensions", Membership.class,
 			"`MembershipOptions.REFERENCE`, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
 
-	SCALECUBE("ScaleCube cluster", Cluster.class, "default (LAN) configuration, TCP transport", 100, true),
+	ECHO("send-and-echo loop", EchoLoopDriver.class,
+			"no protocol: one UDP packet per node and second, and its echo, on a selector thread for each processor",
+			1000, false),
+
+	SCALECUBE("ScaleCube cluster", Cluster.class, "default (LAN) configuration, TCP transport", 25, true),
 
 	JGROUPS("JGroups", JChannel.class,
 			"its tcp.xml, by which a node whose first request is lost joins by a merge, after about 48 s", 25, false),
 
 	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join, no data", 25, false),
 
-	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver",
-			100, false);
+	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver", 25,
+			false);
 
 	/** The setup that the documentation recommends for many nodes in one process. */
 	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";
@@ -57,6 +65,12 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	private final boolean payload;
 
+	/**
+	 * Describes a library.
+	 * @param nodesPerProcess the maximum number of nodes per process. It is low for
+	 * libraries that connect each pair of nodes over TCP, because 100 such nodes can
+	 * exhaust the heap and the file descriptors of one process.
+	 */
 	BenchmarkedJvmLibrary(String name, Class<?> type, String setup, int nodesPerProcess, boolean payload) {
 		this.name = name;
 		this.type = type;
@@ -67,10 +81,11 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	BenchmarkNodeLauncher driver() {
 		return switch (this) {
-			case MEMBERSHIP -> MembershipBenchmarkDriver.plain();
+			case MEMBERSHIP, MEMBERSHIP_3414FB0F -> MembershipBenchmarkDriver.plain();
 			case MEMBERSHIP_GCM -> MembershipBenchmarkDriver.encrypted();
 			case MEMBERSHIP_PROBES -> MembershipBenchmarkDriver.withoutLifelines();
 			case MEMBERSHIP_REFERENCE -> MembershipBenchmarkDriver.withoutExtensions();
+			case ECHO -> new EchoLoopDriver();
 			case SCALECUBE -> new ScaleCubeDriver();
 			case JGROUPS -> new JGroupsDriver();
 			case HAZELCAST -> new HazelcastDriver();
@@ -88,7 +103,17 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	public String title() {
 		String jar = this.type.getProtectionDomain().getCodeSource().getLocation().getPath();
 		String version = jar.replaceFirst(".*?-(\\d[^/]*)\\.jar$", "$1");
-		return version.equals(jar) ? this.name : this.name + " " + version;
+		return (version.equals(jar) || this == MEMBERSHIP_3414FB0F) ? this.name : this.name + " " + version;
+	}
+
+	@Override
+	public String product() {
+		return this.name;
+	}
+
+	@Override
+	public boolean formsCluster() {
+		return this != ECHO;
 	}
 
 	@Override
@@ -98,7 +123,8 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	@Override
 	public @Nullable String unavailableReason() {
-		return null;
+		return (this == MEMBERSHIP_3414FB0F && !Files.exists(ReleasedEngine.jar()))
+				? "the released jar is missing (`release=`)" : null;
 	}
 
 	@Override
@@ -116,26 +142,32 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	 * between join attempts. A JGroups node forms its own cluster after 2 seconds without
 	 * a seed response, and looks for other clusters every 48 seconds. Hazelcast admits
 	 * members in batches, after 5 seconds without a new request or 20 seconds in total.
+	 * The suspect timeout of ScaleCube grows with the cluster, to 35 seconds at 100
+	 * nodes.
 	 */
 	@Override
 	public int timeoutFactor() {
 		return switch (this) {
-			case PEKKO, JGROUPS, HAZELCAST -> 3;
-			case MEMBERSHIP, MEMBERSHIP_GCM, MEMBERSHIP_PROBES, MEMBERSHIP_REFERENCE, SCALECUBE -> 1;
+			case PEKKO, JGROUPS, HAZELCAST, SCALECUBE -> 3;
+			case MEMBERSHIP, MEMBERSHIP_3414FB0F, MEMBERSHIP_GCM, MEMBERSHIP_PROBES, MEMBERSHIP_REFERENCE, ECHO -> 1;
 		};
 	}
 
 	/**
 	 * Uses the serial collector for all engines, because the default depends on the
-	 * machine.
+	 * machine. A process that runs out of heap exits with a message, which the report
+	 * shows.
 	 */
 	@Override
 	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
 		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, name())
-			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC")
+			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
 			.withPrefix(site.command());
-		return new LineProtocolEngineProcess(
-				((this == HAZELCAST) ? command.withOptions(HAZELCAST_JVM_OPTIONS) : command).start(lines));
+		return new LineProtocolEngineProcess(switch (this) {
+			case MEMBERSHIP_3414FB0F -> ReleasedEngine.start(command, lines);
+			case HAZELCAST -> command.withOptions(HAZELCAST_JVM_OPTIONS).start(lines);
+			default -> command.start(lines);
+		});
 	}
 
 }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * Finds, runs and installs external programs for the benchmarks.
  */
-final class ExternalPrograms {
+public final class ExternalPrograms {
 
 	private ExternalPrograms() {
 	}
@@ -26,7 +26,7 @@ final class ExternalPrograms {
 	/**
 	 * Returns a command's first output line, or an empty string if the command fails.
 	 */
-	static String firstOutputLine(String... command) {
+	public static String firstOutputLine(String... command) {
 		try {
 			Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 			String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -89,6 +89,9 @@ final class MembershipBenchmarkDriver implements BenchmarkNodeLauncher {
 			else if (member.status() == MemberStatus.ALIVE) {
 				eventWriter.up(port);
 			}
+			else {
+				eventWriter.suspect(port);
+			}
 		}
 		else if (event instanceof MemberPayloadChangedEvent) {
 			eventWriter.payload(port, String.valueOf(member.payload().get(KEY)));

@@ -33,17 +33,24 @@ public final class NodeEventCollector {
 
 	/**
 	 * The recorded events, by type and by the member that they are about. UP events are
-	 * not recorded; they only update the member lists.
+	 * not recorded; they only update the member lists. For SUSPECT events, see
+	 * {@link #recordSuspicionsOf}.
 	 */
 	private final Map<NodeEventType, Map<Integer, List<Event>>> history = new EnumMap<>(NodeEventType.class);
 
 	private final Map<Integer, BitSet> memberLists = new HashMap<>();
 
+	private final Map<Integer, BitSet> suspects = new HashMap<>();
+
 	private final List<String> responses = new ArrayList<>();
 
 	private final List<String> failures = new ArrayList<>();
 
+	private int watchedMember;
+
 	private long lastUp;
+
+	private long lastStatusChange;
 
 	private long changes;
 
@@ -69,6 +76,10 @@ public final class NodeEventCollector {
 		else if (line.startsWith("sample ") || line.startsWith("started ") || line.startsWith("failed ")) {
 			answer(line);
 		}
+		else if (line.startsWith("Terminating due to ")) {
+			// The JVM prints this line when it exits on an OutOfMemoryError
+			answer("failed " + line);
+		}
 	}
 
 	private synchronized void answer(String line) {
@@ -78,19 +89,47 @@ public final class NodeEventCollector {
 
 	private synchronized void add(Event seen, NodeEventType type, int subject) {
 		BitSet memberList = this.memberLists.computeIfAbsent(seen.observer(), NodeEventCollector::only);
-		if (type == NodeEventType.UP) {
-			memberList.set(subject);
-			this.lastUp = Math.max(this.lastUp, seen.nanos());
-		}
-		else {
-			if (type == NodeEventType.DOWN) {
-				memberList.clear(subject);
+		BitSet suspected = this.suspects.computeIfAbsent(seen.observer(), (observer) -> new BitSet());
+		boolean wasMember = memberList.get(subject);
+		boolean wasSuspected = suspected.get(subject);
+		switch (type) {
+			case UP -> {
+				memberList.set(subject);
+				suspected.clear(subject);
+				if (!wasMember) {
+					this.lastUp = Math.max(this.lastUp, seen.nanos());
+				}
 			}
-			this.history.computeIfAbsent(type, (kind) -> new HashMap<>())
-				.computeIfAbsent(subject, (member) -> new ArrayList<>())
-				.add(seen);
+			case SUSPECT -> suspected.set(subject);
+			case DOWN -> {
+				memberList.clear(subject);
+				suspected.clear(subject);
+				addToHistory(seen, type, subject);
+			}
+			case PAYLOAD, START, LEAVE -> addToHistory(seen, type, subject);
+		}
+		if (subject == this.watchedMember && (type == NodeEventType.SUSPECT || type == NodeEventType.DOWN)) {
+			addToHistory(seen, NodeEventType.SUSPECT, subject);
+		}
+		if (memberList.get(subject) != wasMember || suspected.get(subject) != wasSuspected) {
+			this.lastStatusChange = Math.max(this.lastStatusChange, seen.nanos());
 		}
 		this.changes++;
+	}
+
+	private void addToHistory(Event seen, NodeEventType type, int subject) {
+		this.history.computeIfAbsent(type, (kind) -> new HashMap<>())
+			.computeIfAbsent(subject, (member) -> new ArrayList<>())
+			.add(seen);
+	}
+
+	/**
+	 * Selects the one member whose SUSPECT events are recorded. A DOWN event about it is
+	 * also recorded as a SUSPECT event, because a node may skip the suspicion. Other
+	 * members are left out, because an overloaded cluster reports millions of suspicions.
+	 */
+	public synchronized void recordSuspicionsOf(int member) {
+		this.watchedMember = member;
 	}
 
 	private static BitSet only(int port) {
@@ -128,6 +167,18 @@ public final class NodeEventCollector {
 		return ports.stream().allMatch((port) -> this.memberLists.getOrDefault(port, EMPTY).equals(all));
 	}
 
+	/** Whether the given nodes have converged, and none of them suspects another. */
+	public synchronized boolean areAllAlive(Collection<Integer> ports) {
+		BitSet all = all(ports);
+		return hasConverged(ports)
+				&& ports.stream().noneMatch((port) -> this.suspects.getOrDefault(port, EMPTY).intersects(all));
+	}
+
+	/** Returns the time of the latest event that changed a member's status. */
+	public synchronized long lastStatusChange() {
+		return this.lastStatusChange;
+	}
+
 	/** Counts the given nodes whose member lists contain all given nodes. */
 	public synchronized long complete(Collection<Integer> ports) {
 		BitSet all = all(ports);
@@ -138,7 +189,7 @@ public final class NodeEventCollector {
 		}).count();
 	}
 
-	/** Returns the time of the latest UP event. */
+	/** Returns the time of the latest UP event that added a member to a list. */
 	public synchronized long lastUp() {
 		return this.lastUp;
 	}
@@ -224,7 +275,8 @@ public final class NodeEventCollector {
 		}
 	}
 
-	private synchronized String firstFailure() {
+	/** Returns a clause with the first failure that a process reported, or nothing. */
+	public synchronized String firstFailure() {
 		return this.failures.isEmpty() ? "" : ", and " + this.failures.get(0);
 	}
 

@@ -47,6 +47,38 @@ class NodeEventCollectorTests {
 	}
 
 	@Test
+	void suspectIsAMemberButNotAlive() {
+		read("@ 10 1 UP 2", "@ 11 2 UP 1", "@ 20 1 SUSPECT 2");
+		assertThat(this.events.hasConverged(BOTH)).isTrue();
+		assertThat(this.events.areAllAlive(BOTH)).isFalse();
+		read("@ 30 1 UP 2");
+		assertThat(this.events.areAllAlive(BOTH)).isTrue();
+	}
+
+	@Test
+	void refutationChangesTheStatusButAddsNoMember() {
+		read("@ 10 1 UP 2", "@ 20 1 SUSPECT 2", "@ 30 1 UP 2", "@ 40 1 UP 2", "@ 50 1 PAYLOAD 2 new");
+		assertThat(this.events.lastUp()).isEqualTo(10);
+		assertThat(this.events.lastStatusChange()).isEqualTo(30);
+	}
+
+	@Test
+	void deathWithoutSuspicionCountsAsSuspicion() {
+		this.events.recordSuspicionsOf(3);
+		read("@ 20 1 SUSPECT 3", "@ 25 2 DOWN 3", "@ 30 1 DOWN 3");
+		assertThat(this.events.times(BOTH, NodeEventType.SUSPECT, 3, null, 0)).satisfies((times) -> {
+			assertThat(times.getCount()).isEqualTo(2);
+			assertThat(times.getMax()).isEqualTo(25);
+		});
+	}
+
+	@Test
+	void exhaustedHeapIsAFailure() {
+		read("Terminating due to java.lang.OutOfMemoryError: Java heap space");
+		assertThat(this.events.firstFailure()).contains("OutOfMemoryError");
+	}
+
+	@Test
 	void distinguishesPayloadValues() {
 		read("@ 20 1 PAYLOAD 3 old", "@ 30 1 PAYLOAD 3 a new one");
 		assertThat(this.events.times(BOTH, NodeEventType.PAYLOAD, 3, "a new one", 0).getMin()).isEqualTo(30);

@@ -8,6 +8,9 @@ public enum NodeEventType {
 	/** A member is up. */
 	UP,
 
+	/** A member is suspected. Only engines that expose suspicion report this. */
+	SUSPECT,
+
 	/**
 	 * A member is down: dead, unreachable, removed or left, depending on the engine.
 	 */

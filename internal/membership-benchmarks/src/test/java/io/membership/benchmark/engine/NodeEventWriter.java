@@ -25,6 +25,11 @@ final class NodeEventWriter {
 		write(NodeEventType.UP, subject, "");
 	}
 
+	/** Reports that a member is suspected. */
+	void suspect(int subject) {
+		write(NodeEventType.SUSPECT, subject, "");
+	}
+
 	/** Reports that a member is down. */
 	void down(int subject) {
 		write(NodeEventType.DOWN, subject, "");

@@ -22,16 +22,22 @@ local function see(sight, subject, value)
     say(('@ %s %s %s %s %s'):format(tostring(clock.monotonic64()):gsub('U?LL', ''), own, sight, subject, value or ''))
 end
 
+local SIGHTS = {alive = 'UP', suspect = 'SUSPECT'}
+
 local seen, payloads = {}, {}
 
 -- Reports the changes to the member list since the last call
 local function look()
     for uri, member in membership.pairs() do
         local port = uri:match(':(%d+)$')
-        local up = member.status == 'alive' or member.status == 'suspect'
-        if up ~= (seen[port] or false) then
-            see(up and 'UP' or 'DOWN', port)
-            seen[port] = up
+        local sight = SIGHTS[member.status] or 'DOWN'
+        local before = seen[port] or 'DOWN'
+        if sight ~= before then
+            if sight == 'SUSPECT' and before == 'DOWN' then
+                see('UP', port)
+            end
+            see(sight, port)
+            seen[port] = sight
         end
         local payload = (member.payload or {}).payload
         if payload ~= nil and payload ~= payloads[port] then

@@ -1,0 +1,88 @@
+package io.membership.benchmark;
+
+import java.util.Locale;
+
+import io.membership.benchmark.engine.BenchmarkedEngine;
+
+/**
+ * The scenarios that run on one cluster, in the order in which they run. The setting
+ * {@code parts} of {@link ClusterBenchmark} selects them by their lowercase names.
+ */
+enum BenchmarkPart {
+
+	/** All nodes start, and form a cluster. */
+	START,
+
+	/** The cluster is idle. */
+	IDLE,
+
+	/** One node changes its metadata. */
+	PAYLOAD,
+
+	/** A large cluster is idle for a long time. */
+	WATCH,
+
+	/** One node leaves gracefully. */
+	LEAVE,
+
+	/** One process is killed. */
+	KILL,
+
+	/** One process is frozen until it is declared dead. */
+	STOP,
+
+	/** One host's link is down until its node is declared dead. */
+	LOST,
+
+	/** One process pauses briefly. */
+	PAUSE,
+
+	/** One host's link is down briefly. */
+	OUTAGE,
+
+	/** All nodes share a CPU limit. */
+	STARVE,
+
+	/** A tenth of the nodes are killed at once. */
+	TENTH,
+
+	/** The firewall of a host with a fifth of the nodes briefly rejects all traffic. */
+	REJECT,
+
+	/** Half of the nodes pause. */
+	HALF;
+
+	String id() {
+		return name().toLowerCase(Locale.ROOT);
+	}
+
+	/** Whether this part can run with an engine at a cluster size. */
+	boolean appliesTo(BenchmarkedEngine engine, int nodes) {
+		return engine.formsCluster() && switch (this) {
+			case PAYLOAD -> engine.hasPayload();
+			case WATCH -> nodes >= BenchmarkScenarios.LARGE && engine.id().equals(PerformanceGoals.SUBJECT);
+			case STARVE -> nodes == BenchmarkScenarios.STARVATION_CLUSTER_SIZE;
+			case TENTH -> nodes >= 10;
+			case REJECT -> nodes >= 5;
+			case HALF -> nodes >= 3;
+			default -> true;
+		};
+	}
+
+	/**
+	 * Whether this part needs a new cluster, because it divides the nodes differently.
+	 */
+	boolean needsOwnCluster() {
+		return this == REJECT || this == HALF;
+	}
+
+	/** Returns the number of nodes in the second group of a {@link BenchmarkCluster}. */
+	int secondGroupSize(int nodes) {
+		return switch (this) {
+			case HALF -> nodes / 2;
+			case REJECT -> nodes / 5;
+			default -> nodes / 10;
+		};
+	}
+
+}
