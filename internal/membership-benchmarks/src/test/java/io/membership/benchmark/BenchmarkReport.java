@@ -48,14 +48,14 @@ final class BenchmarkReport {
 			encryption, and `membership-reference` has no extensions.
 
 			Each table names the build of `membership` that it shows: the last commit that changed the engine. The row *release* is the
-			released jar of that commit, run with the same driver. [engines.tsv](benchmarks/engines.tsv) has the versions of the other
+			jar of the latest release, run with the same driver. [engines.tsv](benchmarks/engines.tsv) has the versions of the other
 			engines, and notes each cluster that started on a busy machine.""";
 
 	private static final String METHOD = """
 			One node runs in its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second process, and the
 			rest run in as few processes as possible. When the benchmark runs as root on Linux, each of these three groups has its own network
-			namespace, so refusals are rate-limited as they are between real hosts. Times are taken from the events of the surviving nodes. The
-			time limit for *never* is the setting `patience` (40 s unless the command says otherwise), and three times that for slow engines.""";
+			namespace, so refusals are rate-limited as they are between real hosts. Times are taken from the events of the surviving nodes.
+			The time limit for *never* is the setting `patience` (40 s unless the command says otherwise), and three times that for slow engines.""";
 
 	private static final String REPETITION = """
 			```shell
@@ -108,7 +108,7 @@ final class BenchmarkReport {
 					"Half of the nodes are stopped for 5 s. Seconds from SIGCONT until every node sees all others as alive, and continues to do so.",
 					BenchmarkScenarios.HALF_RECOVERY),
 			new Table("False deaths when half of the members pause", "false deaths per member",
-					"The number of times that an average member declares another dead during that pause and the recovery.",
+					"The number of times that an average member declares another dead during that pause and the recovery. Deaths of the paused members are included.",
 					BenchmarkScenarios.HALF_DEATHS),
 			deaths("Deaths from a short pause", "One process is stopped for 2 s.", BenchmarkScenarios.PAUSE_DEATHS),
 			deaths("Deaths from a short outage", "The link of one member's host is down for 3 s.",

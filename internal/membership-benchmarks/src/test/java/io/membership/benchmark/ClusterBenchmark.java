@@ -249,6 +249,7 @@ public final class ClusterBenchmark {
 	private void run(BenchmarkedEngine engine) throws IOException, InterruptedException {
 		int failedSize = 0;
 		for (int nodes : this.settings.list("nodes").stream().map(Integer::valueOf).toList()) {
+			IdleMachineWaiter.kill(ProcessHandle.current().descendants().toList());
 			ClusterRun run = new ClusterRun(engine, nodes, this.settings, RESULTS, this::results);
 			long begin = System.nanoTime();
 			if (failedSize > 0 && nodes > failedSize) {

@@ -89,8 +89,7 @@ final class ClusterRun {
 		if (parts.isEmpty()) {
 			return;
 		}
-		double idle = IdleMachineWaiter.await(ProcessHandle.current().descendants().toList(),
-				Duration.ofSeconds(this.settings.number("wait")));
+		double idle = IdleMachineWaiter.await(List.of(), Duration.ofSeconds(this.settings.number("wait")));
 		System.out.printf("%s: %d nodes start when %.0f %% of the processors are idle%n", this.engine.id(), this.nodes,
 				idle * 100);
 		parts.forEach((part) -> this.results.get(part).add(this.nodes + " nodes", BenchmarkScenarios.IDLE, idle));

@@ -44,7 +44,8 @@ final class IdleMachineWaiter {
 		return idle;
 	}
 
-	private static void kill(List<ProcessHandle> leftovers) throws InterruptedException {
+	/** Kills processes and waits until they have exited. */
+	static void kill(List<ProcessHandle> leftovers) throws InterruptedException {
 		leftovers.forEach(ProcessHandle::destroyForcibly);
 		for (ProcessHandle process : leftovers) {
 			try {

@@ -1,0 +1,196 @@
+package io.membership.benchmark;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import io.membership.benchmark.engine.BenchmarkHost;
+import io.membership.benchmark.engine.BenchmarkProcessController;
+import io.membership.benchmark.engine.BenchmarkedEngine;
+import io.membership.process.ChildProcess;
+import io.membership.process.CommandLineSettings;
+import io.membership.test.report.ExperimentResults;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link ClusterRun}, with an engine that has no processes.
+ */
+class ClusterRunTests {
+
+	private static final int NODES = 20;
+
+	private static final String GROUP = NODES + " nodes";
+
+	@TempDir
+	Path directory;
+
+	@Test
+	void startIsMeasuredOnSeveralClusters() throws Exception {
+		assertThat(run(NODES, "start")).isTrue();
+		assertThat(saved(BenchmarkPart.START).sample(GROUP, BenchmarkScenarios.FORMATION).size()).isEqualTo(2);
+		assertThat(saved(BenchmarkPart.START).failures()).isEmpty();
+	}
+
+	@Test
+	void nodesJoinInBatchesIfTheyCannotJoinAtOnce() throws Exception {
+		assertThat(run(BenchmarkCluster.JOIN_BATCH_SIZE, "start,kill")).isTrue();
+		assertThat(saved(BenchmarkPart.START).sample(GROUP, BenchmarkScenarios.FORMATION).median()).isInfinite();
+		assertThat(saved(BenchmarkPart.START).failures()).singleElement().asString().contains("all at once");
+		assertThat(saved(BenchmarkPart.KILL).sample(GROUP, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST).median())
+			.isFinite();
+	}
+
+	@Test
+	void partIsSavedWithTheReasonIfNoClusterForms() throws Exception {
+		assertThat(run(0, "kill")).isFalse();
+		assertThat(saved(BenchmarkPart.KILL).failures()).last().asString().contains("10 at a time formed no cluster");
+	}
+
+	@Test
+	void failedPartKeepsEarlierResultsAndExplainsLaterParts() throws Exception {
+		run(NODES, "kill,stop,tenth");
+		assertThat(saved(BenchmarkPart.KILL).failures()).isEmpty();
+		assertThat(saved(BenchmarkPart.STOP).failures()).containsExactly("the part stop failed: cannot pause");
+		assertThat(saved(BenchmarkPart.TENTH).failures()).containsExactly("the parts after stop did not run");
+	}
+
+	private boolean run(int maximumJoins, String parts) throws IOException, InterruptedException {
+		CommandLineSettings settings = new CommandLineSettings(
+				Map.of("parts", parts, "starts", "2", "batch", "0", "processes", "3", "wait", "0", "patience", "0",
+						"settle", "0", "rest", "0", "repetitions", "1", "budget", "0"));
+		return new ClusterRun(new StubEngine(maximumJoins), NODES, settings, this.directory, ExperimentResults::new)
+			.run();
+	}
+
+	private ExperimentResults saved(BenchmarkPart part) throws IOException {
+		return ExperimentResults.load(this.directory.resolve(SavedResults.file("stub", NODES, part)));
+	}
+
+	/**
+	 * An engine whose nodes report each change at once, unless too many join together.
+	 */
+	private static final class StubEngine implements BenchmarkedEngine {
+
+		private final int maximumJoins;
+
+		private final List<Integer> running = new ArrayList<>();
+
+		StubEngine(int maximumJoins) {
+			this.maximumJoins = maximumJoins;
+		}
+
+		@Override
+		public String id() {
+			return "stub";
+		}
+
+		@Override
+		public String title() {
+			return id();
+		}
+
+		@Override
+		public String setup() {
+			return "";
+		}
+
+		@Override
+		public @Nullable String unavailableReason() {
+			return null;
+		}
+
+		@Override
+		public int nodesPerProcess() {
+			return NODES;
+		}
+
+		@Override
+		public boolean hasPayload() {
+			return false;
+		}
+
+		@Override
+		public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) {
+			return new StubProcess(this.maximumJoins, this.running, lines);
+		}
+
+	}
+
+	private static final class StubProcess implements BenchmarkProcessController {
+
+		private final int maximumJoins;
+
+		private final List<Integer> running;
+
+		private final List<Integer> own = new ArrayList<>();
+
+		private final Consumer<String> lines;
+
+		StubProcess(int maximumJoins, List<Integer> running, Consumer<String> lines) {
+			this.maximumJoins = maximumJoins;
+			this.running = running;
+			this.lines = lines;
+		}
+
+		@Override
+		public void start(List<Integer> ports, List<Integer> seeds) {
+			if (!seeds.isEmpty() && ports.size() > this.maximumJoins) {
+				return;
+			}
+			for (int port : ports) {
+				report(port, "START", port);
+				this.running.forEach((other) -> {
+					report(port, "UP", other);
+					report(other, "UP", port);
+				});
+				this.running.add(port);
+				this.own.add(port);
+				this.lines.accept("started " + port);
+			}
+		}
+
+		private void report(int observer, String type, int subject) {
+			this.lines.accept("@ 0 " + observer + " " + type + " " + subject);
+		}
+
+		@Override
+		public void setPayload(int port, String value) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void leave(int port) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void sample() {
+			this.lines.accept("sample 0 0");
+		}
+
+		@Override
+		public ChildProcess.Pause pause() throws IOException {
+			throw new IOException("cannot pause");
+		}
+
+		@Override
+		public long pid() {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void close() {
+			this.running.removeAll(this.own);
+			this.running.forEach((observer) -> this.own.forEach((port) -> report(observer, "DOWN", port)));
+		}
+
+	}
+
+}
