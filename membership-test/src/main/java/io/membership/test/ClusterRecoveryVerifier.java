@@ -25,7 +25,7 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	/** The number of protocol periods for which the member lists must stay correct. */
-	private static final int STABLE_PERIODS = 30;
+	static final int STABLE_PERIODS = 30;
 
 	/**
 	 * The number of protocol periods over which the traffic of the recovered cluster is

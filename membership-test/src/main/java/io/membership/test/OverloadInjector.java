@@ -18,7 +18,8 @@ import java.util.function.DoubleConsumer;
  * more capacity to be repaired in time. A dip therefore takes one of two forms:
  * <ul>
  * <li>An <em>isolated</em> dip hits a cluster that has recovered from all earlier faults.
- * The cluster must recover again under the moderate limit, which is then lifted.</li>
+ * The member lists must become correct again under the moderate limit, which is then
+ * lifted.</li>
  * <li>Any other dip adds to the earlier faults. The moderate limit stays during the later
  * faults, until the network is healed.</li>
  * </ul>
@@ -119,7 +120,10 @@ final class OverloadInjector {
 		this.cluster.run(length);
 		limit.accept(moderate);
 		if (isIsolated) {
-			this.cluster.recovery().awaitRecovery();
+			// Idle traffic is required only after the limit is lifted. On a slow uplink,
+			// even one packet ahead of an ack can delay it enough for indirect probes.
+			Duration period = this.cluster.slowestOptions().protocolPeriod();
+			this.cluster.recovery().awaitStable(period.multipliedBy(ClusterRecoveryVerifier.STABLE_PERIODS));
 			liftLimits();
 		}
 	}
