@@ -44,17 +44,17 @@ public interface WireFormat {
 
 	/**
 	 * Returns whether this node accepts only authenticated packets. If so, a packet that
-	 * cannot be decrypted never changes a member's status. The source address of such a
-	 * packet may be forged.
+	 * cannot be decrypted must not change a member's status, because its source address
+	 * may be forged.
 	 * @return {@code true} if every accepted packet is authenticated
 	 */
 	boolean isAuthenticated();
 
 	/**
-	 * Records that the last decoded packet is the response to a request from this
-	 * process. A response cannot be older than its request. The sender therefore created
-	 * this packet, and all its later packets, after {@code requestNanos}.
-	 * {@link #wasSentSince} uses this fact to rule out replays.
+	 * Records that the last decoded packet answers a request that this process sent at
+	 * {@code requestNanos}, so that {@link #wasSentSince} can rule out replays. The
+	 * answer proves that this packet, and every later packet from the same sender, was
+	 * created after that time.
 	 * @param requestNanos the time at which the request was sent
 	 */
 	default void markSenderFresh(long requestNanos) {

@@ -21,16 +21,17 @@ import org.jspecify.annotations.Nullable;
  * An attacker can forge a packet or rumor to suggest a candidate. A new address therefore
  * replaces the primary address only if an ACK comes from the new address and DNS confirms
  * that address. At worst, the attacker receives copies of the messages until the real
- * member responds.
+ * member responds. If there is no primary address yet, the source of an ACK can become
+ * the primary address without confirmation by DNS.
  * <p>
  * A member with several working addresses could keep receiving every message twice. Two
  * rules prevent that:
  * <ul>
  * <li>If an ACK comes from the primary address, the candidate is ruled out. The candidate
  * is then ignored until the member stops responding.</li>
- * <li>If an ACK does not show which address worked, a later probe goes only to the
- * primary address, to test that address. For example, a message goes to addresses A and
- * B, and the member answers from address C.</li>
+ * <li>An ACK may not show which address worked: for example, a message goes to addresses
+ * A and B, and the ACK comes from address C. A later probe then goes only to the primary
+ * address, to test it.</li>
  * </ul>
  */
 final class PeerAddresses {

@@ -1,9 +1,10 @@
 package io.membership.test;
 
 /**
- * The cost model of a {@link VirtualProcessor}: the CPU time of a node's operations, in
- * nanoseconds at speed 1. The sum for an idle node was fitted to a measurement of real
- * nodes. The split between the operations and the cost of a socket are estimates.
+ * The CPU time of each operation of a node, in nanoseconds, on a {@link VirtualProcessor}
+ * with speed 1, which is one whole CPU. The values were chosen so that an idle simulated
+ * node uses as much CPU time as a measured real node. Each operation's share of that
+ * total is an estimate, and so is {@link #SOCKET}.
  */
 final class ProcessorCosts {
 

@@ -24,15 +24,15 @@ import io.membership.support.BoundedMap;
  * of these conditions must hold:
  * <ul>
  * <li>The copy arrives within a second of the first packet.</li>
- * <li>The two packets have the same source port, but different source addresses.</li>
+ * <li>The two packets have the same source port and, except in the loopback case below,
+ * different source addresses.</li>
  * <li>Both source addresses belong to this host, or one is IPv4 and the other is
  * IPv6.</li>
  * </ul>
  * <p>
- * The source addresses may be equal in one case. Suppose that this node's host name
- * resolves to a loopback address such as 127.0.1.1. A sender on the same host may then
- * send to both 127.0.1.1 and 127.0.0.1. Both packets arrive with the source address
- * 127.0.0.1.
+ * The loopback case: suppose that this node's host name resolves to a loopback address
+ * such as 127.0.1.1. A sender on the same host may then send to both 127.0.1.1 and
+ * 127.0.0.1. Both packets arrive with the source address 127.0.0.1.
  * <p>
  * Not thread-safe.
  */

@@ -265,18 +265,15 @@ public final class AmplificationLimiter {
 	}
 
 	/**
-	 * Queues the rumors that {@link #truncate} removed from a message. Once the recipient
-	 * is validated, the rumors are sent in a separate message. There are two special
-	 * cases:
+	 * Queues the rumors that {@link #truncate} removed from a message, to be sent
+	 * separately once the recipient is validated. There are two exceptions:
 	 * <ul>
-	 * <li>If the original message is this node's own full ACK (not a {@code ShortAck}),
-	 * the whole ACK is queued and later resent. The recipient must be able to tell which
-	 * cluster the rumors come from. An ACK names the cluster, but a message with only
-	 * rumors does not.</li>
-	 * <li>If the original message is a {@code ShortAck} and periodic gossip is enabled,
-	 * nothing is queued. Periodic gossip delivers the rumors later. Queuing would trigger
-	 * a validation ping. The {@code ShortAck} for that ping could be truncated too, so
-	 * two nodes could ping each other indefinitely.</li>
+	 * <li>A full ACK that this node created is queued whole, because only the ACK tells
+	 * the recipient which cluster the rumors belong to.</li>
+	 * <li>For a {@code ShortAck} (the compact form of an ACK), nothing is queued if
+	 * periodic gossip will deliver the rumors anyway. Queuing would trigger a validation
+	 * ping whose {@code ShortAck} could be truncated in turn, so two nodes could ping
+	 * each other indefinitely.</li>
 	 * </ul>
 	 */
 	private void queueRemainder(MemberUri to, Message message, List<Rumor> rumors) {

@@ -164,9 +164,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 						|| !Collections.disjoint(manager.getCacheNames(), this.cacheNames))
 				&& this.completedChecks.add("announces " + type)) {
 			logger.warn("Evictions from the cache manager {} may not reach other instances, because "
-					+ "'membership.cache.evict' could not be applied to that bean. Declare the bean in the main "
-					+ "application context. If a BeanPostProcessor depends on the bean, the bean is created too "
-					+ "early: inject it there with ObjectProvider or @Lazy.", type);
+					+ "'membership.cache.evict' could not be applied to it. Either the cache manager is outside "
+					+ "the main application context (declare it there), or a BeanPostProcessor depends on it and "
+					+ "creates it too early (use ObjectProvider or @Lazy in that post-processor).", type);
 		}
 	}
 

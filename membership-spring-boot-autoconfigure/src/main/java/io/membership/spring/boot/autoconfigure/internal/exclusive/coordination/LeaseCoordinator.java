@@ -289,12 +289,12 @@ public final class LeaseCoordinator {
 	}
 
 	/**
-	 * Tries to make a lock available for a call of a job.
+	 * Tries to get the lock for this instance before a job is called.
 	 * <p>
-	 * If this instance is the preferred holder of the lock, this method asks the current
-	 * holder to hand the lock over. Only a heartbeat acquires locks and reads the state
-	 * of jobs. This method therefore waits for the next heartbeat if that heartbeat might
-	 * allow the job to run.
+	 * If the election ranks this instance first, this method asks the current holder to
+	 * hand the lock over. Only the heartbeat acquires locks and loads the state of jobs.
+	 * This method therefore waits for the next heartbeat if a handover is pending or the
+	 * local state is out of date.
 	 */
 	void requestLock(LocalLockState lock, @Nullable ExclusiveJob job) {
 		if (!acceptsRuns() || this.session.problem() != null || (lock.isHeld() && isPrepared(lock, job))) {
@@ -353,7 +353,10 @@ public final class LeaseCoordinator {
 		this.heartbeat.awaitNext(TIMEOUT_MILLIS);
 	}
 
-	/** Asks the runs in progress to stop. */
+	/**
+	 * Refuses new scheduled runs, and asks the runs in progress to stop
+	 * {@linkplain #shouldStopRuns if the next lock holder can resume them}.
+	 */
 	public void beginShutdown() {
 		this.shuttingDown = true;
 	}

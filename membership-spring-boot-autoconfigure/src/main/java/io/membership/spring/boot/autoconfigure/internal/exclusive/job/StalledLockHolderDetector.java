@@ -46,8 +46,9 @@ public final class StalledLockHolderDetector {
 	 * Updates which jobs are waiting for the lock. It is called after each database read
 	 * while another instance holds the lock.
 	 * <p>
-	 * A job without a schedule counts as waiting only after this instance has skipped two
-	 * calls of it. One skipped call proves nothing, because the holder may be about to
+	 * Jobs without a schedule count as waiting only after this instance has skipped two
+	 * calls of such jobs. All of them share one count, so the two calls may belong to
+	 * different jobs. One skipped call proves nothing, because the holder may be about to
 	 * make the same call.
 	 * @param jobs the jobs that this instance could start
 	 * @param runVersion a value that changes whenever a run under the lock starts or ends
