@@ -13,7 +13,9 @@ public enum MembershipExtension {
 	/**
 	 * A node that shows signs of being slow itself lengthens its protocol period and ack
 	 * timeout, to avoid suspecting healthy members (Lifeguard §IV.A, <em>local health
-	 * aware probe</em>).
+	 * aware probe</em>). It does the same when acks arrive too late, which indicates that
+	 * other members or the network are overloaded. A node whose protocol thread has a
+	 * backlog also gossips less.
 	 */
 	LOCAL_HEALTH,
 
@@ -49,10 +51,12 @@ public enum MembershipExtension {
 	ADAPTIVE_TIMEOUT,
 
 	/**
-	 * A node sends updates in dedicated gossip rounds, in addition to piggybacking them
-	 * on probes. The node retransmits every update the same number of times, and ignores
-	 * the time to live that the sender attached to the update. This extension is required
-	 * to {@linkplain Membership#publish publish} and receive events.
+	 * A node forwards new updates immediately, within a budget, and repeats them in
+	 * dedicated gossip rounds, in addition to piggybacking them on probes. The number of
+	 * retransmissions depends on the cluster size instead of the time to live that the
+	 * sender attached, and is lower for an update that was forwarded immediately. This
+	 * extension is required to {@linkplain Membership#publish publish} and receive
+	 * events.
 	 */
 	GOSSIP,
 

@@ -14,7 +14,8 @@ public class MembershipExtensionProperties {
 
 	/**
 	 * Whether this node probes less often and uses longer timeouts while it appears to be
-	 * slow itself (Lifeguard's local health). Requires extensions to be enabled.
+	 * slow itself or its probes are answered too late (Lifeguard's local health), and
+	 * gossips less while it is overloaded. Requires extensions to be enabled.
 	 * Refreshable.
 	 */
 	private boolean localHealth = true;
@@ -51,8 +52,9 @@ public class MembershipExtensionProperties {
 	private boolean adaptiveTimeout = true;
 
 	/**
-	 * Whether to send updates in dedicated gossip packets, in addition to piggybacking
-	 * them on probes. Requires extensions to be enabled. Refreshable.
+	 * Whether to forward new updates immediately and repeat them in dedicated gossip
+	 * packets, in addition to piggybacking them on probes. Requires extensions to be
+	 * enabled. Refreshable.
 	 */
 	private boolean gossip = true;
 

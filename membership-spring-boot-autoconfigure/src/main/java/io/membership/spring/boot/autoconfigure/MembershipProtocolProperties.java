@@ -73,7 +73,9 @@ public abstract class MembershipProtocolProperties {
 	private @Nullable Duration refusedTimeout;
 
 	/**
-	 * Interval between gossip rounds while there are updates to disseminate. Refreshable.
+	 * Interval between gossip rounds while there are updates to disseminate. New updates
+	 * do not wait for a round, unless many arrive or this node is overloaded.
+	 * Refreshable.
 	 */
 	private @Nullable Duration gossipPeriod;
 
