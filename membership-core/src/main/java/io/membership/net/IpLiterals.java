@@ -22,7 +22,9 @@ public final class IpLiterals {
 	 * @return {@code true} for an IPv4 literal or a bracketed IPv6 literal
 	 */
 	public static boolean isLiteral(String host) {
-		return host.startsWith("[") || IPV4.matcher(host).matches();
+		// The first character rules out most names, which are checked for every rumor
+		return host.startsWith("[")
+				|| (!host.isEmpty() && Character.isDigit(host.charAt(0)) && IPV4.matcher(host).matches());
 	}
 
 	/**
