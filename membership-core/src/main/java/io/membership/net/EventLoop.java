@@ -49,6 +49,8 @@ final class EventLoop implements AutoCloseable {
 
 	private final Predicate<Task> taskRunner = this::run;
 
+	private final Runnable waitingTaskRunner = this::runWaitingTasks;
+
 	private final Set<EventLoopTenant> tenants = ConcurrentHashMap.newKeySet();
 
 	/** The head of the linked list of tenants that ran a task in this iteration. */
@@ -259,10 +261,23 @@ final class EventLoop implements AutoCloseable {
 		}
 		long now = System.nanoTime();
 		int reads = 0;
-		while (this.timers.isDue(now) && reads < MAX_READ_PASSES && this.selector.selectNow(this.reader) > 0) {
+		while (!this.closed && this.timers.isDue(now) && reads < MAX_READ_PASSES
+				&& this.selector.selectNow(this.reader) > 0) {
 			reads++;
+			runWaitingTasks();
 		}
-		this.timers.run(now, this.taskRunner);
+		this.timers.run(now, this.taskRunner, this.waitingTaskRunner);
+	}
+
+	/**
+	 * Runs the submitted tasks in the middle of an iteration. Their callers are waiting,
+	 * and one iteration of a loop that many nodes share can take seconds.
+	 */
+	private void runWaitingTasks() {
+		if (!this.tasks.isEmpty()) {
+			runTasks();
+			endIteration();
+		}
 	}
 
 	private void endIteration() {

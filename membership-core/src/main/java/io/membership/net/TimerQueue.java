@@ -53,8 +53,9 @@ final class TimerQueue {
 	 * Runs all due tasks.
 	 * @param runner runs a task, and returns {@code false} to have it retried after the
 	 * same delay
+	 * @param afterEach runs after each timer, and may add or cancel timers
 	 */
-	void run(long nowNanos, Predicate<EventLoop.Task> runner) {
+	void run(long nowNanos, Predicate<EventLoop.Task> runner, Runnable afterEach) {
 		while (isDue(nowNanos)) {
 			Timer first = this.timers.element();
 			boolean done = runner.test(first.task);
@@ -65,6 +66,7 @@ final class TimerQueue {
 				first.postpone(nowNanos);
 				this.timers.add(first);
 			}
+			afterEach.run();
 		}
 	}
 

@@ -61,6 +61,16 @@ class EventLoopTests {
 	}
 
 	@Test
+	void submittedTaskDoesNotWaitForAllDueTimers() throws InterruptedException {
+		this.loop.execute(() -> {
+			this.loop.schedule(Duration.ZERO, () -> this.loop.execute(() -> this.log.add("task")));
+			this.loop.schedule(Duration.ZERO, () -> this.log.add("second timer"));
+		});
+		this.loop.start();
+		assertThat(List.of(next(), next())).containsExactly("task", "second timer");
+	}
+
+	@Test
 	void channelClosedInTheSameIterationIsSkipped() throws Exception {
 		List<DatagramChannel> both = List.of(DatagramChannel.open(), DatagramChannel.open());
 		for (DatagramChannel channel : both) {
