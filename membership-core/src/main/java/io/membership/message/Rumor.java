@@ -96,6 +96,14 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 		return other == null || supersedes(this.status, this.incarnation, other.status, other.incarnation);
 	}
 
+	/**
+	 * Returns whether this rumor is a <em>crash report</em>: it declares a member dead,
+	 * and names members that received an ICMP port unreachable error for that member.
+	 */
+	public boolean isCrashReport() {
+		return this.status == MemberStatus.DEAD && !this.supplement.refused().isEmpty();
+	}
+
 	public boolean isAlive() {
 		return this.status == MemberStatus.ALIVE;
 	}

@@ -169,8 +169,8 @@ final class ProtocolWiring {
 				this.limiter, this::onLifelineBroken);
 		this.refusalFilter = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
 				this.capabilities, this.lifelines);
-		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusalFilter, this.disseminator,
-				new VerifierRequests());
+		this.verifier = new DeathVerifier(options, this.health, this.table, this.capabilities, this.refusalFilter,
+				this.disseminator, new VerifierRequests());
 		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
 				this.clock, this.table, this.capabilities, this.disseminator, this::contact);
 		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,

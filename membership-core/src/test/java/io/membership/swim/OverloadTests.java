@@ -53,9 +53,26 @@ class OverloadTests {
 	void gossipValidatesNoMoreAddressesWhileValidationsArePending() {
 		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
 		List<FakePeer> unvalidated = this.peers.subList(3, 100);
-		unvalidated.forEach((peer) -> this.parts.gossip().applyAndGossip(peer.alive(1), RUMOR_EVIDENCE));
+		unvalidated.forEach((peer) -> this.parts.table().apply(peer.alive(1), RUMOR_EVIDENCE));
+		Rumor large = SwimTestData.rumor(unvalidated.get(0).uri(), MemberStatus.ALIVE, 2,
+				SwimTestData.payloadOfSize(500));
+		this.parts.gossip().applyAndGossip(large.withTimeToLive(0), RUMOR_EVIDENCE);
 		this.cluster.advance(Duration.ofMillis(900));
 		assertThat(unvalidated).filteredOn((peer) -> !peer.received(Message.Ping.class).isEmpty()).hasSizeBetween(1, 3);
+	}
+
+	@Test
+	void gossipValidatesNoAddressWhileManyMembersAreChanging() {
+		this.peers.forEach(FakePeer::answering);
+		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
+		this.cluster.advance(Duration.ofMillis(5050));
+		this.peers.forEach(FakePeer::clearReceived);
+		List<FakePeer> unvalidated = this.peers.subList(3, 100);
+		unvalidated
+			.forEach((peer) -> this.parts.gossip().applyAndGossip(peer.alive(1).withTimeToLive(0), RUMOR_EVIDENCE));
+		this.cluster.advance(Duration.ofMillis(900));
+		assertThat(this.peers).filteredOn((peer) -> !peer.received().isEmpty()).hasSizeGreaterThanOrEqualTo(3);
+		assertThat(unvalidated).allSatisfy((peer) -> assertThat(peer.received()).isEmpty());
 	}
 
 	@Test

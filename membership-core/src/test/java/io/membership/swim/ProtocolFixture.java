@@ -151,7 +151,8 @@ public final class ProtocolFixture {
 
 	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
 			DeathVerifier.VerificationPinger requests) {
-		return new DeathVerifier(this.options, this.table, this.capabilities, refusals, dissemination, requests);
+		return new DeathVerifier(this.options, this.health, this.table, this.capabilities, refusals, dissemination,
+				requests);
 	}
 
 	public ForeignClusterFilter newForeignClusterFilter(RumorDisseminator dissemination, Consumer<MemberUri> contact) {

@@ -15,7 +15,7 @@ import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@code DeathBroadcast.offerUnverified}, with random seed 40.
+ * Tests for {@code RumorBroadcaster.offerUnverified}, with random seed 40.
  */
 class UnverifiedDeathBroadcastTests {
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -51,15 +52,17 @@ class ProxyAndFirewallFaultTests {
 	}
 
 	/**
-	 * Uses a random seed with which the proxy restarts before one of the members has
-	 * learned that the firewall rejects UDP.
+	 * Tries random seeds until the proxy restarts before one of the members has learned
+	 * that the firewall rejects UDP. No seed may cause a death.
 	 */
 	@Test
 	void refusalOfAnUninformedWitnessDoesNotKillAMemberThatOnlyTcpReaches() {
-		try (VirtualCluster cluster = new VirtualCluster(56)) {
-			restartProxy(cluster, Addresses.SHARED, Udp.REJECTED, SETTLE_TIME);
-			assertThat(cluster.changes()).anyMatch(ProxyAndFirewallFaultTests::namesRefusal);
-		}
+		assertThat(LongStream.rangeClosed(1, 300).anyMatch((seed) -> {
+			try (VirtualCluster cluster = new VirtualCluster(seed)) {
+				restartProxy(cluster, Addresses.SHARED, Udp.REJECTED, SETTLE_TIME);
+				return cluster.changes().stream().anyMatch(ProxyAndFirewallFaultTests::namesRefusal);
+			}
+		})).as("a seed with an uninformed witness exists").isTrue();
 	}
 
 	@ParameterizedTest(name = "{0} addresses, UDP {1}")

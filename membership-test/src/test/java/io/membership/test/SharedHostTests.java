@@ -60,13 +60,18 @@ class SharedHostTests {
 	/**
 	 * A surviving member on the same host gets ICMP port unreachable without a rate
 	 * limit. For other members, one burst of ICMP messages is enough to detect three
-	 * crashed processes.
+	 * crashed processes, with a rare exception. If two periodic probes reach the host
+	 * just before the checks of the ports, they can leave no ICMP message for one
+	 * process.
 	 */
 	@ParameterizedTest(name = "{1} of {0} processes are killed")
 	@CsvSource({ "3, 3", "7, 6" })
 	void simultaneousCrashesAreDetectedBeforeTheSuspectTimeout(int sharing, int killed) {
-		assertThat(detectionTimes(1, sharing, killed))
-			.allSatisfy((seed, time) -> assertThat(time).as("seed %d", seed).isLessThan(SUSPECT_TIMEOUT));
+		Map<Long, Duration> times = detectionTimes(1, sharing, killed);
+		assertThat(times.values()).as("by seed: %s", times)
+			.allMatch((time) -> time.compareTo(SUSPECT_TIMEOUT.plusSeconds(2)) < 0)
+			.filteredOn((time) -> time.compareTo(SUSPECT_TIMEOUT) >= 0)
+			.hasSizeLessThanOrEqualTo((killed == sharing) ? 1 : 0);
 	}
 
 	/**

@@ -15,6 +15,7 @@ import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
 import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,9 @@ public final class DeathVerifier {
 
 	static final int MAX_CONCURRENT_PROBES = 16;
 
+	/** The limit for concurrent probes when local health is at its worst. */
+	static final int MIN_CONCURRENT_PROBES = 4;
+
 	/**
 	 * The memory limit for rumors that await verification. Further rumors are dropped,
 	 * and this node detects those deaths with its own periodic probes.
@@ -67,6 +71,8 @@ public final class DeathVerifier {
 	private static final int MAX_DISPROVED = 64;
 
 	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
 
 	private final MemberTable table;
 
@@ -105,9 +111,11 @@ public final class DeathVerifier {
 
 	private int storedBytes;
 
-	public DeathVerifier(Supplier<MembershipOptions> options, MemberTable table, CapabilityNegotiator capabilities,
-			LocalEvidence localEvidence, RumorDisseminator disseminator, VerificationPinger pinger) {
+	public DeathVerifier(Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
+			CapabilityNegotiator capabilities, LocalEvidence localEvidence, RumorDisseminator disseminator,
+			VerificationPinger pinger) {
 		this.options = options;
+		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.localEvidence = localEvidence;
@@ -165,12 +173,12 @@ public final class DeathVerifier {
 	 */
 	private boolean isPending(Rumor rumor) {
 		Report pending = this.awaitingPing.get(rumor.uri());
-		return pending != null && DeathBroadcast.isCrashReport(pending.rumor()) && !rumor.supersedes(pending.rumor());
+		return pending != null && pending.rumor().isCrashReport() && !rumor.supersedes(pending.rumor());
 	}
 
 	private boolean isCrashProven(Rumor rumor) {
 		MemberUri member = rumor.uri();
-		return DeathBroadcast.isCrashReport(rumor) && this.capabilities.has(Capability.LIFELINES)
+		return rumor.isCrashReport() && this.capabilities.has(Capability.LIFELINES)
 				&& !this.localEvidence.hasIntactLifeline(member) && this.table.flags(member).via() == null
 				&& !Objects.equals(this.disproved.get(member), rumor.incarnation()) && this.table.witnessQuorum()
 					.confirmsClosedPort(member, rumor.supplement().suspectedBy(), rumor.supplement().refused());
@@ -242,7 +250,8 @@ public final class DeathVerifier {
 
 	/**
 	 * Starts queued probes up to the concurrency limit. Without the limit, rumors that
-	 * declare every member dead would start a probe of every member at once.
+	 * declare every member dead would start a probe of every member at once. The limit
+	 * falls as local health gets worse, because these probes add to an overload.
 	 */
 	private void startProbes() {
 		if (this.startingProbes) {
@@ -250,7 +259,8 @@ public final class DeathVerifier {
 		}
 		this.startingProbes = true;
 		try {
-			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < MAX_CONCURRENT_PROBES) {
+			int limit = Math.max(MAX_CONCURRENT_PROBES / this.health.multiplier(), MIN_CONCURRENT_PROBES);
+			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < limit) {
 				MemberUri member = this.queuedForProbe.keySet().iterator().next();
 				Report report = Objects.requireNonNull(removeReport(this.queuedForProbe, member));
 				if (!needsVerification(report.rumor()) || this.awaitingPing.containsKey(member)) {

@@ -117,9 +117,16 @@ public final class GossipHandler {
 	public void applyAndGossip(Rumor received, Evidence evidence) {
 		Rumor rumor = withWitnesses(received);
 		Long deadSince = (rumor.isAlive() && !this.table.isTarantoolMode()) ? this.table.deadSince(rumor.uri()) : null;
+		boolean refutes = deadSince != null
+				|| (rumor.isAlive() && this.table.hasStatus(rumor.uri(), MemberStatus.SUSPECT));
 		if (this.admission.tryAdmit(rumor, evidence) && this.table.apply(rumor, evidence)) {
-			boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
-			this.disseminator.add(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);
+			if (refutes) {
+				boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
+				this.disseminator.addRefutation(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);
+			}
+			else {
+				this.disseminator.add(rumor);
+			}
 			if (deadSince != null) {
 				scheduleLeaveRepeat(deadSince - MAX_DETECTION_DELAY.toNanos());
 			}
@@ -145,7 +152,7 @@ public final class GossipHandler {
 	 * </ul>
 	 */
 	private Rumor withWitnesses(Rumor rumor) {
-		boolean isWitness = rumor.status() == MemberStatus.DEAD && !DeathBroadcast.isCrashReport(rumor)
+		boolean isWitness = rumor.status() == MemberStatus.DEAD && !rumor.isCrashReport()
 				&& this.table.flags(rumor.uri()).isLifelineBroken();
 		Suspicion suspicion = isWitness ? this.table.suspicionOf(rumor.uri()) : null;
 		return (suspicion != null && suspicion.isPortClosed())
@@ -162,9 +169,9 @@ public final class GossipHandler {
 	 * witnesses let other members verify the death without a full probe.
 	 */
 	private boolean addsWitnesses(Rumor rumor) {
-		RumorDisseminator.QueuedRumor queued = DeathBroadcast.isCrashReport(rumor)
-				? this.disseminator.queuedRumorAbout(rumor.uri()) : null;
-		return queued != null && !DeathBroadcast.isCrashReport(queued.rumor()) && !queued.rumor().supersedes(rumor)
+		RumorDisseminator.QueuedRumor queued = rumor.isCrashReport() ? this.disseminator.queuedRumorAbout(rumor.uri())
+				: null;
+		return queued != null && !queued.rumor().isCrashReport() && !queued.rumor().supersedes(rumor)
 				&& queued.rumor().isGone();
 	}
 
@@ -208,7 +215,7 @@ public final class GossipHandler {
 	 */
 	private void repeatLeave(Rumor left) {
 		if (this.disseminator.queuedRumorAbout(left.uri()) == null) {
-			this.disseminator.add(left.withoutPayload());
+			this.disseminator.repeat(left.withoutPayload());
 		}
 	}
 
@@ -222,8 +229,8 @@ public final class GossipHandler {
 		Suspicion suspicion = this.table.suspicionOf(rumor.uri());
 		if (known != null && known.incarnation() == rumor.incarnation() && suspicion != null
 				&& suspicion.confirm(rumor.supplement())) {
-			this.disseminator
-				.add(rumor.with(RumorExtensionFields.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())));
+			this.disseminator.repeat(
+					rumor.with(RumorExtensionFields.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())));
 		}
 	}
 

@@ -23,11 +23,15 @@ import io.membership.swim.state.SendResult;
  * <ol>
  * <li>the state of the recipient, so that the recipient can refute it;</li>
  * <li>the state of this node;</li>
- * <li>queued rumors;</li>
+ * <li>queued rumors, unless this node has a backlog and the recipient compares member
+ * list digests;</li>
  * <li>the states of random members, called <em>filler</em>, in any remaining space.</li>
  * </ol>
  */
 public final class PiggybackSender {
+
+	/** The number of random members that are drawn at a time to fill a packet. */
+	private static final int FILLER_BATCH = 16;
 
 	private final LocalHealth health;
 
@@ -122,7 +126,10 @@ public final class PiggybackSender {
 	}
 
 	private SendResult send(OutgoingPacket packet, boolean withFiller) {
-		this.disseminator.addQueuedRumors(packet);
+		if (!this.disseminator.reliesOnPushPull()
+				|| !this.capabilities.isSupportedBy(packet.to(), Capability.VIEW_DIGEST)) {
+			this.disseminator.addQueuedRumors(packet);
+		}
 		if (withFiller) {
 			addFiller(packet);
 		}
@@ -204,12 +211,13 @@ public final class PiggybackSender {
 	private void addFiller(OutgoingPacket packet) {
 		Set<MemberUri> included = packet.subjects();
 		RandomOrderIterator<Rumor> members = this.table.sample();
-		int skipped = 0;
-		while (members.hasNext() && skipped < this.disseminator.maxSkipped()) {
-			Rumor known = members.next();
-			if (!included.contains(known.uri()) && this.table.mayGossipAbout(known.uri())
-					&& this.health.mayGossip(known) && !packet.builder().add(this.table.forGossip(known))) {
-				skipped++;
+		int skipsLeft = this.disseminator.maxSkipped();
+		while (members.hasNext()) {
+			for (Rumor known : members.nextBatch(FILLER_BATCH, (member) -> included.contains(member.uri()))) {
+				if (this.table.mayGossipAbout(known.uri()) && this.health.mayGossip(known)
+						&& !packet.builder().add(this.table.forGossip(known)) && --skipsLeft == 0) {
+					return;
+				}
 			}
 		}
 	}

@@ -1,6 +1,5 @@
 package io.membership.swim.gossip;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,13 +49,11 @@ import org.jspecify.annotations.Nullable;
  * new policy.
  * <p>
  * Rumors are piggybacked on probes. With the gossip extension, they are also sent to a
- * few random members in periodic rounds, until the queue is empty (memberlist: {@code
- * GossipInterval}).
+ * few random members in periodic rounds, until the queue is empty.
  * <p>
- * Most rumors wait for the next round, but two kinds are sent immediately. One is the
- * first rumor after an idle period. The other is a rumor that replaces a queued rumor
- * with a different status. For example, a refutation has to overtake the suspicion that
- * this node has been spreading.
+ * New rumors do not wait for a round: the {@link RumorBroadcaster} forwards them
+ * immediately while this node has the budget for it. The rounds then only have to make up
+ * for lost packets. They start after the broadcast, and send the rumor less often.
  */
 public final class RumorDisseminator {
 
@@ -84,6 +81,12 @@ public final class RumorDisseminator {
 	private static final int LAMBDA_FOR_EXPIRED_TTL = 1;
 
 	/**
+	 * The retransmission multiplier for the gossip that follows a broadcast. The
+	 * broadcast reaches every member unless packets are lost.
+	 */
+	private static final int LAMBDA_AFTER_BROADCAST = 1;
+
+	/**
 	 * The memory limit of the queue. Beyond it the lowest-priority rumors are dropped,
 	 * and anti-entropy delivers them.
 	 */
@@ -91,13 +94,14 @@ public final class RumorDisseminator {
 
 	static final int FANOUT = 3;
 
+	/** The number of queued rumors from which many members count as changing. */
+	static final int CHURN_QUEUE_SIZE = 8;
+
 	/**
 	 * A packet counts as full once this many rumors have been skipped because they did
 	 * not fit.
 	 */
 	private static final int MAX_SKIPPED = 4;
-
-	private final Scheduler scheduler;
 
 	private final Transport transport;
 
@@ -113,7 +117,11 @@ public final class RumorDisseminator {
 
 	private final AmplificationLimiter limiter;
 
-	private final DeathBroadcast deathBroadcast;
+	private final BacklogMonitor backlog;
+
+	private final RumorBroadcaster broadcaster;
+
+	private final GossipRoundScheduler rounds;
 
 	private Map<MemberUri, QueuedRumor> bySubject = new HashMap<>();
 
@@ -123,23 +131,15 @@ public final class RumorDisseminator {
 
 	private long sizeInBytes;
 
-	private final PauseAwareClock.Timer nextRound;
-
-	private boolean running;
-
-	/** The earliest time for the next gossip round. */
-	private long dueNanos;
-
 	/**
-	 * The earliest time at which another urgent rumor, such as a refutation, may start a
-	 * gossip round ahead of schedule.
+	 * Whether the queue may hold a rumor that no broadcast delivers. Gossip rounds then
+	 * continue during a broadcast.
 	 */
-	private long nextExpediteNanos;
+	private boolean needsRounds;
 
 	public RumorDisseminator(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
 			CapabilityNegotiator capabilities, AmplificationLimiter limiter) {
-		this.scheduler = scheduler;
 		this.transport = transport;
 		this.output = output;
 		this.options = options;
@@ -147,8 +147,11 @@ public final class RumorDisseminator {
 		this.table = table;
 		this.capabilities = capabilities;
 		this.limiter = limiter;
-		this.deathBroadcast = new DeathBroadcast(scheduler, options, clock, health, table, capabilities, this);
-		this.nextRound = clock.timer();
+		this.backlog = new BacklogMonitor(scheduler, options, clock, this::onBacklogCleared);
+		this.broadcaster = new RumorBroadcaster(scheduler, options, clock, health, table, capabilities, this,
+				new BroadcastBudget(scheduler, transport, options, health), this.backlog);
+		this.rounds = new GossipRoundScheduler(scheduler, options, clock, this.backlog, this::isRoundNeeded,
+				this::runRound);
 	}
 
 	// The queue
@@ -161,18 +164,51 @@ public final class RumorDisseminator {
 	}
 
 	/**
-	 * Starts disseminating a rumor, and replaces any queued rumor about the same member.
-	 * A death that two witnesses have confirmed, at least one of them by ICMP port
-	 * unreachable, goes to the faster {@link DeathBroadcast}. Any other rumor is
-	 * {@linkplain #enqueue queued} for gossip.
+	 * Starts disseminating a rumor that has changed this node's member list, and replaces
+	 * any queued rumor about the same member. The rumor is queued for gossip, and recent
+	 * updates are also offered to the {@link RumorBroadcaster}.
+	 * <p>
+	 * An expired TTL marks a rumor as an old state. While this node
+	 * {@linkplain #reliesOnPushPull relies on push-pull}, old ALIVE states are not
+	 * gossiped at all.
 	 */
 	public void add(Rumor rumor) {
-		if (isGossipEnabled() && this.table.mayGossipAbout(rumor.uri()) && this.deathBroadcast.offer(rumor)) {
+		if (rumor.isAlive() && rumor.timeToLive() <= 0 && reliesOnPushPull()) {
 			remove(queuedRumorAbout(rumor.uri()));
 		}
 		else {
-			enqueue(rumor);
+			enqueue(rumor, tryBroadcast(rumor, this.table.isSelf(rumor.uri())));
 		}
+	}
+
+	/**
+	 * Starts disseminating an ALIVE rumor about a member that was suspect or gone. Such a
+	 * rumor has to catch up with the report that it refutes, so a backlog does not keep
+	 * it from being broadcast.
+	 */
+	void addRefutation(Rumor rumor) {
+		enqueue(rumor, tryBroadcast(rumor, true));
+	}
+
+	private boolean tryBroadcast(Rumor rumor, boolean despiteBacklog) {
+		boolean isDue = rumor.isCrashReport()
+				|| (rumor.timeToLive() > 0 && (despiteBacklog || !this.backlog.isBacklogged()));
+		return isDue && this.rounds.isStarted() && isGossipEnabled() && this.table.mayGossipAbout(rumor.uri())
+				&& this.broadcaster.offer(rumor);
+	}
+
+	/**
+	 * Returns whether this node has a backlog, and leaves most updates to push-pull. When
+	 * many members change at once, push-pull needs far fewer bytes than gossip, because
+	 * it transfers only the parts of the member list that differ.
+	 */
+	boolean reliesOnPushPull() {
+		return this.backlog.isBacklogged() && this.capabilities.has(Capability.VIEW_DIGEST);
+	}
+
+	/** Queues a rumor that other members probably know already, without a broadcast. */
+	void repeat(Rumor rumor) {
+		enqueue(rumor, false);
 	}
 
 	/**
@@ -181,7 +217,7 @@ public final class RumorDisseminator {
 	 */
 	public void broadcastUnverified(Rumor death) {
 		if (isGossipEnabled() && this.table.mayGossipAbout(death.uri())) {
-			this.deathBroadcast.offerUnverified(death);
+			this.broadcaster.offerUnverified(death);
 		}
 	}
 
@@ -190,7 +226,7 @@ public final class RumorDisseminator {
 	 * likely to be reported during that time.
 	 */
 	public boolean isBroadcastingDeaths() {
-		return this.deathBroadcast.isInProgress();
+		return this.broadcaster.hasCrashReports();
 	}
 
 	/**
@@ -202,27 +238,50 @@ public final class RumorDisseminator {
 	 * (metadata). After a rolling restart, the payloads of the old members would
 	 * otherwise fill the packets for minutes.
 	 */
-	void enqueue(Rumor rumor) {
+	private void enqueue(Rumor rumor, boolean isBroadcast) {
 		if (!this.table.mayGossipAbout(rumor.uri())) {
 			return;
 		}
-		QueuedRumor before = queuedRumorAbout(rumor.uri());
-		remove(before);
+		remove(queuedRumorAbout(rumor.uri()));
 		this.sequence++;
 		boolean gossipEnabled = isGossipEnabled();
 		QueuedRumor queued = new QueuedRumor((gossipEnabled && rumor.isGone()) ? rumor.withoutPayload() : rumor,
 				gossipEnabled && rumor.timeToLive() <= 0, gossipEnabled ? -this.sequence : this.sequence);
+		queued.isBroadcast = isBroadcast;
+		this.needsRounds |= !isBroadcast;
 		this.bySubject.put(rumor.uri(), queued);
 		this.queue.add(queued);
 		this.sizeInBytes += queued.sizeInBytes;
 		while (this.sizeInBytes > MAX_BYTES && !this.queue.isEmpty()) {
 			remove(this.queue.last());
 		}
-		if ((before != null) ? before.transmissions > 0 && before.rumor.status() != rumor.status()
-				: rumor.isAlive() && this.deathBroadcast.isInProgress()) {
-			expediteRound();
-		}
 		scheduleRound();
+	}
+
+	/**
+	 * Handles a batch that the broadcaster is sending.
+	 * @param subjects the members that the rumors of the broadcast are about
+	 * @param reachesAll whether all recipients forward the rumors. If not, the rumors get
+	 * the normal number of transmissions, and gossip rounds do not wait for the end of
+	 * the broadcast
+	 */
+	void onBatch(Set<MemberUri> subjects, boolean reachesAll) {
+		this.rounds.onBatch();
+		if (!reachesAll) {
+			for (MemberUri subject : subjects) {
+				QueuedRumor queued = queuedRumorAbout(subject);
+				if (queued != null) {
+					queued.isBroadcast = false;
+					this.needsRounds = true;
+				}
+			}
+			scheduleRound();
+		}
+	}
+
+	/** Resumes the gossip rounds that have waited for the end of a broadcast. */
+	void onBroadcastFinished() {
+		this.rounds.resume();
 	}
 
 	/**
@@ -263,11 +322,13 @@ public final class RumorDisseminator {
 		if (this.bySubject.isEmpty()) {
 			// Replace the map, because a HashMap never shrinks
 			this.bySubject = new HashMap<>();
+			this.needsRounds = false;
 		}
 	}
 
 	public void removeAll(Predicate<Rumor> condition) {
 		matching(condition).forEach(this::remove);
+		this.broadcaster.removeAll(condition);
 	}
 
 	/** Returns the queued rumors that match a condition, in priority order. */
@@ -363,50 +424,45 @@ public final class RumorDisseminator {
 	// Gossip rounds
 
 	public void start() {
-		this.running = true;
-		this.dueNanos = this.scheduler.nanoTime();
-		this.nextExpediteNanos = this.dueNanos;
-		scheduleRound();
+		this.rounds.start();
 	}
 
-	/**
-	 * Makes the next round due immediately. Does nothing if a round was already expedited
-	 * within the last gossip period.
-	 */
-	private void expediteRound() {
-		long now = this.scheduler.nanoTime();
-		if (now - this.nextExpediteNanos >= 0) {
-			this.nextExpediteNanos = now + this.options.get().gossipPeriod().toNanos();
-			this.dueNanos = now;
-			this.nextRound.cancel();
-		}
-	}
-
-	/** Schedules the next round if rumors are queued. */
+	/** Schedules the next round if rumors are queued and need one now. */
 	public void scheduleRound() {
-		if (this.running && !this.nextRound.isScheduled() && isGossipEnabled() && size() > 0) {
-			this.nextRound.schedule(Duration.ofNanos(Math.max(0, this.dueNanos - this.scheduler.nanoTime())),
-					this::runRound);
-		}
-	}
-
-	/** Returns whether a round is due and has not run yet because this node is busy. */
-	public boolean isRoundDue() {
-		return this.nextRound.isScheduled() && this.dueNanos - this.scheduler.nanoTime() <= 0;
+		this.rounds.schedule();
 	}
 
 	/**
-	 * Runs one gossip round. If there are no recipients, no further round is scheduled.
-	 * The rounds resume when a member joins, because that queues a new rumor.
+	 * Returns whether a round or a broadcast is due, and has not run yet because this
+	 * node is busy.
 	 */
-	private void runRound() {
-		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos();
-		List<Rumor> recipients = isGossipEnabled()
-				? selectRecipients(FANOUT, this.limiter.isValidating(), this::isEligibleRecipient) : List.of();
-		if (!recipients.isEmpty()) {
-			recipients.forEach((recipient) -> gossip(recipient.uri()));
-			scheduleRound();
-		}
+	public boolean isRoundDue() {
+		return this.broadcaster.isFirstBatchPending() || this.rounds.isDue();
+	}
+
+	private boolean isRoundNeeded() {
+		return isGossipEnabled() && size() > 0 && (this.needsRounds || !this.broadcaster.isInProgress());
+	}
+
+	private void onBacklogCleared() {
+		this.rounds.scheduleNow();
+	}
+
+	/** Runs one gossip round, and returns whether it had any recipients. */
+	private boolean runRound() {
+		List<Rumor> recipients = selectRecipients(FANOUT, prefersValidated(), this::isEligibleRecipient);
+		recipients.forEach((recipient) -> gossip(recipient.uri()));
+		return !recipients.isEmpty();
+	}
+
+	/**
+	 * Returns whether a round should go to members whose address is validated. Validating
+	 * a recipient takes two more packets, which is too expensive while many members are
+	 * changing or while earlier validations are unanswered. At other times the recipients
+	 * are fully random, so that rumors reach every member.
+	 */
+	private boolean prefersValidated() {
+		return size() >= CHURN_QUEUE_SIZE || this.limiter.isValidating();
 	}
 
 	/**
@@ -414,7 +470,7 @@ public final class RumorDisseminator {
 	 * @param preferValidated whether to prefer validated members. A member is validated
 	 * once its address has answered a ping. Until then, the {@link AmplificationLimiter}
 	 * may hold back messages to the member. Pass {@code true} if the message is urgent,
-	 * or if members are overloaded and answer slowly
+	 * if many members are changing, or if members are overloaded and answer slowly
 	 */
 	List<Rumor> selectRecipients(int count, boolean preferValidated, Predicate<Rumor> condition) {
 		List<Rumor> valid = preferValidated
@@ -587,6 +643,9 @@ public final class RumorDisseminator {
 
 		private Rumor rumor;
 
+		/** Whether the rumor is broadcast to members that all forward it. */
+		private boolean isBroadcast;
+
 		private int transmissions;
 
 		/**
@@ -611,7 +670,8 @@ public final class RumorDisseminator {
 		 * of λ × ⌈log2(members + 1)⌉.
 		 */
 		private boolean countTransmission(int doublings) {
-			return ++this.transmissions < doublings * (this.expiredOnArrival ? LAMBDA_FOR_EXPIRED_TTL : LAMBDA);
+			int lambda = this.isBroadcast ? LAMBDA_AFTER_BROADCAST : LAMBDA;
+			return ++this.transmissions < doublings * (this.expiredOnArrival ? LAMBDA_FOR_EXPIRED_TTL : lambda);
 		}
 
 		/** Decrements the TTL, and returns whether the rumor should be sent again. */

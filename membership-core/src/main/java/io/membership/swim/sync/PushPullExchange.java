@@ -70,7 +70,7 @@ public final class PushPullExchange {
 	 * The target number of members per range. Smaller ranges would make the request
 	 * larger, and larger ranges would make the response larger.
 	 */
-	private static final int MEMBERS_PER_RANGE = 8;
+	private static final int MEMBERS_PER_RANGE = 4;
 
 	/** The maximum number of ranges that recipients accept. */
 	private static final int MAX_RANGES = 256;

@@ -294,6 +294,15 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 		assertThat(this.steps).hasSize(probes).containsOnly(Step.FULL_PROBE);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "2, 7, 1", "2, 8, 0", "9, 3, 1", "9, 4, 0" })
+	void poorLocalHealthAllowsFewerConcurrentProbes(int multiplier, int inFlight, int started) {
+		this.fixture.context.health().adjust(multiplier - 1);
+		occupyProbes(inFlight);
+		verify(PLAIN);
+		assertThat(this.steps).hasSize(started);
+	}
+
 	@Test
 	void aQueuedReportThatWasRefutedIsNotProbed() {
 		occupyAllProbes();
@@ -376,7 +385,11 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 	}
 
 	private void occupyAllProbes() {
-		for (int i = 100; i < 100 + DeathVerifier.MAX_CONCURRENT_PROBES; i++) {
+		occupyProbes(DeathVerifier.MAX_CONCURRENT_PROBES);
+	}
+
+	private void occupyProbes(int count) {
+		for (int i = 100; i < 100 + count; i++) {
 			this.fixture.add(uri(i));
 			verify(rumor(uri(i), MemberStatus.DEAD, 1));
 		}

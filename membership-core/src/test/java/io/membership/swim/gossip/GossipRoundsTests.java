@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests when {@link RumorDisseminator} runs gossip rounds between probes, and which
- * members receive the rumors.
+ * members receive the rumors. The rumors are queued without a broadcast.
  */
 class GossipRoundsTests {
 
@@ -129,49 +129,6 @@ class GossipRoundsTests {
 		assertThat(this.sent).hasSize(2).allSatisfy((message) -> assertThat(message.rumors()).hasSize(1));
 		advance(INSTANT);
 		assertThat(this.sent).hasSize(4);
-	}
-
-	@Test
-	void refutationIsSentImmediately() {
-		addAliveMembers(2, 20);
-		enqueue(rumor(uri(4), MemberStatus.SUSPECT, 1));
-		advance(INSTANT);
-		this.sent.clear();
-		enqueue(rumor(uri(4), MemberStatus.ALIVE, 2));
-		advance(INSTANT);
-		assertThat(this.sent).hasSize(3);
-		advance(PERIOD.minus(INSTANT.multipliedBy(2)));
-		assertThat(this.sent).as("the next round is a period later").hasSize(3);
-		advance(INSTANT);
-		assertThat(this.sent).hasSize(6);
-	}
-
-	@Test
-	void furtherRefutationsInTheSamePeriodWait() {
-		addAliveMembers(2, 20);
-		enqueue(rumor(uri(4), MemberStatus.SUSPECT, 1));
-		enqueue(rumor(uri(5), MemberStatus.SUSPECT, 1));
-		advance(INSTANT);
-		enqueue(rumor(uri(4), MemberStatus.ALIVE, 2));
-		advance(INSTANT);
-		this.sent.clear();
-		enqueue(rumor(uri(5), MemberStatus.ALIVE, 2));
-		advance(PERIOD.minus(INSTANT.multipliedBy(2)));
-		assertThat(this.sent).isEmpty();
-		advance(INSTANT);
-		assertThat(this.sent).hasSize(3);
-	}
-
-	@Test
-	void refutationOfAnUnsentSuspicionWaits() {
-		addAliveMembers(2, 20);
-		enqueue(alive(5));
-		advance(INSTANT);
-		this.sent.clear();
-		enqueue(rumor(uri(4), MemberStatus.SUSPECT, 1));
-		enqueue(rumor(uri(4), MemberStatus.ALIVE, 2));
-		advance(PERIOD.minus(INSTANT.multipliedBy(2)));
-		assertThat(this.sent).isEmpty();
 	}
 
 	@Test
@@ -356,7 +313,7 @@ class GossipRoundsTests {
 	}
 
 	private void enqueue(Rumor rumor) {
-		this.dissemination.add(rumor.withTimeToLive(5));
+		this.dissemination.repeat(rumor.withTimeToLive(5));
 	}
 
 	private void advance(Duration duration) {

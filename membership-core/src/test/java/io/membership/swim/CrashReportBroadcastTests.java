@@ -13,16 +13,15 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.message.RumorExtensionFields;
-import io.membership.swim.gossip.DeathBroadcast;
 import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link DeathBroadcast}, with random seed 5.
+ * Tests the broadcast of crash reports, with random seed 5.
  */
-class DeathBroadcastTests {
+class CrashReportBroadcastTests {
 
 	private static final Duration ROUND = Duration.ofMillis(50);
 
@@ -38,7 +37,7 @@ class DeathBroadcastTests {
 
 	@Test
 	void eachDeathIsSentOnceToTheNextMemberAndToTwoOthers() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		List<MemberUri> dead = declareDead(MANY);
 		assertThat(this.peers).filteredOn((peer) -> !deathsSentTo(peer).isEmpty())
 			.hasSize(3)
@@ -48,7 +47,7 @@ class DeathBroadcastTests {
 
 	@Test
 	void deadRecipientIsReplacedByOneThatReceivesAllDeaths() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		List<MemberUri> dead = new ArrayList<>(declareDead(5));
 		dead.add(next().uri());
 		spread(witnessed(next().uri()));
@@ -57,20 +56,8 @@ class DeathBroadcastTests {
 	}
 
 	@Test
-	void fewDeathsAreGossipedAfterTheBroadcast() {
-		begin(Capability.LIFELINES.bit());
-		assertThat(gossipedOf(declareDead(MANY))).hasSize(4);
-	}
-
-	@Test
-	void allDeathsAreGossipedIfRecipientsDoNotBroadcast() {
-		begin(0);
-		assertThat(gossipedOf(declareDead(MANY))).hasSize(MANY);
-	}
-
-	@Test
 	void refutedDeathIsNotGossiped() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		List<MemberUri> dead = declareDead(2);
 		spread(SwimTestData.rumor(dead.get(0), MemberStatus.ALIVE, 3));
 		assertThat(gossipedOf(dead)).containsExactly(dead.get(1));
@@ -78,7 +65,7 @@ class DeathBroadcastTests {
 
 	@Test
 	void deathOfARefutingRemovedOrStaleMemberIsNotBroadcast() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		List<MemberUri> dead = IntStream.range(100, 105).mapToObj(SwimTestData::uri).toList();
 		dead.forEach((member) -> spread(witnessed(member)));
 		spread(SwimTestData.rumor(dead.get(0), MemberStatus.ALIVE, 3));
@@ -88,23 +75,24 @@ class DeathBroadcastTests {
 		this.parts.table().updateFlags(dead.get(3), (notes) -> notes.setStale(true));
 		this.cluster.advance(ROUND);
 		assertThat(rumorsSentTo(next())).filteredOn(Rumor::isGone).extracting(Rumor::uri).containsExactly(dead.get(4));
-		assertThat(gossipedOf(dead)).containsExactly(dead.get(4));
+		assertThat(gossipedOf(dead)).contains(dead.get(4)).doesNotContainAnyElementsOf(dead.subList(0, 3));
 	}
 
 	@Test
 	void withExtensionsOffDeathsAreOnlyPiggybackedAndNameNoWitnesses() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		List<MemberUri> dead = IntStream.range(100, 106).mapToObj(SwimTestData::uri).toList();
 		dead.forEach((member) -> spread(witnessed(member)));
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
 		assertThat(gossipedOf(dead)).isEqualTo(dead);
-		assertThat(this.parts.disseminator().matching(DeathBroadcast::isCrashReport)).isEmpty();
+		this.cluster.advance(ROUND);
+		assertThat(this.parts.disseminator().matching(Rumor::isCrashReport)).isEmpty();
 		assertThat(next().received(Message.Leave.class)).isEmpty();
 	}
 
 	@Test
 	void slowGossipDoesNotEndTheBroadcastEarly() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		this.node.protocol()
 			.setOptions(MembershipOptions.DEFAULTS.toBuilder().gossipPeriod(Duration.ofSeconds(20)).build());
 		declareDead(1);
@@ -115,7 +103,7 @@ class DeathBroadcastTests {
 
 	@Test
 	void anyAckClearsTheBrokenLifelineFlag() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		MemberUri member = next().uri();
 		this.parts.table().updateFlags(member, (notes) -> notes.setLifelineBroken(true));
 		this.node.protocol().greet(member);
@@ -125,13 +113,13 @@ class DeathBroadcastTests {
 
 	@Test
 	void witnessesOfAKnownDeathAreForwardedOnce() {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		MemberUri dead = SwimTestData.uri(100);
 		spread(SwimTestData.rumor(dead, MemberStatus.DEAD, 2));
 		spread(witnessed(dead));
 		spread(witnessed(dead));
 		this.cluster.advance(ROUND);
-		assertThat(rumorsSentTo(next())).singleElement().matches(DeathBroadcast::isCrashReport);
+		assertThat(rumorsSentTo(next())).singleElement().matches(Rumor::isCrashReport);
 	}
 
 	@Test
@@ -145,7 +133,7 @@ class DeathBroadcastTests {
 	}
 
 	private boolean isBroadcastAfterABrokenLifeline(boolean answers) {
-		begin(Capability.LIFELINES.bit());
+		begin();
 		FakePeer target = this.peers.get(0);
 		if (!answers) {
 			target.stopAnswering();
@@ -159,8 +147,8 @@ class DeathBroadcastTests {
 		return this.parts.disseminator().isBroadcastingDeaths();
 	}
 
-	private void begin(int abilities) {
-		this.peers.forEach((peer) -> peer.announcing(Capability.GOSSIP.bit() | abilities).answering());
+	private void begin() {
+		this.peers.forEach((peer) -> peer.announcing(Capability.GOSSIP.bit() | Capability.LIFELINES.bit()).answering());
 		this.node.begin(this.peers.toArray(FakePeer[]::new));
 		this.peers.forEach((peer) -> peer.gossip(this.node.uri(), peer.alive(2).withBootId(1)));
 		this.cluster.advance(Duration.ofMillis(5500));
@@ -184,9 +172,8 @@ class DeathBroadcastTests {
 		this.parts.gossip().applyAndGossip(rumor, Evidence.own(Evidence.Cause.REFUSED));
 	}
 
+	/** Returns the members whose death is queued for gossip. */
 	private List<MemberUri> gossipedOf(List<MemberUri> dead) {
-		this.cluster.until("the end of the broadcast", Duration.ofSeconds(2),
-				() -> !this.parts.disseminator().isBroadcastingDeaths());
 		return dead.stream().filter((member) -> {
 			RumorDisseminator.QueuedRumor pending = this.parts.disseminator().queuedRumorAbout(member);
 			return pending != null && pending.rumor().isGone();

@@ -1,0 +1,336 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorExtensionFields;
+
+import static io.membership.swim.SwimTestData.EVIDENCE;
+import static io.membership.swim.SwimTestData.rumor;
+import static io.membership.swim.SwimTestData.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests which rumors a node broadcasts, and when it falls back to gossip rounds. The
+ * cluster has 20 members, and the node sends no periodic probes.
+ */
+class RumorBroadcastTests {
+
+	private static final Duration PERIOD = ScriptedCluster.OPTIONS.gossipPeriod();
+
+	private static final Duration BATCH_INTERVAL = PERIOD.dividedBy(8);
+
+	private static final Duration MOMENT = ScriptedCluster.MOMENT;
+
+	private final ScriptedCluster cluster = new ScriptedCluster();
+
+	private final ProtocolWiring parts = this.cluster.parts;
+
+	private final List<FakePeer> peers = IntStream.range(2, 21).mapToObj((i) -> this.cluster.add(uri(i))).toList();
+
+	private final MemberUri subject = this.peers.get(0).uri();
+
+	private long incarnation = 1;
+
+	@BeforeEach
+	void start() {
+		this.peers.forEach((peer) -> this.parts.limiter().markValidated(peer.uri()));
+		this.parts.disseminator().removeAll((any) -> true);
+		this.parts.disseminator().start();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "ALIVE", "SUSPECT", "DEAD", "LEFT" })
+	void newRumorGoesImmediatelyToTheSuccessorAndTwoOthers(MemberStatus status) {
+		MemberUri member = successor(5).uri();
+		Rumor update = apply(rumor(member, status, 2));
+		this.cluster.advance(MOMENT);
+		assertThat(recipientsOf(update)).hasSize(3).contains(successor(0));
+	}
+
+	@Test
+	void secondRumorWaitsForOneBatchIntervalInsteadOfARound() {
+		update();
+		this.cluster.advance(MOMENT);
+		Rumor second = update();
+		this.cluster.advance(BATCH_INTERVAL.minus(MOMENT));
+		assertThat(recipientsOf(second)).isEmpty();
+		this.cluster.advance(MOMENT.multipliedBy(2));
+		assertThat(recipientsOf(second)).hasSize(3).contains(successor(0));
+	}
+
+	@Test
+	void suspectSuccessorHearsOfTheSuspicionAndDoesNotBreakTheRing() {
+		Rumor suspicion = apply(rumor(successor(0).uri(), MemberStatus.SUSPECT, 2));
+		this.cluster.advance(MOMENT);
+		assertThat(recipientsOf(suspicion)).hasSize(4).contains(successor(0), successor(1));
+	}
+
+	@Test
+	void oldStateWaitsForARound() {
+		update();
+		this.cluster.advance(MOMENT);
+		Rumor old = rumor(this.subject, MemberStatus.ALIVE, 9).withTimeToLive(0);
+		this.parts.gossip().applyAndGossip(old, EVIDENCE);
+		this.cluster.advance(PERIOD.dividedBy(2));
+		assertThat(recipientsOf(old)).isEmpty();
+		this.cluster.advance(PERIOD.dividedBy(2));
+		assertThat(recipientsOf(old)).hasSize(3);
+	}
+
+	/** Gossip sends a rumor λ × 5 times among 20 members. */
+	@ParameterizedTest
+	@CsvSource({ "true, 5", "false, 15" })
+	void gossipAfterABroadcastIsShorterIfAllRecipientsForwardRumors(boolean forward, int gossiped) {
+		this.peers.forEach(
+				(peer) -> this.parts.table().updateMeasurements(peer.uri(), forward ? Capability.GOSSIP.bit() : 0));
+		Rumor update = update();
+		this.cluster.advance(Duration.ofSeconds(5));
+		assertThat(transmissionsOf(update)).isEqualTo(3 + gossiped);
+	}
+
+	@Test
+	void gossipRoundsWaitForTheEndOfTheBroadcast() {
+		List<Rumor> updates = IntStream.range(1, 4).mapToObj((i) -> apply(this.peers.get(i).alive(2))).toList();
+		this.cluster.advance(PERIOD.multipliedBy(3).minus(MOMENT));
+		assertThat(transmissionsOf(updates.get(0))).isEqualTo(3);
+		this.cluster.advance(MOMENT.multipliedBy(2));
+		assertThat(transmissionsOf(updates.get(0))).isEqualTo(6);
+	}
+
+	@Test
+	void steadyUpdatesDoNotPostponeGossipRoundsForever() {
+		Rumor first = apply(this.peers.get(1).alive(2));
+		for (int i = 0; i < 12; i++) {
+			update();
+			this.cluster.advance(PERIOD.dividedBy(2));
+		}
+		assertThat(transmissionsOf(first)).isGreaterThan(3);
+	}
+
+	@Test
+	void churnFallsBackToGossipRounds() {
+		churn(Duration.ofSeconds(2));
+		this.peers.forEach(FakePeer::clearReceived);
+		churn(Duration.ofSeconds(10));
+		int rounds = 50;
+		int batches = 25;
+		assertThat(this.peers.stream().mapToInt((peer) -> peer.received().size()).sum()).isBetween(3 * (rounds - 10),
+				3 * (rounds + batches + 1));
+	}
+
+	@Test
+	void budgetRecoversAfterChurn() {
+		churn(Duration.ofSeconds(2));
+		this.cluster.advance(Duration.ofSeconds(10));
+		assertThat(broadcastsInARow()).isGreaterThanOrEqualTo(16);
+	}
+
+	@Test
+	void poorLocalHealthShrinksTheBudget() {
+		this.parts.health().adjust(7);
+		assertThat(broadcastsInARow()).isEqualTo(2);
+	}
+
+	@Test
+	void crashReportIsBroadcastWithoutBudget() {
+		this.parts.health().adjust(8);
+		broadcastsInARow();
+		this.parts.health().onPacketReceived();
+		Rumor crash = apply(crashReport(successor(5).uri(), 99));
+		this.cluster.advance(BATCH_INTERVAL.plus(MOMENT));
+		assertThat(recipientsOf(crash)).contains(successor(0));
+	}
+
+	@Test
+	void isolatedNodeBroadcastsNoSuspicion() {
+		this.cluster.advance(Duration.ofSeconds(3));
+		Rumor suspicion = apply(rumor(this.subject, MemberStatus.SUSPECT, 2));
+		this.cluster.advance(PERIOD);
+		assertThat(recipientsOf(suspicion)).isEmpty();
+	}
+
+	@Test
+	void rumorThatIsWithdrawnBeforeItsBatchIsNotBroadcast() {
+		Rumor suspicion = apply(rumor(this.subject, MemberStatus.SUSPECT, 2));
+		this.parts.disseminator().removeAll((queued) -> queued.status() == MemberStatus.SUSPECT);
+		this.cluster.advance(PERIOD);
+		assertThat(recipientsOf(suspicion)).isEmpty();
+	}
+
+	@Test
+	void backlogStopsBroadcastsAndSlowsRoundsUntilItEnds() {
+		causeBacklog();
+		Rumor update = update();
+		runWithLag(Duration.ofSeconds(2));
+		assertThat(transmissionsOf(update)).as("at most the round that was already scheduled").isLessThanOrEqualTo(3);
+		this.cluster.advance(PERIOD.multipliedBy(7));
+		assertThat(transmissionsOf(update)).isEqualTo(15);
+	}
+
+	@Test
+	void backlogLeavesOldStatesAndPiggybackingToPushPull() {
+		FakePeer prober = this.peers.get(1);
+		this.parts.table().updateMeasurements(prober.uri(), Capability.VIEW_DIGEST.bit());
+		causeBacklog();
+		this.parts.gossip().applyAndGossip(this.peers.get(2).alive(2).withTimeToLive(0), EVIDENCE);
+		assertThat(this.parts.disseminator().queuedRumorAbout(this.peers.get(2).uri())).isNull();
+		update();
+		prober.ping(this.cluster.node.uri());
+		this.cluster.advance(MOMENT);
+		assertThat(SwimTestData.urisOf(prober.last(Message.Ack.class).rumors())).doesNotContain(this.subject);
+	}
+
+	@Test
+	void refutationAndOwnStateAreBroadcastDespiteABacklog() {
+		apply(this.peers.get(1).rumor(MemberStatus.SUSPECT, 1));
+		causeBacklog();
+		Rumor refutation = apply(this.peers.get(1).alive(2));
+		this.cluster.node.protocol().setPayload(Map.of("ready", false));
+		runWithLag(PERIOD);
+		assertThat(recipientsOf(refutation)).contains(successor(0));
+		assertThat(recipientsOf(this.parts.table().self())).contains(successor(0));
+	}
+
+	@Test
+	void backlogEndsWhenTheLagStaysModerate() {
+		causeBacklog();
+		runWithLag(Duration.ofSeconds(7), Duration.ofMillis(3));
+		Rumor update = update();
+		runWithLag(BATCH_INTERVAL.multipliedBy(2), Duration.ofMillis(3));
+		assertThat(recipientsOf(update)).contains(successor(0));
+	}
+
+	@Test
+	void suspicionDoesNotReplaceACrashReportThatIsBeingVerified() {
+		MemberUri member = successor(5).uri();
+		Rumor crash = crashReport(member, 1);
+		this.parts.disseminator().broadcastUnverified(crash);
+		apply(rumor(member, MemberStatus.SUSPECT, 1));
+		this.cluster.advance(MOMENT);
+		assertThat(recipientsOf(crash)).contains(successor(0));
+	}
+
+	@Test
+	void repeatedCrashReportsAboutOneMemberFillTheBroadcast() {
+		MemberUri member = successor(5).uri();
+		IntStream.rangeClosed(1, 513).forEach((number) -> apply(crashReport(member, number)));
+		this.cluster.advance(MOMENT);
+		assertThat(transmissionsOf(crashReport(member, 513))).as("only a gossip round").isEqualTo(3);
+		assertThat(recipientsOf(crashReport(member, 513))).doesNotContain(successor(0));
+	}
+
+	@Test
+	void shorterGossipPeriodRestoresTheBudgetSooner() {
+		this.cluster.node.protocol()
+			.setOptions(ScriptedCluster.OPTIONS.toBuilder().gossipPeriod(Duration.ofHours(1)).build());
+		update();
+		this.cluster.node.protocol().setOptions(ScriptedCluster.OPTIONS);
+		update();
+		this.cluster.advance(Duration.ofSeconds(10));
+		assertThat(broadcastsInARow()).isGreaterThanOrEqualTo(16);
+	}
+
+	@Test
+	void singlePauseCausesNoBacklog() {
+		update();
+		this.cluster.network.time().schedule(Duration.ZERO, () -> freeze(Duration.ofMillis(100)));
+		this.cluster.advance(Duration.ofMillis(110));
+		Rumor second = update();
+		this.cluster.advance(BATCH_INTERVAL.plus(MOMENT));
+		assertThat(recipientsOf(second)).hasSize(3);
+	}
+
+	private void causeBacklog() {
+		update();
+		runWithLag(Duration.ofSeconds(1));
+	}
+
+	/** Runs the node as if each task took 20 ms. */
+	private void runWithLag(Duration duration) {
+		runWithLag(duration, Duration.ofMillis(20));
+	}
+
+	private void runWithLag(Duration duration, Duration lag) {
+		Duration end = this.cluster.network.time().elapsed().plus(duration);
+		while (this.cluster.network.time().stepWithin(end)) {
+			freeze(lag);
+		}
+	}
+
+	private void freeze(Duration duration) {
+		this.cluster.network.time().freeze(duration);
+	}
+
+	/** Counts the updates in a row that reach the successor within one batch interval. */
+	private int broadcastsInARow() {
+		int count = 0;
+		while (count < 100) {
+			Rumor update = update();
+			this.cluster.advance(BATCH_INTERVAL.plus(MOMENT));
+			if (!recipientsOf(update).contains(successor(0))) {
+				break;
+			}
+			count++;
+		}
+		return count;
+	}
+
+	private void churn(Duration duration) {
+		for (long i = 0; i < duration.dividedBy(Duration.ofMillis(10)); i++) {
+			update();
+			this.cluster.advance(Duration.ofMillis(10));
+		}
+	}
+
+	private static Rumor crashReport(MemberUri member, long incarnation) {
+		return rumor(member, MemberStatus.DEAD, incarnation)
+			.with(RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(1), uri(3))));
+	}
+
+	private Rumor update() {
+		return apply(this.peers.get(0).alive(++this.incarnation));
+	}
+
+	private Rumor apply(Rumor rumor) {
+		this.parts.gossip().applyAndGossip(rumor.withTimeToLive(1), EVIDENCE);
+		return rumor;
+	}
+
+	/** Returns a peer by its position on the ring, where 0 is this node's successor. */
+	private FakePeer successor(int position) {
+		MemberUri member = this.parts.table().ring().walkFrom(uri(1), 1).skip(position).findFirst().orElseThrow();
+		return this.peers.stream().filter((peer) -> peer.uri().equals(member)).findFirst().orElseThrow();
+	}
+
+	private List<FakePeer> recipientsOf(Rumor rumor) {
+		return this.peers.stream().filter((peer) -> copiesSentTo(peer, rumor) > 0).toList();
+	}
+
+	private long transmissionsOf(Rumor rumor) {
+		return this.peers.stream().mapToLong((peer) -> copiesSentTo(peer, rumor)).sum();
+	}
+
+	private static long copiesSentTo(FakePeer peer, Rumor rumor) {
+		return peer.received()
+			.stream()
+			.flatMap((message) -> message.rumors().stream())
+			.filter((copy) -> copy.uri().equals(rumor.uri()) && copy.status() == rumor.status()
+					&& copy.incarnation() == rumor.incarnation())
+			.count();
+	}
+
+}
