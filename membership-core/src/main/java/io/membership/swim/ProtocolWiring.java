@@ -31,6 +31,7 @@ import io.membership.swim.probe.FailureReporter;
 import io.membership.swim.probe.FinalPingSender;
 import io.membership.swim.probe.IcmpRefusalFilter;
 import io.membership.swim.probe.InflightProbes;
+import io.membership.swim.probe.LateAckDetector;
 import io.membership.swim.probe.LifelineMonitor;
 import io.membership.swim.probe.OneShotPinger;
 import io.membership.swim.probe.PingHandler;
@@ -198,7 +199,9 @@ final class ProtocolWiring {
 
 		this.routing = new ProbeRouting(environment, environment, options, this.health, this.table, this.capabilities,
 				this.piggyback, this.refusalFilter);
-		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.limiter, this::newProbe);
+		LateAckDetector lateAcks = new LateAckDetector(options, this.health);
+		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.limiter, lateAcks,
+				this::newProbe);
 		this.pinger = new OneShotPinger(environment, this.table, this.limiter, this.runState, this.probes,
 				this.piggyback);
 		SelfReachabilityCheck selfCheck = new SelfReachabilityCheck(this.table);
@@ -214,9 +217,8 @@ final class ProtocolWiring {
 				this.verifier::onFinalPingUnanswered);
 		this.pingHandler = new PingHandler(environment, environment, options, this.clock, this.table, this.capabilities,
 				this.piggyback, this.routing, this.antiEntropy, this.probes);
-		AckHandler ackHandler = new AckHandler(environment, environment, environment, this.clock, this.health,
-				this.table, this.capabilities, this.limiter, this.probes, this.routing, this.isolation,
-				this.antiEntropy);
+		AckHandler ackHandler = new AckHandler(environment, environment, environment, this.clock, lateAcks, this.table,
+				this.capabilities, this.limiter, this.probes, this.routing, this.isolation, this.antiEntropy);
 		EventReplayProtection replayProtection = new EventReplayProtection(environment, environment, options,
 				this.clock, this.table, this.capabilities, this.limiter, ackHandler::roundTripNanos);
 

@@ -1,6 +1,8 @@
 package io.membership.swim;
 
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 import io.membership.swim.probe.FailureDetector;
 import io.membership.swim.probe.InflightProbes;
@@ -47,8 +49,18 @@ class FailureDetectorExtraProbeTests {
 		this.target.ack(this.cluster.node.uri(), ScriptedCluster.pings(this.prober, this.target).get(0));
 		await("the late answer", () -> this.probes.pendingFor(this.target.uri()).isEmpty());
 		this.cluster.advance(ScriptedCluster.OPTIONS.suspectTimeout().minusNanos(nanosEarlier));
+		this.cluster.parts.health().onPacketReceived();
 		reportTimeout();
 		reportTimeout();
+		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(extraProbes);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "500, 5", "501, 0", "3999, 0", "4000, 2", "5000, 4" })
+	void silenceStopsExtraProbesUntilItSuggestsIsolation(int silentMillis, int extraProbes) {
+		IntStream.range(10, 20).forEach((number) -> this.cluster.add(uri(number)));
+		this.cluster.advance(Duration.ofMillis(silentMillis));
+		IntStream.range(0, 6).forEach((any) -> reportTimeout());
 		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(extraProbes);
 	}
 

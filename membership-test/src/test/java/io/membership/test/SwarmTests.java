@@ -97,7 +97,7 @@ class SwarmTests {
 	 * the cluster must recover under a moderate limit.
 	 */
 	@ParameterizedTest
-	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0" })
+	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0", "slow_link:6+0" })
 	void guaranteesHoldAfterAnOverload(String fault) {
 		FaultScenario.parse("nodes/1/6/lifelines,events,owners/" + fault).run();
 	}
@@ -133,6 +133,9 @@ class SwarmTests {
 			"nodes/200019/10/wan,some,forgetful/move:62712+0,join:99617+0,proxy_udp_rejected:72648+3065,mark_left:9958+0",
 			"nodes/3454/3/wan,half,events,one_seed,shared_hosts/join:69578+4035,roll:56956+7139,proxy_udp_rejected:3457+3230,blocked_pairs:37845+8972,alone:86300+4158,blackout:1369+1635",
 			"nodes/1000071/4/wan,forgetful,lifelines,one_by_one/blocked_all:56286+5780",
+			"nodes/13/5/forgetful,events,owners,one_by_one/reject_and_reset:69456+1839,reject_and_reset:71416+0,island:37435+5376,slow_link:59732+0",
+			"nodes/10/15/local,gcm,forgetful,owners,one_seed,one_by_one,shared_hosts/rename:8539+0,proxy:26746+0,slow_link:97731+2089",
+			"nodes/223/8/looked_up,events,owners,one_by_one,shared_hosts/slow_link:43989+0,alone:39743+135,crash:7623+3649,stutter:31875+3513",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
 	void regressionScenariosPass(String scenario) {
 		FaultScenario.parse(scenario).run();

@@ -10,7 +10,6 @@ import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.join.IsolationDetector;
 import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.CapabilityNegotiator;
-import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
@@ -44,7 +43,7 @@ public final class AckHandler {
 
 	private final PauseAwareClock clock;
 
-	private final LocalHealth health;
+	private final LateAckDetector lateAcks;
 
 	private final MemberTable table;
 
@@ -63,14 +62,14 @@ public final class AckHandler {
 	private long roundTripNanos;
 
 	public AckHandler(Scheduler scheduler, Transport transport, AddressResolver resolver, PauseAwareClock clock,
-			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
-			InflightProbes probes, ProbeRouting routing, IsolationDetector isolation,
+			LateAckDetector lateAcks, MemberTable table, CapabilityNegotiator capabilities,
+			AmplificationLimiter limiter, InflightProbes probes, ProbeRouting routing, IsolationDetector isolation,
 			AntiEntropyScheduler antiEntropy) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.resolver = resolver;
 		this.clock = clock;
-		this.health = health;
+		this.lateAcks = lateAcks;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.limiter = limiter;
@@ -97,10 +96,13 @@ public final class AckHandler {
 		if (probe != null) {
 			markSenderFresh(probe);
 			updateRoute(probe, ack.sender());
-			recordSuccess(probe, ack.data(), this.capabilities.recordTargetAnnouncement(ack.data()));
+			recordSuccess(probe, ack.data(), this.capabilities.recordTargetAnnouncement(ack.data()), false);
 			if (probe.reason() != Probe.Reason.REQUESTED || !omitsSenderState(ack)) {
 				probe.close();
 			}
+		}
+		else {
+			this.lateAcks.onUnmatchedAck(ack.data());
 		}
 		if (!omitsSenderState(ack)) {
 			this.probes.closeAnswered(ack.sender());
@@ -125,6 +127,7 @@ public final class AckHandler {
 	public void receive(Message.ShortAck ack) {
 		Probe probe = this.probes.findBySequence(ack.sequence());
 		if (probe == null) {
+			this.lateAcks.onUnmatchedShortAck(ack.sender(), ack.sequence());
 			return;
 		}
 		updateRoute(probe, ack.sender());
@@ -133,7 +136,7 @@ public final class AckHandler {
 				markSenderFresh(probe);
 			}
 			recordSuccess(probe, (ack.answeredAt() > 0) ? probe.data().withAnsweredAt(ack.answeredAt()) : probe.data(),
-					ack.digest());
+					ack.digest(), true);
 			probe.close();
 		}
 	}
@@ -172,16 +175,20 @@ public final class AckHandler {
 
 	/**
 	 * Records a successful probe. This method updates the target's round-trip time and
-	 * clock offset, and improves Lifeguard's local health score. It also compares the
-	 * member list digests of the target and this node.
+	 * clock offset, and adjusts the local health multiplier. It also compares the member
+	 * list digests of the target and this node.
 	 * <p>
 	 * The target's status does not change here. A suspect target stays suspect, and only
 	 * its suspicion timeout restarts. To become alive again, the target must refute the
 	 * suspicion.
 	 */
-	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest) {
+	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest, boolean isShortAck) {
 		MemberUri target = probe.target();
 		Duration elapsed = probe.elapsed();
+		if (probe.reason().suspectsOnFailure() && !this.table.isSelf(target)) {
+			// Only the first PING of a probe is a short one
+			this.lateAcks.onAck(probe, isShortAck, this.table.measurements(target).roundTripTime());
+		}
 		if (probe.isDirect() && !probe.isSinglePing()) {
 			this.table.updateMeasurements(target, (measurements) -> measurements.withAmbiguousSample(elapsed));
 		}
@@ -190,9 +197,6 @@ public final class AckHandler {
 		}
 		this.table.recordAck(target, answer.clockDelta(this.scheduler.nowMicros(), elapsed),
 				probe.isSinglePing() ? elapsed : null);
-		if (probe.reason().suspectsOnFailure() && !this.table.isSelf(target)) {
-			this.health.improve();
-		}
 		if (digest != null) {
 			this.antiEntropy.syncIfDifferent(target, digest);
 		}

@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailureDetector implements Probe.Listener {
 
+	private static final int SILENT_PERIODS_WITHOUT_EXTRA_PROBES = 3;
+
+	private static final int EXTRA_PROBES_PER_SILENT_PERIOD = 2;
+
 	private final Scheduler scheduler;
 
 	private final Supplier<MembershipOptions> options;
@@ -233,16 +237,36 @@ public final class FailureDetector implements Probe.Listener {
 	 * a row suggest that many members have failed.
 	 * <p>
 	 * No extra probe starts if slowness could explain the failures. That is the case
-	 * while ACKs are arriving late, and while Lifeguard's local health score shows that
-	 * this node is slow.
+	 * while ACKs are arriving late, and while the local health multiplier is raised.
+	 * Silence limits extra probes too, see {@link #maxExtraProbes}.
 	 */
 	@Override
 	public void onDirectProbeFailed(Probe probe) {
 		boolean isConsecutive = this.lastProbeUnanswered;
 		this.lastProbeUnanswered = true;
-		if (isConsecutive && this.health.multiplier() == 1 && this.scheduler.nanoTime() - this.slowUntilNanos >= 0) {
+		if (isConsecutive && this.health.multiplier() == 1 && this.scheduler.nanoTime() - this.slowUntilNanos >= 0
+				&& this.probes.count(Probe.Reason.EXPEDITED) < maxExtraProbes()) {
 			expediteProbe(MemberStatus.ALIVE);
 		}
+	}
+
+	/**
+	 * Returns how many extra probes of alive members may be in flight.
+	 * <p>
+	 * If this node receives nothing at all, its link is either congested or down. Extra
+	 * probes would keep a congested link full, so they stop. A congested link still
+	 * delivers a packet now and then, so a long silence means that this node is isolated.
+	 * The application needs to learn that, and the limit therefore rises again as the
+	 * silence continues.
+	 */
+	private long maxExtraProbes() {
+		Duration silence = this.health.silence();
+		// An idle node receives two packets per period
+		if (silence.compareTo(this.options.get().protocolPeriod().dividedBy(2)) <= 0) {
+			return InflightProbes.MAX_CONCURRENT;
+		}
+		long periods = silence.dividedBy(this.options.get().protocolPeriod());
+		return Math.max(periods - SILENT_PERIODS_WITHOUT_EXTRA_PROBES, 0) * EXTRA_PROBES_PER_SILENT_PERIOD;
 	}
 
 	/**

@@ -42,6 +42,8 @@ public final class InflightProbes {
 
 	private final AmplificationLimiter limiter;
 
+	private final LateAckDetector lateAcks;
+
 	private final Probe.Factory factory;
 
 	private final Map<Long, Probe> byTimestamp = new HashMap<>();
@@ -53,11 +55,12 @@ public final class InflightProbes {
 	private int lastSequence = -1;
 
 	public InflightProbes(Scheduler scheduler, MemberTable table, CapabilityNegotiator capabilities,
-			AmplificationLimiter limiter, Probe.Factory factory) {
+			AmplificationLimiter limiter, LateAckDetector lateAcks, Probe.Factory factory) {
 		this.scheduler = scheduler;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.limiter = limiter;
+		this.lateAcks = lateAcks;
 		this.factory = factory;
 	}
 
@@ -133,6 +136,9 @@ public final class InflightProbes {
 
 	/** Removes a probe, and returns whether it was in flight. */
 	boolean remove(Probe probe) {
+		if (probe.hasTimedOut()) {
+			this.lateAcks.onTimeout(probe);
+		}
 		this.bySequence.remove(probe.sequence(), probe);
 		return this.byTimestamp.remove(probe.data().sentAt(), probe);
 	}

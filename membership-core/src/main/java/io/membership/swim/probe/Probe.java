@@ -15,6 +15,7 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.support.Durations;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.state.AddressResolver;
@@ -182,8 +183,7 @@ public final class Probe {
 			case LIFELINE_BROKEN -> probeRefusalTwice();
 			case SAME_HOST -> probeRefusalNow(SendResult.SENT);
 			case REQUESTED, FINAL_PING -> onSendResult(sendFullPing());
-			case REACHABILITY_CHECK ->
-				this.piggyback.pingWithoutGossip(Objects.requireNonNullElse(this.via, this.target), this.data);
+			case REACHABILITY_CHECK -> sendReachabilityPing();
 			case VALIDATION -> this.limiter.send(this.target, minimalPing());
 		}
 	}
@@ -213,6 +213,20 @@ public final class Probe {
 	private SendResult sendShortPingIfPossible() {
 		return canUseShortPing() ? this.piggyback.send(this.target, shortPing(), !this.antiEntropy.isInSync())
 				: sendFullPing();
+	}
+
+	/**
+	 * Sends the PING of a reachability check. These checks are most frequent during an
+	 * overload, so a direct PING is a short one if possible.
+	 */
+	private void sendReachabilityPing() {
+		MemberUri recipient = Objects.requireNonNullElse(this.via, this.target);
+		if (recipient.equals(this.target) && canUseShortPing()) {
+			this.limiter.send(this.target, minimalPing());
+		}
+		else {
+			this.piggyback.pingWithoutGossip(recipient, this.data);
+		}
 	}
 
 	private Message minimalPing() {
@@ -383,30 +397,40 @@ public final class Probe {
 	 * Handles a NACK from an indirect prober. This method records the NACK and notifies
 	 * the listener. The listener can then suspect the target before the probe times out.
 	 * <p>
-	 * The listener is not notified in two cases:
-	 * <ul>
-	 * <li>The prober was asked more than a protocol period ago. This process was then
-	 * probably paused, and the target's ACK may be waiting in the receive buffer.</li>
-	 * <li>TCP connections to the target may still be opening, and no member has found the
-	 * target's port closed.</li>
-	 * </ul>
+	 * The listener is not notified if the prober was asked more than a protocol period
+	 * ago. This process was then probably paused, and the target's ACK may be waiting in
+	 * the receive buffer.
+	 * <p>
+	 * The notification is postponed while TCP connections to the target may still be
+	 * opening, unless a member has found the target's port closed.
 	 */
 	void onNack(MemberUri prober, boolean wasRefused) {
 		this.indirect.recordNack(prober, wasRefused);
-		if (this.indirect.wereAskedWithin(this.options.get().protocolPeriod(), this.scheduler.nanoTime())
-				&& (this.indirect.hasRefusal() || !mayBeConnecting())) {
+		reportNacks();
+	}
+
+	private void reportNacks() {
+		if (!this.indirect.wereAskedWithin(this.options.get().protocolPeriod(), this.scheduler.nanoTime())) {
+			return;
+		}
+		Duration wait = this.indirect.hasRefusal() ? Duration.ZERO : remainingConnectionTime();
+		if (wait.isZero()) {
 			this.listener.onFailureConfirmed(this);
+		}
+		else {
+			this.stepTimer.schedule(wait, this::reportNacks);
 		}
 	}
 
 	/**
-	 * Returns whether TCP connections to the target may still be opening. A NACK proves
-	 * little during that time. A distant target needs several round trips to answer over
-	 * a new connection, and an indirect prober sends its NACK sooner than that.
+	 * Returns for how long TCP connections to the target may still be opening. A NACK
+	 * proves little during that time. A distant target needs several round trips to
+	 * answer over a new connection, and an indirect prober sends its NACK sooner than
+	 * that.
 	 */
-	private boolean mayBeConnecting() {
-		return !this.connectionDelay.isZero()
-				&& elapsed().compareTo(this.connectionDelay.plus(this.options.get().ackTimeout())) < 0;
+	private Duration remainingConnectionTime() {
+		return this.connectionDelay.isZero() ? Duration.ZERO : Durations
+			.longer(this.connectionDelay.plus(this.options.get().ackTimeout()).minus(elapsed()), Duration.ZERO);
 	}
 
 	// Completion
@@ -499,6 +523,10 @@ public final class Probe {
 
 	boolean isCompleted() {
 		return this.result != null;
+	}
+
+	boolean isFailureReported() {
+		return this.failureReported;
 	}
 
 	boolean hasTimedOut() {

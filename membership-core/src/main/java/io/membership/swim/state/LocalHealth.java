@@ -11,9 +11,10 @@ import io.membership.message.Rumor;
 /**
  * Maintains the local health multiplier (Lifeguard §IV.A). A node that misses responses
  * from many members is probably slow itself. Such a node raises its score, where 0 means
- * healthy. With a higher score it uses longer timeouts, and it probes, contacts seed
- * nodes and runs anti-entropy less often. The multiplier is always 1 if
- * {@link MembershipExtension#LOCAL_HEALTH} is disabled.
+ * healthy. Responses that arrive too late raise the score as well. With a higher score it
+ * uses longer timeouts, and it probes, contacts seed nodes and runs anti-entropy less
+ * often. The multiplier is always 1 if {@link MembershipExtension#LOCAL_HEALTH} is
+ * disabled.
  */
 public final class LocalHealth {
 
@@ -71,7 +72,12 @@ public final class LocalHealth {
 						* this.options.get().protocolPeriod().toNanos();
 	}
 
-	/** Lowers the score after a probe was answered in time. */
+	/** Returns the time since the last packet from another host arrived. */
+	public Duration silence() {
+		return Duration.ofNanos(this.scheduler.nanoTime() - this.lastReceivedNanos);
+	}
+
+	/** Lowers the score after a probe was answered promptly. */
 	public void improve() {
 		adjust(-1);
 	}
@@ -82,6 +88,11 @@ public final class LocalHealth {
 	 */
 	public void degrade() {
 		adjust(1);
+	}
+
+	/** Doubles the multiplier, because a running member was given too little time. */
+	public void backOff() {
+		adjust(multiplier());
 	}
 
 	/**

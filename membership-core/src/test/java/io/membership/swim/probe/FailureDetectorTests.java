@@ -676,6 +676,8 @@ class FailureDetectorTests {
 			node().protocol().setOptions(MembershipOptions.DEFAULTS);
 			cluster().until("all are dead", Duration.ofMinutes(2),
 					() -> others.stream().allMatch((other) -> node().sees(other, MemberStatus.DEAD)));
+			// Let the probes end that began while their targets were only suspect
+			cluster().advance(PERIOD);
 			target().answering();
 			others.forEach((other) -> other.answering().clearReceived());
 			cluster().until("a dead member is probed", Duration.ofMinutes(1),

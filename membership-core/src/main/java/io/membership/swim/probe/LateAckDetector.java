@@ -1,0 +1,125 @@
+package io.membership.swim.probe;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.ProbeData;
+import io.membership.swim.state.LocalHealth;
+
+/**
+ * Adjusts the local health multiplier according to when ACKs arrive, so that this node
+ * slows down while other members or the network are overloaded.
+ * <p>
+ * Lifeguard only detects that this node itself is slow. A healthy node that probes
+ * overloaded members gets prompt NACKs, and keeps suspecting those members. The
+ * suspicions cause more probes and gossip, which sustain the overload after its cause has
+ * ended. This class breaks that feedback loop with these rules:
+ * <ul>
+ * <li>If an ACK arrives after this node has given up on the target, the timeouts were too
+ * short. The multiplier doubles, like TCP's retransmission timeout.</li>
+ * <li>The multiplier also doubles if an ACK is so much slower than the target's usual
+ * round trip that this node has started an indirect probe in vain.</li>
+ * <li>A prompt ACK lowers the multiplier by one.</li>
+ * <li>A slow ACK that is still in time leaves the multiplier unchanged. It is no sign of
+ * overload, because the member may simply be far away. With round trips above twice the
+ * ack timeout, a raised multiplier therefore falls only until the timeouts fit.</li>
+ * </ul>
+ * A member that has failed never answers, so real failures do not slow this node down.
+ */
+public final class LateAckDetector {
+
+	/** The number of timed-out probes whose ACK is still recognized. */
+	static final int MAX_TIMED_OUT = 16;
+
+	/**
+	 * The number of ack timeouts within which an ACK is prompt. It allows for one lost
+	 * packet and its retry.
+	 */
+	private static final int PROMPT_ACK_TIMEOUTS = 2;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	/** The most recent probes that timed out, oldest first. */
+	private final List<TimedOutProbe> timedOut = new ArrayList<>(0);
+
+	public LateAckDetector(Supplier<MembershipOptions> options, LocalHealth health) {
+		this.options = options;
+		this.health = health;
+	}
+
+	/** Remembers a probe that has timed out, if its failure counts against the target. */
+	void onTimeout(Probe probe) {
+		if (probe.reason().suspectsOnFailure() || probe.reason() == Probe.Reason.FINAL_PING) {
+			if (this.timedOut.size() == MAX_TIMED_OUT) {
+				this.timedOut.remove(0);
+			}
+			this.timedOut.add(new TimedOutProbe(probe.target(), probe.data().sentAt(), probe.sequence()));
+		}
+	}
+
+	/**
+	 * Handles the ACK of a probe that is still in flight. Such an ACK can be too late as
+	 * well, because the NACKs of all indirect probers start a suspicion before the probe
+	 * times out.
+	 * @param answersFirstPing whether the ACK is known to answer the first PING, so that
+	 * no packet was lost
+	 * @param usualRoundTrip the measured round-trip time of the target, or {@code null}
+	 * if it is unknown
+	 */
+	void onAck(Probe probe, boolean answersFirstPing, @Nullable Duration usualRoundTrip) {
+		Duration promptLimit = this.health.scale(this.options.get().ackTimeout().multipliedBy(PROMPT_ACK_TIMEOUTS));
+		if (probe.isFailureReported()) {
+			this.health.backOff();
+		}
+		else if (answersFirstPing && !probe.isDirect() && usualRoundTrip != null
+				&& probe.elapsed().compareTo(usualRoundTrip.multipliedBy(2)) > 0) {
+			this.health.backOff();
+		}
+		else if (probe.elapsed().compareTo(promptLimit) <= 0 || promptLimit.isZero()) {
+			this.health.improve();
+		}
+	}
+
+	/** Handles a full ACK that matches no probe in flight. */
+	void onUnmatchedAck(ProbeData data) {
+		onUnmatchedAck((probe) -> probe.sentAt() == data.sentAt() && probe.target().equals(data.target()));
+	}
+
+	/** Handles a short ACK that matches no probe in flight. */
+	void onUnmatchedShortAck(@Nullable MemberUri sender, long sequence) {
+		onUnmatchedAck(
+				(probe) -> probe.sequence() != null && probe.sequence() == sequence && probe.target().equals(sender));
+	}
+
+	/**
+	 * Backs off if the ACK answers a timed-out probe. A member that resumes after a pause
+	 * answers all waiting PINGs at once, and these ACKs together count only once.
+	 */
+	private void onUnmatchedAck(Predicate<TimedOutProbe> isAnswered) {
+		this.timedOut.stream().filter(isAnswered).findFirst().ifPresent((answered) -> {
+			this.timedOut.removeIf((probe) -> probe.target().equals(answered.target()));
+			this.health.backOff();
+		});
+	}
+
+	/**
+	 * The values by which an ACK is matched to a timed-out probe.
+	 *
+	 * @param target the probed member
+	 * @param sentAt the timestamp that a full ACK echoes
+	 * @param sequence the number that a short ACK echoes, or {@code null} if no short
+	 * PING was sent
+	 */
+	private record TimedOutProbe(MemberUri target, long sentAt, @Nullable Integer sequence) {
+	}
+
+}
