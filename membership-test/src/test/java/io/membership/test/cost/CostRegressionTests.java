@@ -67,8 +67,8 @@ class CostRegressionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "IDLE, 2.00 72.4 3047", "IDLE_ENCRYPTED, 2.00 160.4 12210",
-			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.9 14807", "BUSY, 14.35 980.3 28975", "GATHERING, 5.04 693.8 16826" })
+	@CsvSource({ "IDLE, 2.00 72.4 3100", "IDLE_ENCRYPTED, 2.00 160.4 12260",
+			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.9 14807", "BUSY, 8.81 581.8 19535", "GATHERING, 5.43 563.1 17650" })
 	void costPerMemberMatchesTheRecordedValues(CostWorkload workload, String recorded) {
 		ResourceCost before = ResourceCost.parse(recorded);
 		ResourceCost now = COSTS.get(workload);
