@@ -65,6 +65,16 @@ class FailureDetectorExtraProbeTests {
 	}
 
 	@Test
+	void promptResponseBetweenFailuresAllowsExtraProbesDuringSilence() {
+		reportTimeout();
+		this.detector.probe(Probe.Reason.PERIODIC, this.prober.uri());
+		this.cluster.advance(Duration.ofSeconds(2));
+		reportTimeout();
+		reportTimeout();
+		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(1);
+	}
+
+	@Test
 	void restartingThePeriodsAbandonsTheProbesInFlight() {
 		this.detector.probeAfterFailedCall(this.target.uri());
 		this.detector.start();

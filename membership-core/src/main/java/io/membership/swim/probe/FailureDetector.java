@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailureDetector implements Probe.Listener {
 
+	/**
+	 * The number of protocol periods for which a prompt response rules out congestion.
+	 */
+	private static final int LINK_CLEAR_PERIODS = 8;
+
 	private static final int SILENT_PERIODS_WITHOUT_EXTRA_PROBES = 3;
 
 	private static final int EXTRA_PROBES_PER_SILENT_PERIOD = 2;
@@ -82,6 +87,12 @@ public final class FailureDetector implements Probe.Listener {
 	 */
 	private long slowUntilNanos;
 
+	/**
+	 * The time until which this node's link counts as not congested, because a prompt
+	 * response arrived while other probes were failing.
+	 */
+	private long linkClearUntilNanos;
+
 	private long periodStartNanos;
 
 	private long periodNanos;
@@ -106,6 +117,7 @@ public final class FailureDetector implements Probe.Listener {
 		this.reporter = reporter;
 		this.periodTimer = clock.responseTimer();
 		this.slowUntilNanos = scheduler.nanoTime();
+		this.linkClearUntilNanos = this.slowUntilNanos;
 	}
 
 	// Starting probes
@@ -227,6 +239,7 @@ public final class FailureDetector implements Probe.Listener {
 
 	@Override
 	public void onRefused(Probe probe) {
+		markLinkClear();
 		if (probe.reason() != Probe.Reason.LIFELINE_BROKEN) {
 			this.sameHostProber.probeHostOf(probe.target(), true);
 		}
@@ -258,15 +271,24 @@ public final class FailureDetector implements Probe.Listener {
 	 * delivers a packet now and then, so a long silence means that this node is isolated.
 	 * The application needs to learn that, and the limit therefore rises again as the
 	 * silence continues.
+	 * <p>
+	 * The few survivors of a mass failure receive little too, but the responses that they
+	 * do get are prompt. A prompt response between failures therefore lifts the limit.
 	 */
 	private long maxExtraProbes() {
 		Duration silence = this.health.silence();
 		// An idle node receives two packets per period
-		if (silence.compareTo(this.options.get().protocolPeriod().dividedBy(2)) <= 0) {
+		if (silence.compareTo(this.options.get().protocolPeriod().dividedBy(2)) <= 0
+				|| this.scheduler.nanoTime() - this.linkClearUntilNanos < 0) {
 			return InflightProbes.MAX_CONCURRENT;
 		}
 		long periods = silence.dividedBy(this.options.get().protocolPeriod());
 		return Math.max(periods - SILENT_PERIODS_WITHOUT_EXTRA_PROBES, 0) * EXTRA_PROBES_PER_SILENT_PERIOD;
+	}
+
+	private void markLinkClear() {
+		this.linkClearUntilNanos = this.scheduler.nanoTime()
+				+ LINK_CLEAR_PERIODS * this.options.get().protocolPeriod().toNanos();
 	}
 
 	/**
@@ -284,6 +306,9 @@ public final class FailureDetector implements Probe.Listener {
 	@Override
 	public void onFailureConfirmed(Probe probe) {
 		IndirectProbe indirect = probe.indirect();
+		if (indirect.wereAskedWithin(this.options.get().ackTimeout(), this.scheduler.nanoTime())) {
+			markLinkClear();
+		}
 		if (indirect.allSentNack() || indirect.areRefusalsConclusive(probe.target(), this.table.witnessQuorum())
 				|| this.reporter.isCrashProven(probe)) {
 			if (!indirect.hasRefusal()) {
@@ -307,6 +332,9 @@ public final class FailureDetector implements Probe.Listener {
 		this.selfCheck.record(probe.target(), result);
 		boolean isAnswered = result instanceof ProbeResult.Alive;
 		if (isAnswered && !this.table.isSelf(probe.target())) {
+			if (this.lastProbeUnanswered && probe.isSinglePing()) {
+				markLinkClear();
+			}
 			this.lastProbeUnanswered = false;
 		}
 		if (isAnswered && !probe.isDirect()) {

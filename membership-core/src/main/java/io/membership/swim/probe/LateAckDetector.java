@@ -76,15 +76,14 @@ public final class LateAckDetector {
 	 * if it is unknown
 	 */
 	void onAck(Probe probe, boolean answersFirstPing, @Nullable Duration usualRoundTrip) {
-		Duration promptLimit = this.health.scale(this.options.get().ackTimeout().multipliedBy(PROMPT_ACK_TIMEOUTS));
-		if (probe.isFailureReported()) {
+		long elapsedNanos = probe.elapsed().toNanos();
+		long promptNanos = PROMPT_ACK_TIMEOUTS * this.health.scale(this.options.get().ackTimeout()).toNanos();
+		boolean wasIndirectProbeNeedless = answersFirstPing && !probe.isDirect() && usualRoundTrip != null
+				&& elapsedNanos > 2 * usualRoundTrip.toNanos();
+		if (probe.isFailureReported() || wasIndirectProbeNeedless) {
 			this.health.backOff();
 		}
-		else if (answersFirstPing && !probe.isDirect() && usualRoundTrip != null
-				&& probe.elapsed().compareTo(usualRoundTrip.multipliedBy(2)) > 0) {
-			this.health.backOff();
-		}
-		else if (probe.elapsed().compareTo(promptLimit) <= 0 || promptLimit.isZero()) {
+		else if (elapsedNanos <= promptNanos || promptNanos == 0) {
 			this.health.improve();
 		}
 	}
