@@ -59,7 +59,7 @@ final class BroadcastBudget {
 		double nanosPerPacket = (double) PERIODS_PER_PACKET * this.options.get().gossipPeriod().toNanos();
 		double packets = Math.max(bytes / PACKET_BYTES, startsPacket ? 1 : 0) * this.health.multiplier();
 		// The gossip period may have been shortened since the last call
-		this.fullAtNanos = now + (long) Math.min(this.fullAtNanos - now, BURST * nanosPerPacket);
+		this.fullAtNanos = now + (long) Math.min((double) (this.fullAtNanos - now), BURST * nanosPerPacket);
 		double spentNanos = Math.max(this.fullAtNanos - now, 0) + packets * nanosPerPacket;
 		if (spentNanos > BURST * nanosPerPacket) {
 			return false;
