@@ -102,6 +102,21 @@ class RumorBroadcastTests {
 		assertThat(transmissionsOf(update)).isEqualTo(3 + gossiped);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "true, 5", "false, 15" })
+	void gossipOfAVerifiedCrashAlsoDependsOnTheRecipientsOfItsBroadcast(boolean forward, int gossiped) {
+		this.peers.forEach(
+				(peer) -> this.parts.table().updateMeasurements(peer.uri(), forward ? Capability.GOSSIP.bit() : 0));
+		Rumor crash = crashReport(successor(5).uri(), 1);
+		// The death of a member without extensions would be withheld from these peers
+		this.parts.table().updateMeasurements(crash.uri(), Capability.GOSSIP.bit());
+		this.parts.disseminator().broadcastUnverified(crash);
+		this.cluster.advance(MOMENT);
+		apply(crash);
+		this.cluster.advance(Duration.ofSeconds(5));
+		assertThat(transmissionsOf(crash)).isEqualTo(3 + gossiped);
+	}
+
 	@Test
 	void gossipRoundsWaitForTheEndOfTheBroadcast() {
 		List<Rumor> updates = IntStream.range(1, 4).mapToObj((i) -> apply(this.peers.get(i).alive(2))).toList();

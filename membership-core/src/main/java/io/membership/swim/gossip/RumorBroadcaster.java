@@ -98,6 +98,9 @@ final class RumorBroadcaster {
 
 	private boolean inProgress;
 
+	/** Whether a batch had no recipients, or one that does not forward rumors. */
+	private boolean mayHaveMissedMembers;
+
 	private long startNanos;
 
 	RumorBroadcaster(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
@@ -118,15 +121,16 @@ final class RumorBroadcaster {
 	/**
 	 * Adds a rumor to the broadcast, unless the broadcast is full or the rumor exceeds
 	 * the budget.
-	 * @return whether the rumor is broadcast, or was already broadcast while this node
-	 * was verifying it
+	 * @return whether the rumor is broadcast, or was already broadcast to members that
+	 * all forward it while this node was verifying it
 	 */
 	boolean offer(Rumor rumor) {
 		if (rumor.isAlive()) {
 			this.unverified.computeIfPresent(rumor.uri(),
 					(member, reported) -> (rumor.incarnation() > reported) ? null : reported);
 		}
-		return (rumor.isGone() && this.unverified.remove(rumor.uri(), rumor.incarnation())) || add(rumor);
+		boolean wasBroadcast = rumor.isGone() && this.unverified.remove(rumor.uri(), rumor.incarnation());
+		return wasBroadcast ? !this.mayHaveMissedMembers : add(rumor);
 	}
 
 	/**
@@ -190,6 +194,7 @@ final class RumorBroadcaster {
 		this.finishTimer.schedule(timeUntilFinish(), this::finish);
 		List<MemberUri> recipients = selectRecipients();
 		boolean reachesAll = !recipients.isEmpty() && recipients.stream().allMatch(this::forwardsRumors);
+		this.mayHaveMissedMembers |= !reachesAll;
 		this.disseminator.onBatch(this.rumors.keySet(), reachesAll);
 		recipients.forEach(this::sendNewRumors);
 		this.backlog.sample();
@@ -296,6 +301,7 @@ final class RumorBroadcaster {
 
 	private void finish() {
 		this.inProgress = false;
+		this.mayHaveMissedMembers = false;
 		this.lastNumber = 0;
 		// Replace the map, because a HashMap never shrinks
 		this.rumors = new LinkedHashMap<>(0);

@@ -101,7 +101,9 @@ public final class LateAckDetector {
 
 	/**
 	 * Backs off if the ACK answers a timed-out probe. A member that resumes after a pause
-	 * answers all waiting PINGs at once, and these ACKs together count only once.
+	 * answers all waiting PINGs at once, and its timed-out probes together count only
+	 * once. Each slow member counts separately, because many slow members indicate an
+	 * overload.
 	 */
 	private void onUnmatchedAck(Predicate<TimedOutProbe> isAnswered) {
 		this.timedOut.stream().filter(isAnswered).findFirst().ifPresent((answered) -> {
