@@ -167,7 +167,8 @@ public final class VirtualHost implements Platform {
 
 	/**
 	 * Runs this host's node on a CPU of limited speed, which other hosts may share. The
-	 * node may already be running.
+	 * node may already be running. From now on, the host has the receive buffer and the
+	 * limit of 16 concurrent refusal probes of a real node, even at infinite speed.
 	 * @param processor the processor, which replaces any previous one
 	 * @throws IllegalArgumentException if the processor belongs to another network
 	 */
@@ -184,7 +185,8 @@ public final class VirtualHost implements Platform {
 
 	/**
 	 * Sends this host's packets through a link of limited bandwidth, which other hosts
-	 * may share. The node may already be running.
+	 * may share. The node may already be running. From now on, the host has the limit of
+	 * 16 concurrent refusal probes of a real node, even at an infinite rate.
 	 * @param uplink the uplink, which replaces any previous one for new packets
 	 * @throws IllegalArgumentException if the uplink belongs to another network
 	 */

@@ -20,7 +20,9 @@ import java.util.Set;
  * takes 35 &micro;s, sending one 30 &micro;s, a timer 15 &micro;s, a socket operation 60
  * &micro;s, and each byte 10 ns. An idle node with the default options therefore needs a
  * speed of about 0.00015. These costs approximate a real node and may be refined in later
- * versions. Listeners take no virtual time, and API calls never wait for the processor.
+ * versions. Work takes effect immediately, and its cost delays the next piece of work.
+ * Listeners take no virtual time, and API calls never wait for the processor. The result
+ * of {@code probeUri} does wait, so read it with a timeout on a very slow processor.
  * <p>
  * The nodes of a processor share one thread, as in an
  * {@link io.membership.net.EventLoopGroup} of one event loop. The thread reads the

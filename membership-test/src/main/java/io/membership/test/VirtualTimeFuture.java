@@ -19,7 +19,8 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 
 	/**
 	 * The maximum virtual time by which {@code get()} and {@code join()} advance the
-	 * network. Every probe finishes within this time.
+	 * network. Every probe finishes within this time, unless its host is frozen or has
+	 * almost no CPU time.
 	 */
 	private static final Duration LIMIT = Duration.ofMinutes(10);
 
