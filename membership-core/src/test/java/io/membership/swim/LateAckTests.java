@@ -92,7 +92,7 @@ class LateAckTests {
 
 	@Test
 	void lateAckOfARequestedPingChangesNothing() {
-		this.cluster.node.protocol().greet(this.target.uri());
+		this.cluster.parts.pinger().contact(this.target.uri());
 		awaitTimeout(this.target);
 		ack(this.target, ScriptedCluster.pings(this.target, this.target).get(0));
 		assertThat(this.health.multiplier()).isEqualTo(1);

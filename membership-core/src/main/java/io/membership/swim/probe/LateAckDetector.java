@@ -25,11 +25,12 @@ import io.membership.swim.state.LocalHealth;
  * <li>If an ACK arrives after this node has given up on the target, the timeouts were too
  * short. The multiplier doubles, like TCP's retransmission timeout.</li>
  * <li>The multiplier also doubles if an ACK is so much slower than the target's usual
- * round trip that this node has started an indirect probe in vain.</li>
+ * round trip that this node has started an unnecessary indirect probe.</li>
  * <li>A prompt ACK lowers the multiplier by one.</li>
  * <li>A slow ACK that is still in time leaves the multiplier unchanged. It is no sign of
  * overload, because the member may simply be far away. With round trips above twice the
- * ack timeout, a raised multiplier therefore falls only until the timeouts fit.</li>
+ * ack timeout, a raised multiplier therefore falls only until an ACK no longer counts as
+ * prompt.</li>
  * </ul>
  * A member that has failed never answers, so real failures do not slow this node down.
  */
@@ -78,9 +79,9 @@ public final class LateAckDetector {
 	void onAck(Probe probe, boolean answersFirstPing, @Nullable Duration usualRoundTrip) {
 		long elapsedNanos = probe.elapsed().toNanos();
 		long promptNanos = PROMPT_ACK_TIMEOUTS * this.health.scale(this.options.get().ackTimeout()).toNanos();
-		boolean wasIndirectProbeNeedless = answersFirstPing && !probe.isDirect() && usualRoundTrip != null
+		boolean wasIndirectProbeUnnecessary = answersFirstPing && !probe.isDirect() && usualRoundTrip != null
 				&& elapsedNanos > 2 * usualRoundTrip.toNanos();
-		if (probe.isFailureReported() || wasIndirectProbeNeedless) {
+		if (probe.isFailureReported() || wasIndirectProbeUnnecessary) {
 			this.health.backOff();
 		}
 		else if (elapsedNanos <= promptNanos || promptNanos == 0) {
