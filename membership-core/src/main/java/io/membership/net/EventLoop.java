@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
 final class EventLoop implements AutoCloseable {
 
 	/**
-	 * The maximum number of times that the loop reads the sockets before it runs the due
-	 * timers. The limit is high enough to empty a full receive buffer. The loop therefore
-	 * reaches the limit only during a packet flood.
+	 * The number of channel reads after which the loop runs the due timers, although more
+	 * packets are waiting. Each ready channel is still read once. The limit is high
+	 * enough to empty the full receive buffer of one node. It counts channels rather than
+	 * passes over all channels, because a busy loop with hundreds of nodes always has a
+	 * ready channel, and its timers would run seconds late.
 	 */
-	private static final int MAX_READ_PASSES = 16;
+	private static final int MAX_READS_BEFORE_TIMERS = 16;
 
 	private static final long FAILURE_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -261,9 +263,12 @@ final class EventLoop implements AutoCloseable {
 		}
 		long now = System.nanoTime();
 		int reads = 0;
-		while (!this.closed && this.timers.isDue(now) && reads < MAX_READ_PASSES
-				&& this.selector.selectNow(this.reader) > 0) {
-			reads++;
+		while (!this.closed && this.timers.isDue(now) && reads < MAX_READS_BEFORE_TIMERS) {
+			int ready = this.selector.selectNow(this.reader);
+			if (ready == 0) {
+				break;
+			}
+			reads += ready;
 			runWaitingTasks();
 		}
 		this.timers.run(now, this.taskRunner, this.waitingTaskRunner);

@@ -268,6 +268,29 @@ class EventLoopTests {
 	}
 
 	@Test
+	void manyBusyChannelsAreReadOnlyOnceMoreBeforeDueTimersRun() throws Exception {
+		List<DatagramChannel> channels = new ArrayList<>();
+		AtomicInteger reads = new AtomicInteger();
+		try {
+			while (channels.size() < 50) {
+				channels.add(DatagramChannel.open());
+				channels.get(channels.size() - 1).configureBlocking(false);
+			}
+			// A UDP channel is always writable
+			this.loop.execute(() -> {
+				channels
+					.forEach((channel) -> this.loop.register(channel, SelectionKey.OP_WRITE, reads::incrementAndGet));
+				this.loop.schedule(Duration.ZERO, () -> this.log.add(reads + " reads"));
+			});
+			this.loop.start();
+			assertThat(next()).isEqualTo("100 reads");
+		}
+		finally {
+			channels.forEach(Sockets::close);
+		}
+	}
+
+	@Test
 	void floodDoesNotStarveTimers() throws Exception {
 		try (UdpSocket socket = bind(); UdpSocket sender = bind()) {
 			// The handler does not read, so the socket stays readable
