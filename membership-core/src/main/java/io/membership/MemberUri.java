@@ -55,12 +55,17 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 
 	private final int ipv4;
 
-	private final int port;
+	private final char port;
+
+	/** The length of the URI string, which the encoder needs twice for each member. */
+	private final short length;
 
 	private MemberUri(@Nullable String text, int ipv4, int port) {
 		this.text = text;
 		this.ipv4 = ipv4;
-		this.port = port;
+		this.port = (char) port;
+		this.length = (short) ((text != null) ? text.length()
+				: Ipv4Format.length(ipv4) + 1 + DecimalDigitWriter.count(port));
 	}
 
 	/**
@@ -259,8 +264,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 * @return the number of characters, which are all ASCII
 	 */
 	public int length() {
-		return (this.text != null) ? this.text.length()
-				: Ipv4Format.length(this.ipv4) + 1 + DecimalDigitWriter.count(this.port);
+		return this.length;
 	}
 
 	/**

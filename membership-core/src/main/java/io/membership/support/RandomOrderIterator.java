@@ -63,26 +63,6 @@ public final class RandomOrderIterator<T> implements Iterator<T> {
 		return this.elementAt.apply(nextIndex());
 	}
 
-	/**
-	 * Draws up to {@code count} elements, and returns those that are not excluded.
-	 * <p>
-	 * This is faster than calling {@link #next} for each element if the elements are not
-	 * in the CPU cache. All indexes are drawn first, and the elements are then read in a
-	 * short loop, so the CPU can wait for several of them at the same time.
-	 */
-	public List<T> nextBatch(int count, Predicate<T> isExcluded) {
-		int[] indexes = new int[Math.min(count, this.size - this.drawn)];
-		for (int i = 0; i < indexes.length; i++) {
-			indexes[i] = nextIndex();
-		}
-		List<T> batch = new ArrayList<>(indexes.length);
-		for (int index : indexes) {
-			batch.add(this.elementAt.apply(index));
-		}
-		batch.removeIf(isExcluded);
-		return batch;
-	}
-
 	private int nextIndex() {
 		int chosen = this.random.nextInt(this.drawn, this.size);
 		if (2 * this.drawn >= this.swaps.length && this.swaps.length < this.size) {

@@ -28,19 +28,6 @@ class RandomOrderIteratorTests {
 		assertThat(drawAll(size)).containsExactlyInAnyOrderElementsOf(IntStream.range(0, size).boxed().toList());
 	}
 
-	@ParameterizedTest
-	@ValueSource(ints = { 1, 16, 17, 1000 })
-	void batchesHaveTheOrderOfSingleDraws(int size) {
-		RandomOrderIterator<Integer> single = new RandomOrderIterator<>(new SplittableRandom(1), size,
-				Integer::valueOf);
-		RandomOrderIterator<Integer> batched = iterator(size);
-		List<Integer> drawn = new ArrayList<>();
-		while (batched.hasNext()) {
-			drawn.addAll(batched.nextBatch(16, (number) -> number % 2 == 1));
-		}
-		assertThat(drawn).isEqualTo(single.take(size, (number) -> number % 2 == 0));
-	}
-
 	@Test
 	void everyOrderIsEquallyLikely() {
 		Map<List<Integer>, Integer> counts = new HashMap<>();

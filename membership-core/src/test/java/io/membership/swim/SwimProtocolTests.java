@@ -69,7 +69,7 @@ class SwimProtocolTests {
 		VirtualNode appearing = cluster().node(3);
 		appearing.protocol().appear(1, appearing.environment().format().emptyPayload());
 		appearing.protocol().addMember(peer().uri());
-		peer().ping(appearing.uri());
+		peer().answering().ping(appearing.uri());
 		cluster().advance(Duration.ofSeconds(5));
 		assertThat(peer().received(Message.Ack.class)).hasSize(1);
 		assertThat(appearing.environment().counts().probed()).isEmpty();

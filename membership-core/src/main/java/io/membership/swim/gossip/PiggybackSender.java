@@ -1,5 +1,6 @@
 package io.membership.swim.gossip;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -9,7 +10,6 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.support.RandomOrderIterator;
 import io.membership.swim.gossip.RumorDisseminator.OutgoingPacket;
 import io.membership.swim.gossip.RumorDisseminator.QueuedRumor;
 import io.membership.swim.state.CapabilityNegotiator;
@@ -29,9 +29,6 @@ import io.membership.swim.state.SendResult;
  * </ol>
  */
 public final class PiggybackSender {
-
-	/** The number of random members that are drawn at a time to fill a packet. */
-	private static final int FILLER_BATCH = 16;
 
 	private final LocalHealth health;
 
@@ -210,14 +207,13 @@ public final class PiggybackSender {
 
 	private void addFiller(OutgoingPacket packet) {
 		Set<MemberUri> included = packet.subjects();
-		RandomOrderIterator<Rumor> members = this.table.sample();
+		Iterator<Rumor> members = this.table.fromRandomMember();
 		int skipsLeft = this.disseminator.maxSkipped();
-		while (members.hasNext()) {
-			for (Rumor known : members.nextBatch(FILLER_BATCH, (member) -> included.contains(member.uri()))) {
-				if (this.table.mayGossipAbout(known.uri()) && this.health.mayGossip(known)
-						&& !packet.builder().add(this.table.forGossip(known)) && --skipsLeft == 0) {
-					return;
-				}
+		while (skipsLeft > 0 && members.hasNext()) {
+			Rumor known = members.next();
+			if (!included.contains(known.uri()) && this.table.mayGossipAbout(known.uri())
+					&& this.health.mayGossip(known) && !packet.builder().add(this.table.forGossip(known))) {
+				skipsLeft--;
 			}
 		}
 	}

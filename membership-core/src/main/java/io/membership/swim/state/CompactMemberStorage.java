@@ -128,7 +128,7 @@ public final class CompactMemberStorage {
 	}
 
 	void setMeasurements(int slot, PeerMeasurements measurements) {
-		if (!measurements.equals(PeerMeasurements.NONE) && slot >= this.measurementsBySlot.length) {
+		if (slot >= this.measurementsBySlot.length && !measurements.isEmpty()) {
 			this.measurementsBySlot = Arrays.copyOf(this.measurementsBySlot, this.states.length);
 		}
 		if (slot < this.measurementsBySlot.length) {

@@ -3,6 +3,7 @@ package io.membership.swim.state;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import io.membership.message.Rumor;
 import io.membership.message.RumorExtensionFields;
 import io.membership.message.TarantoolMode;
 import io.membership.support.RandomOrderIterator;
+import io.membership.support.RotatedIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -355,6 +357,15 @@ public final class MemberTable {
 	 */
 	public RandomOrderIterator<Rumor> sample() {
 		return new RandomOrderIterator<>(this.scheduler.random(), this.storage.size(), this.storage::at);
+	}
+
+	/**
+	 * Returns all members in storage order, starting with a random member. As with
+	 * {@link #sample}, each member is equally likely to be among the first few. Reading
+	 * dozens of members is much faster, because neighbors are close in memory.
+	 */
+	public Iterator<Rumor> fromRandomMember() {
+		return new RotatedIterator<>(this.scheduler.random().nextInt(Math.max(size(), 1)), size(), this.storage::at);
 	}
 
 	/** Returns the members that match a condition, in random order. */

@@ -50,6 +50,11 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 	public static final PeerMeasurements NONE = new PeerMeasurements(RumorExtensionFields.UNKNOWN, UNKNOWN_CLOCK,
 			UNKNOWN_TIME, 0);
 
+	/** Returns whether nothing is known about the member. */
+	boolean isEmpty() {
+		return this.capabilities == RumorExtensionFields.UNKNOWN && !hasAnswered();
+	}
+
 	/** Returns whether the member has ever answered a probe of this node. */
 	public boolean hasAnswered() {
 		return this.clockDeltaNanos != UNKNOWN_CLOCK || this.smoothedNanos != UNKNOWN_TIME;
