@@ -58,6 +58,8 @@ public final class DuplicateUriDetector {
 
 	private final Transport transport;
 
+	private final Supplier<MembershipOptions> options;
+
 	private final MemberTable table;
 
 	private final CapabilityNegotiator capabilities;
@@ -77,6 +79,7 @@ public final class DuplicateUriDetector {
 			MemberTable table, CapabilityNegotiator capabilities) {
 		this.scheduler = scheduler;
 		this.transport = transport;
+		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.refutationBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(),
@@ -99,15 +102,22 @@ public final class DuplicateUriDetector {
 
 	/**
 	 * Counts a message as an observation if another process sent it with this node's URI.
+	 * Messages that arrive together count once, because they may be the last packets of a
+	 * process that has ended.
 	 */
 	public void inspect(Message message) {
-		if (this.table.isSelf(message.sender())) {
+		if (this.table.isSelf(message.sender()) && !wasJustObserved()) {
 			message.rumors()
 				.stream()
 				.filter((rumor) -> isFromAnotherProcess(rumor) && !mayBeReplayed(message, rumor))
 				.findFirst()
 				.ifPresent((rumor) -> recordObservation(rumor.bootId(), message.sender()));
 		}
+	}
+
+	private boolean wasJustObserved() {
+		return !this.observations.isEmpty()
+				&& this.scheduler.nanoTime() - this.lastObservedNanos < this.options.get().ackTimeout().toNanos();
 	}
 
 	/**

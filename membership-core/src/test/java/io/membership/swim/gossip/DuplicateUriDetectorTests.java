@@ -113,8 +113,17 @@ class DuplicateUriDetectorTests {
 		for (int i = 0; i < DuplicateUriDetector.REQUIRED_OBSERVATIONS; i++) {
 			assertThat(this.detector.hasDuplicate()).isFalse();
 			this.detector.inspect(packet(SELF, OTHER_BOOT_ID));
+			this.environment.time().advance(SECOND);
 		}
 		assertThat(this.detector.hasDuplicate()).isTrue();
+	}
+
+	@Test
+	void packetsThatArriveTogetherCountOnce() {
+		for (int i = 0; i < 10 * DuplicateUriDetector.REQUIRED_OBSERVATIONS; i++) {
+			this.detector.inspect(packet(SELF, OTHER_BOOT_ID));
+		}
+		assertThat(this.detector.hasDuplicate()).isFalse();
 	}
 
 	@Test
@@ -131,6 +140,7 @@ class DuplicateUriDetectorTests {
 		for (int i = 1; i < DuplicateUriDetector.REQUIRED_OBSERVATIONS; i++) {
 			this.detector.inspect(packet(SELF, OTHER_BOOT_ID));
 			this.detector.mayRefute(aboutSelf(OTHER_BOOT_ID), SELF);
+			this.environment.time().advance(SECOND);
 		}
 		assertThat(this.detector.hasDuplicate()).isFalse();
 	}
