@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * This class pings three kinds of address:
  * <ul>
- * <li><em>Configured seeds</em> are retried indefinitely while they are not alive. There
- * are few of them, and each costs one PING per round. While all seeds are alive, no round
- * runs. Their status is then only checked at the start of each protocol period.</li>
+ * <li><em>Configured seeds</em> are retried indefinitely while they are unknown or gone.
+ * There are few of them, and each costs one PING per round. While all seeds are alive, no
+ * round runs. Their status is then only checked at the start of each protocol
+ * period.</li>
  * <li><em>Discovered seeds</em>, such as those from DNS, can be numerous. They are looked
  * up once per round, or every 30 seconds while all seeds are alive. Each round pings a
  * sample of the discovered seeds that are not alive.</li>
@@ -131,7 +132,7 @@ public final class ClusterJoiner {
 		this.ping = ping;
 		this.broadcast = broadcast;
 		this.seedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
-				(seed) -> !isAlive(seed), ping);
+				this::needsContact, ping);
 		this.contactPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.ONE_BY_ONE,
 				table::isUnknown, ping);
 		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), () -> MAX_BACKOFF);
@@ -168,7 +169,7 @@ public final class ClusterJoiner {
 		boolean isAlone = !this.table.hasAlivePeer();
 		List<MemberUri> missing = new ArrayList<>();
 		for (MemberUri seed : this.seeds) {
-			if (!isAlive(seed)) {
+			if (needsContact(seed)) {
 				missing.add(seed);
 			}
 		}
@@ -206,7 +207,9 @@ public final class ClusterJoiner {
 	}
 
 	private List<MemberUri> sampleMissing(Stream<MemberUri> uris) {
-		return sample(uris.filter(this::isMissing).toList(), MAX_SEEDS_PER_ROUND);
+		return sample(uris
+			.filter((uri) -> needsContact(uri) && this.resolver.membersAt(uri).stream().allMatch(this::needsContact))
+			.toList(), MAX_SEEDS_PER_ROUND);
 	}
 
 	/** Returns the configured seeds and a limited number of the discovered seeds. */
@@ -233,6 +236,15 @@ public final class ClusterJoiner {
 	 */
 	private boolean isMissing(MemberUri uri) {
 		return !isAlive(uri) && this.resolver.membersAt(uri).stream().noneMatch(this::isAlive);
+	}
+
+	/**
+	 * Returns whether to ping a seed. A suspect seed is left to the failure detector,
+	 * unless this node is alone. The seed may be overloaded, and pings from all members
+	 * would keep it overloaded.
+	 */
+	private boolean needsContact(MemberUri seed) {
+		return !isAlive(seed) && !(this.table.hasStatus(seed, MemberStatus.SUSPECT) && this.table.hasAlivePeer());
 	}
 
 	private boolean isAlive(MemberUri uri) {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 import static io.membership.swim.SwimTestData.uri;
@@ -228,6 +230,22 @@ class ClusterJoinerTests {
 		int before = this.node.environment().counts().probed().size();
 		this.cluster.advance(Duration.ofSeconds(60));
 		assertThat(this.node.environment().counts().probed().size() - before).isEqualTo(60);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "SUSPECT, true, 0", "SUSPECT, false, 1", "DEAD, true, 1" })
+	void suspectSeedIsContactedOnlyByANodeThatIsAlone(MemberStatus status, boolean hasAlivePeer, int pings) {
+		this.node.begin();
+		this.cluster.advance(MOMENT);
+		FakePeer other = this.cluster.peer(3);
+		other.gossip(this.node.uri(), this.seed.rumor(status, 1),
+				other.rumor(hasAlivePeer ? MemberStatus.ALIVE : MemberStatus.LEFT, 1));
+		this.cluster.advance(MOMENT);
+
+		this.node.protocol().join(List.of(this.seed.uri()), 0);
+		this.cluster.advance(MOMENT);
+
+		assertThat(pingCount(this.seed)).isEqualTo(pings);
 	}
 
 	@Test
