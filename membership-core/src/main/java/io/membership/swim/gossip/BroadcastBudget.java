@@ -4,6 +4,7 @@ import java.util.function.Supplier;
 
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
+import io.membership.support.RateLimit;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Transport;
@@ -26,7 +27,7 @@ final class BroadcastBudget {
 	static final int PERIODS_PER_PACKET = 2;
 
 	/** The number of bytes that count as one packet. */
-	private static final double PACKET_BYTES = 1400;
+	private static final int PACKET_BYTES = 1400;
 
 	private final Scheduler scheduler;
 
@@ -54,17 +55,17 @@ final class BroadcastBudget {
 	 * @return whether the rumor may be broadcast
 	 */
 	boolean tryConsume(Rumor rumor, boolean startsPacket) {
-		int bytes = this.transport.format().sizeOfRumor(rumor);
+		int bytes = Math.max(this.transport.format().sizeOfRumor(rumor), startsPacket ? PACKET_BYTES : 0);
+		long nanosPerByte = PERIODS_PER_PACKET * this.options.get().gossipPeriod().toNanos() / PACKET_BYTES;
+		RateLimit limit = new RateLimit(nanosPerByte, BURST * PACKET_BYTES * nanosPerByte);
 		long now = this.scheduler.nanoTime();
-		double nanosPerPacket = (double) PERIODS_PER_PACKET * this.options.get().gossipPeriod().toNanos();
-		double packets = Math.max(bytes / PACKET_BYTES, startsPacket ? 1 : 0) * this.health.multiplier();
 		// The gossip period may have been shortened since the last call
-		this.fullAtNanos = now + (long) Math.min((double) (this.fullAtNanos - now), BURST * nanosPerPacket);
-		double spentNanos = Math.max(this.fullAtNanos - now, 0) + packets * nanosPerPacket;
-		if (spentNanos > BURST * nanosPerPacket) {
+		this.fullAtNanos = limit.consume(this.fullAtNanos, now, 0, limit.burstNanos());
+		long afterRumor = limit.consume(this.fullAtNanos, now, bytes * this.health.multiplier(), Long.MAX_VALUE);
+		if (afterRumor - now > limit.burstNanos()) {
 			return false;
 		}
-		this.fullAtNanos = now + (long) spentNanos;
+		this.fullAtNanos = afterRumor;
 		return true;
 	}
 

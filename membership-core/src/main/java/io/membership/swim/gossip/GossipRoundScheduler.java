@@ -5,13 +5,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.membership.MembershipOptions;
+import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Scheduler;
 
 /**
  * Decides when gossip rounds run. While rounds are needed, one runs per gossip period
  * (memberlist: {@code GossipInterval}). The first round after an idle time runs
- * immediately. While the {@link BacklogMonitor} reports a backlog, rounds run rarely.
+ * immediately. The local health multiplier lengthens the period, because gossip adds to
+ * an overload. While the {@link BacklogMonitor} reports a backlog, rounds run rarely.
  */
 final class GossipRoundScheduler {
 
@@ -21,6 +23,8 @@ final class GossipRoundScheduler {
 	private final Scheduler scheduler;
 
 	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
 
 	private final BacklogMonitor backlog;
 
@@ -41,9 +45,10 @@ final class GossipRoundScheduler {
 	 * @param round runs one round, and returns whether it had any recipients
 	 */
 	GossipRoundScheduler(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			BacklogMonitor backlog, BooleanSupplier isNeeded, BooleanSupplier round) {
+			LocalHealth health, BacklogMonitor backlog, BooleanSupplier isNeeded, BooleanSupplier round) {
 		this.scheduler = scheduler;
 		this.options = options;
+		this.health = health;
 		this.backlog = backlog;
 		this.isNeeded = isNeeded;
 		this.round = round;
@@ -110,8 +115,8 @@ final class GossipRoundScheduler {
 	}
 
 	private void startPeriod() {
-		this.dueNanos = this.scheduler.nanoTime()
-				+ this.options.get().gossipPeriod().toNanos() * (this.backlog.isBacklogged() ? BACKLOG_SLOWDOWN : 1);
+		int slowdown = this.backlog.isBacklogged() ? BACKLOG_SLOWDOWN : this.health.multiplier();
+		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos() * slowdown;
 	}
 
 }

@@ -150,7 +150,7 @@ public final class RumorDisseminator {
 		this.backlog = new BacklogMonitor(scheduler, options, clock, this::onBacklogCleared);
 		this.broadcaster = new RumorBroadcaster(scheduler, options, clock, health, table, capabilities, this,
 				new BroadcastBudget(scheduler, transport, options, health), this.backlog);
-		this.rounds = new GossipRoundScheduler(scheduler, options, clock, this.backlog, this::isRoundNeeded,
+		this.rounds = new GossipRoundScheduler(scheduler, options, clock, health, this.backlog, this::isRoundNeeded,
 				this::runRound);
 	}
 

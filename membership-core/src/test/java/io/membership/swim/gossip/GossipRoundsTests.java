@@ -115,6 +115,20 @@ class GossipRoundsTests {
 	}
 
 	@Test
+	void poorLocalHealthLengthensThePeriod() {
+		this.options = this.options.toBuilder()
+			.extensions(Set.of(MembershipExtension.GOSSIP, MembershipExtension.LOCAL_HEALTH))
+			.build();
+		this.context.health().adjust(2);
+		addAliveMembers(2, 20);
+		enqueue(alive(4));
+		advance(PERIOD.multipliedBy(3).minus(INSTANT));
+		assertThat(this.sent).hasSize(3);
+		advance(INSTANT);
+		assertThat(this.sent).hasSize(6);
+	}
+
+	@Test
 	void updateBetweenRoundsWaitsForTheNextRound() {
 		addAliveMembers(2, 3);
 		enqueue(alive(2));
