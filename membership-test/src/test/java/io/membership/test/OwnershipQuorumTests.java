@@ -123,6 +123,20 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	void memberWithPoorHealthPingsOneParticipantPerRound() {
+		int size = 20;
+		startWithMinimum(size);
+		pauseRepeatedly(this.hosts.subList(0, 1));
+		this.network.run(Duration.ofSeconds(6));
+		this.packets = 0;
+		this.network.run(Duration.ofSeconds(10));
+		assertThat(this.nodes.get(0).state().period()).isGreaterThan(this.options.protocolPeriod());
+		assertThat(this.packets).as("the probes of all members, and two more pings per period, with their ACKs")
+			.isLessThanOrEqualTo(2 * (size + 2) * 10);
+		assertEachKeyHasOneOwner();
+	}
+
+	@Test
 	void membersWithoutQuorumDoNotFloodACongestedNetwork() {
 		int size = 30;
 		startWithMinimum(size);
@@ -131,9 +145,10 @@ class OwnershipQuorumTests {
 		this.packets = 0;
 		this.network.run(Duration.ofSeconds(4));
 		assertThat(KEYS).allMatch((key) -> owners(key) == 0);
-		assertThat(this.packets / size / 4).as("packets per member and period").isLessThan(40);
+		assertThat(this.packets / size / 4).as("packets per member and period").isLessThan(20);
 		this.network.links(Link.LAN);
-		this.network.run(Duration.ofSeconds(6));
+		Duration longestPauseBetweenAttempts = Duration.ofSeconds(16);
+		this.network.run(longestPauseBetweenAttempts.plusSeconds(6));
 		assertEachKeyHasOneOwner();
 	}
 
