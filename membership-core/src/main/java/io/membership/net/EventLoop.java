@@ -34,11 +34,17 @@ final class EventLoop implements AutoCloseable {
 	/**
 	 * The number of channel reads after which the loop runs the due timers, although more
 	 * packets are waiting. Each ready channel is still read once. The limit is high
-	 * enough to empty the full receive buffer of one node. It counts channels rather than
-	 * passes over all channels, because a busy loop with hundreds of nodes always has a
-	 * ready channel, and its timers would run seconds late.
+	 * enough to empty the full receive buffer of a node that has its own loop. It counts
+	 * channels rather than passes over all channels, because a busy loop with hundreds of
+	 * nodes always has a ready channel, and its timers would run seconds late.
 	 */
 	private static final int MAX_READS_BEFORE_TIMERS = 16;
+
+	/**
+	 * The most channels that one selection reports on Linux. If that many are ready,
+	 * others may not have been read yet.
+	 */
+	private static final int MAX_EVENTS_PER_SELECT = 1024;
 
 	private static final long FAILURE_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -263,12 +269,12 @@ final class EventLoop implements AutoCloseable {
 		}
 		long now = System.nanoTime();
 		int reads = 0;
-		while (!this.closed && this.timers.isDue(now) && reads < MAX_READS_BEFORE_TIMERS) {
+		boolean readsAgain = true;
+		while (readsAgain && !this.closed && this.timers.isDue(now)) {
 			int ready = this.selector.selectNow(this.reader);
-			if (ready == 0) {
-				break;
-			}
 			reads += ready;
+			int limit = (ready < MAX_EVENTS_PER_SELECT) ? MAX_READS_BEFORE_TIMERS : this.selector.keys().size();
+			readsAgain = ready > 0 && reads < limit;
 			runWaitingTasks();
 		}
 		this.timers.run(now, this.taskRunner, this.waitingTaskRunner);
