@@ -4,11 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 import io.membership.MemberUri;
@@ -29,17 +27,14 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * SWIM alone is too slow for that in two cases. First, a node with poor local health
  * (Lifeguard) delays its suspicions. Second, a node retries an unreachable seed node at
- * growing intervals. A participant therefore sends three kinds of extra pings, in two
+ * growing intervals. A participant therefore sends two kinds of extra pings, in two
  * rounds per protocol period:
  * <ul>
  * <li>Pings to the other participants check that the quorum is reachable. The quorum is
  * the minimum number of participants that a job requires. A check starts if a probe
- * fails, or if many members are suspect. A participant counts only if it responds,
- * because only an ack proves that the participant receives this node's packets.</li>
- * <li>While local health is poor, probes are rare. Each round then sends a <em>sample
- * ping</em> to one random participant, and a check starts if that ping is not answered
- * within a protocol period. Continuous checks would be just as safe, but their pings
- * would sustain the overload that has made local health poor.</li>
+ * fails, if local health is poor, or if many members are suspect. A participant counts
+ * only if it responds, because only an ack proves that the participant receives this
+ * node's packets.</li>
  * <li>Pings to the seed nodes are sent while all seed nodes are down. A restarted seed
  * node knows no members. Unless a member contacts the seed node soon, the seed node
  * assumes that it is alone and takes all keys.</li>
@@ -117,13 +112,11 @@ final class OwnershipQuorumChecker {
 
 	private boolean hasProbeFailed;
 
-	/** The unanswered sample pings since the last check, with the time of sending. */
-	private final Map<MemberUri, Long> samplePings = new HashMap<>(0);
+	/** The members that the current check has pinged to regain a lost quorum. */
+	private final Set<MemberUri> retried = new HashSet<>(0);
 
-	/** Whether the current check may try to regain a lost quorum. */
-	private boolean mayRetry;
-
-	private long lastRetryNanos;
+	/** The number of checks that send no pings to regain a lost quorum. */
+	private long checksToSkip;
 
 	private int seedPings;
 
@@ -136,7 +129,6 @@ final class OwnershipQuorumChecker {
 		this.environment = environment;
 		this.protocol = protocol;
 		this.seedsDueNanos = environment.nanoTime();
-		this.lastRetryNanos = this.seedsDueNanos;
 	}
 
 	/** Starts the timer when this node first participates in a job. */
@@ -167,46 +159,24 @@ final class OwnershipQuorumChecker {
 		if (this.rounds > 0 || mayBePartitioned()) {
 			pingMembers();
 		}
-		else if (isLocalHealthPoor()) {
-			sendSamplePing();
-		}
 		pingSeed();
 	}
 
 	private boolean mayBePartitioned() {
-		return this.hasProbeFailed || hasSamplePingFailed() || lacksAcks() || hasManySuspects()
+		return this.hasProbeFailed || isProbingSlowly() || hasManySuspects()
 				|| this.registry.ownerships().stream().anyMatch(RendezvousOwnership::isQuorumLost);
 	}
 
-	private boolean hasSamplePingFailed() {
-		long now = this.environment.nanoTime();
-		return this.samplePings.values().stream().anyMatch((nanos) -> now - nanos >= this.registry.handoverNanos());
-	}
-
-	/** Returns whether no other member has sent an ack for several periods. */
-	private boolean lacksAcks() {
-		long silenceNanos = this.environment.nanoTime() - this.protocol.state().answeredNanos();
-		return silenceNanos > UNANSWERED_PERIODS * this.registry.handoverNanos();
-	}
-
-	private boolean isLocalHealthPoor() {
-		return this.protocol.state().periodNanos() > this.registry.handoverNanos();
-	}
-
-	/** Pings one random participant of the jobs that require a quorum. */
-	private void sendSamplePing() {
-		List<OwnerCandidate> participants = this.registry.ownerships()
-			.stream()
-			.filter((ownership) -> ownership.requiredAcks() > 0)
-			.flatMap((ownership) -> ownership.otherParticipants().stream())
-			.toList();
-		if (participants.isEmpty()) {
-			return;
-		}
-		MemberUri target = participants.get(this.environment.random().nextInt(participants.size())).uri();
-		if (this.samplePings.putIfAbsent(target, this.environment.nanoTime()) == null) {
-			this.protocol.call(target, target, () -> this.samplePings.remove(target));
-		}
+	/**
+	 * Returns whether failure detection is slow at the moment. That is the case if poor
+	 * local health has lengthened the protocol period, or if no other member has
+	 * acknowledged a probe for several periods.
+	 */
+	private boolean isProbingSlowly() {
+		ProtocolState state = this.protocol.state();
+		long period = this.registry.handoverNanos();
+		return state.periodNanos() > period
+				|| this.environment.nanoTime() - state.answeredNanos() > UNANSWERED_PERIODS * period;
 	}
 
 	/**
@@ -232,19 +202,41 @@ final class OwnershipQuorumChecker {
 				ownership.quorumLost();
 			}
 		}
-		this.rounds %= ROUNDS_PER_CHECK;
+		if (this.rounds == ROUNDS_PER_CHECK) {
+			this.rounds = 0;
+			updateBackoff();
+		}
+	}
+
+	/**
+	 * Postpones the next attempt to regain a quorum if the last attempt has shown signs
+	 * of congestion. With a local health multiplier of n, this node then skips n - 1
+	 * checks. Otherwise the attempts of all nodes would keep the network congested.
+	 * <p>
+	 * A node that gets no acks at all is cut off rather than congested. It keeps trying,
+	 * so that its keys get an owner as soon as the network is repaired.
+	 */
+	private void updateBackoff() {
+		ProtocolState state = this.protocol.state();
+		boolean isCutOff = this.environment.nanoTime() - state.answeredNanos() > 2 * state.periodNanos();
+		long limit = isCutOff ? 0 : state.periodNanos() / this.registry.handoverNanos() - 1;
+		this.checksToSkip = this.responders.containsAll(this.retried) ? Math.min(this.checksToSkip - 1, limit) : limit;
+		this.checksToSkip = Math.max(this.checksToSkip, 0);
+		this.retried.clear();
 	}
 
 	/**
 	 * Sends one round of pings. The first round pings only as many members as the quorum
 	 * needs. Later rounds ping all members that have not responded.
+	 * <p>
+	 * A node that has already lost its quorum sends only a few pings at first, because
+	 * the network may be congested. Regaining the quorum then takes longer. That is safe,
+	 * because the node owns no keys in the meantime.
 	 */
 	private void pingMembers() {
 		if (this.rounds++ == 0) {
 			this.hasProbeFailed = false;
-			this.samplePings.clear();
 			this.responders.clear();
-			this.mayRetry = this.environment.nanoTime() - this.lastRetryNanos >= retryPauseNanos();
 		}
 		this.roundStartNanos = this.environment.nanoTime();
 		Set<MemberUri> pinged = new HashSet<>();
@@ -253,37 +245,15 @@ final class OwnershipQuorumChecker {
 			if (progress.missingAcks() > 0 && progress.missingAcks() <= progress.pending().size()) {
 				long limit = (this.rounds == 1) ? progress.missingAcks() : MAX_PING_TARGETS;
 				if (ownership.isQuorumLost()) {
-					limit = Math.min(limit, allowPingsForLostQuorum());
+					limit = (this.checksToSkip > 0) ? 0 : Math.min(limit, SLOW_START_PINGS * (1L + this.recentAcks));
 					Collections.rotate(progress.pending(),
 							this.environment.random().nextInt(progress.pending().size()));
+					progress.pending().stream().limit(limit).forEach(this.retried::add);
 				}
 				progress.pending().stream().limit(limit).filter(pinged::add).forEach(this::ping);
 			}
 		}
 		this.recentAcks = 0;
-	}
-
-	/**
-	 * Returns how many pings this round may send to regain a quorum. A check starts with
-	 * few pings, because the network may be congested. Regaining the quorum then takes
-	 * longer. That is safe, because the node owns no keys in the meantime.
-	 */
-	private long allowPingsForLostQuorum() {
-		if (!this.mayRetry) {
-			return 0;
-		}
-		this.lastRetryNanos = this.roundStartNanos;
-		return SLOW_START_PINGS * (1L + this.recentAcks);
-	}
-
-	/**
-	 * Returns the pause between attempts to regain a quorum. With a local health
-	 * multiplier of n, the pause lasts as long as n - 1 checks. Ending it at the first
-	 * prompt ack would let all nodes retry together, which congests the network again.
-	 */
-	private long retryPauseNanos() {
-		long extraNanos = this.protocol.state().periodNanos() - this.registry.handoverNanos();
-		return extraNanos * ROUNDS_PER_CHECK / ROUNDS_PER_PERIOD;
 	}
 
 	/**

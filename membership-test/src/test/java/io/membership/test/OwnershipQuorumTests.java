@@ -61,7 +61,7 @@ class OwnershipQuorumTests {
 					.cut(this.hosts.get(mute).number(), this.hosts.get(other).number())));
 		assertMinorityOwnsNothing(minority);
 		this.network.heal();
-		this.network.run(Duration.ofSeconds(20));
+		this.network.run(Duration.ofSeconds(8));
 		assertEachKeyHasOneOwner();
 	}
 
@@ -120,20 +120,6 @@ class OwnershipQuorumTests {
 		this.packets = 0;
 		this.network.run(Duration.ofSeconds(20));
 		assertThat(this.packets).as("a ping and an ACK for each member and period").isEqualTo(2 * 5 * 20);
-	}
-
-	@Test
-	void memberWithPoorHealthPingsOneParticipantPerRound() {
-		int size = 20;
-		startWithMinimum(size);
-		pauseRepeatedly(this.hosts.subList(0, 1));
-		this.network.run(Duration.ofSeconds(6));
-		this.packets = 0;
-		this.network.run(Duration.ofSeconds(10));
-		assertThat(this.nodes.get(0).state().period()).isGreaterThan(this.options.protocolPeriod());
-		assertThat(this.packets).as("the probes of all members, and two more pings per period, with their ACKs")
-			.isLessThanOrEqualTo(2 * (size + 2) * 10);
-		assertEachKeyHasOneOwner();
 	}
 
 	@Test
