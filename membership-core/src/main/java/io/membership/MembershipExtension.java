@@ -11,11 +11,11 @@ package io.membership;
 public enum MembershipExtension {
 
 	/**
-	 * A node that shows signs of being slow itself lengthens its protocol period and ack
-	 * timeout, to avoid suspecting healthy members (Lifeguard §IV.A, <em>local health
-	 * aware probe</em>). It does the same when acks arrive too late, which indicates that
-	 * other members or the network are overloaded. A node whose protocol thread has a
-	 * backlog also gossips less.
+	 * A node that shows signs of being slow itself lengthens its protocol period, ack
+	 * timeout and gossip period, to avoid suspecting healthy members (Lifeguard §IV.A,
+	 * <em>local health aware probe</em>). It does the same when acks arrive too late,
+	 * which indicates that other members or the network are overloaded. A node whose
+	 * protocol thread has a backlog also gossips less.
 	 */
 	LOCAL_HEALTH,
 

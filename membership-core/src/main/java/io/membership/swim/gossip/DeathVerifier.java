@@ -60,7 +60,7 @@ public final class DeathVerifier {
 	static final int MAX_CONCURRENT_PROBES = 16;
 
 	/** The limit for concurrent probes when local health is at its worst. */
-	static final int MIN_CONCURRENT_PROBES = 2;
+	static final int MIN_CONCURRENT_PROBES = 4;
 
 	/**
 	 * The memory limit for rumors that await verification. Further rumors are dropped,

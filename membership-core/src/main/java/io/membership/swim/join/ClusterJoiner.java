@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * period.</li>
  * <li><em>Discovered seeds</em>, such as those from DNS, can be numerous. They are looked
  * up once per round, or every 30 seconds while all seeds are alive. Each round pings a
- * sample of the discovered seeds that are not alive.</li>
+ * sample of the discovered seeds that are missing.</li>
  * <li><em>Contacts</em> are the members that this node knew before it restarted. Contacts
  * let a cluster form again after a full outage, even without seeds. Many contacts never
  * return, so this node gives up after a few rounds, unless this node is still alone.</li>
@@ -152,7 +152,7 @@ public final class ClusterJoiner {
 	}
 
 	/**
-	 * Contacts the seeds that are not alive, unless a round of attempts is already in
+	 * Contacts the seeds that are missing, unless a round of attempts is already in
 	 * progress.
 	 */
 	public void onPeriodStart() {

@@ -12,9 +12,9 @@ import io.membership.message.Rumor;
  * Maintains the local health multiplier (Lifeguard §IV.A). A node that misses responses
  * from many members is probably slow itself. Such a node raises its score, where 0 means
  * healthy. Responses that arrive too late raise the score as well. With a higher score,
- * the node uses longer timeouts, and it probes, contacts seed nodes and runs anti-entropy
- * less often. The multiplier is always 1 if {@link MembershipExtension#LOCAL_HEALTH} is
- * disabled.
+ * the node uses longer timeouts, and it probes, gossips, contacts seed nodes and runs
+ * anti-entropy less often. The multiplier is always 1 if
+ * {@link MembershipExtension#LOCAL_HEALTH} is disabled.
  */
 public final class LocalHealth {
 

@@ -295,7 +295,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "2, 7, 1", "2, 8, 0", "9, 1, 1", "9, 2, 0" })
+	@CsvSource({ "2, 7, 1", "2, 8, 0", "9, 3, 1", "9, 4, 0" })
 	void poorLocalHealthAllowsFewerConcurrentProbes(int multiplier, int inFlight, int started) {
 		this.fixture.context.health().adjust(multiplier - 1);
 		occupyProbes(inFlight);
