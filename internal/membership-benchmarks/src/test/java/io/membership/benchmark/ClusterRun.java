@@ -17,8 +17,8 @@ import io.membership.test.report.ExperimentResults;
 
 /**
  * Runs the selected parts for one engine and cluster size. Each part has its own result
- * file, so a later run replaces only the parts that it selects. A part that fails, or
- * that an earlier failure prevents, is saved with the reason.
+ * file, so a later run replaces only the parts that it selects. A part that fails is
+ * saved with the reason, and the remaining parts run on a new cluster.
  */
 final class ClusterRun {
 
@@ -118,9 +118,7 @@ final class ClusterRun {
 		}
 		BenchmarkPart failed = pending.remove();
 		fail(failed, "the part " + failed.id() + " failed: " + failure);
-		for (BenchmarkPart part : pending) {
-			fail(part, "the parts after " + failed.id() + " did not run");
-		}
+		runOnNewCluster(List.copyOf(pending));
 	}
 
 	private void runParts(BenchmarkCluster cluster, Deque<BenchmarkPart> pending)

@@ -54,11 +54,14 @@ class ClusterRunTests {
 	}
 
 	@Test
-	void failedPartKeepsEarlierResultsAndExplainsLaterParts() throws Exception {
+	void failedPartAffectsNeitherEarlierNorLaterParts() throws Exception {
 		run(NODES, "kill,stop,tenth");
 		assertThat(saved(BenchmarkPart.KILL).failures()).isEmpty();
 		assertThat(saved(BenchmarkPart.STOP).failures()).containsExactly("the part stop failed: cannot pause");
-		assertThat(saved(BenchmarkPart.TENTH).failures()).containsExactly("the parts after stop did not run");
+		assertThat(saved(BenchmarkPart.TENTH).failures()).isEmpty();
+		assertThat(
+				saved(BenchmarkPart.TENTH).sample(GROUP, BenchmarkScenarios.TENTH + BenchmarkScenarios.LAST).median())
+			.isFinite();
 	}
 
 	private boolean run(int maximumJoins, String parts) throws IOException, InterruptedException {
