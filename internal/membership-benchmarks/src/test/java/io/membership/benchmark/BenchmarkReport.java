@@ -55,6 +55,7 @@ final class BenchmarkReport {
 			One node runs in its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second process, and the
 			rest run in as few processes as possible. When the benchmark runs as root on Linux, each of these three groups has its own network
 			namespace, so refusals are rate-limited as they are between real hosts. Times are taken from the events of the surviving nodes.
+			For Apache Pekko, a member counts as dead as soon as it is *unreachable*, which is before it is removed.
 			The time limit for *never* is the setting `patience` (40 s unless the command says otherwise), and three times that for slow engines.""";
 
 	private static final String REPETITION = """
@@ -73,7 +74,8 @@ final class BenchmarkReport {
 	private static final List<String> CPU_LIMITS = List.of("20", "10", "5", "3");
 
 	private static final List<Table> TABLES = List.of(new Table("Start", "seconds after the last node starts",
-			"Seconds from the start of the last node until the cluster converges. Nodes that share a process start one after the other.",
+			"Seconds from the start of the last node until the cluster converges. Nodes that share a process start one after the other."
+					+ " An engine whose nodes start slowly has done more of its work by then, so also compare the [formation](#cluster-formation).",
 			BenchmarkScenarios.ALL_FROM_LAST),
 			new Table("Cluster formation", "seconds after the first node starts",
 					"Seconds from the start of the first node until every node knows all others.",
@@ -85,8 +87,8 @@ final class BenchmarkReport {
 					"Milliseconds of CPU time per member and second in an idle cluster. All engines ran at the same time, and were measured after a warm-up (`warm`, 15 minutes unless the command says otherwise). The send-and-echo loop (`EchoLoopDriver`) has the JVM options, processes, threads and packet rate of `membership`, but no protocol.",
 					IdleCpuComparison.CPU),
 			new Table("Memory", "kB per node",
-					"Kilobytes of memory per node: the heap after a garbage collection, or the resident memory of an"
-							+ " engine that is not written in Java.",
+					"Kilobytes of memory per node: the heap after a garbage collection, or the resident memory for Serf and Tarantool."
+							+ " The fixed cost of a process is divided among its nodes.",
 					BenchmarkScenarios.MEMORY),
 			event("A member is killed", BenchmarkScenarios.KILL),
 			event("A member is stopped (SIGSTOP)", BenchmarkScenarios.STOP),

@@ -68,6 +68,8 @@ final class PerformanceGoals {
 	private void addDetectionGoals() {
 		String kill = BenchmarkScenarios.KILL + BenchmarkScenarios.LAST;
 		fastest("kill-20", "`kill -9` detected by all, N = 20", 20, kill, 0.1);
+		relativeToRelease("kill-release", "`kill -9` detected by all, compared with the release, N = 20", 20, kill, 1,
+				SECONDS);
 		within("kill-200", "`kill -9` detected by all, N = 200", 200, kill, 0.5);
 		within("kill-1000", "`kill -9` detected by all, N = 1,000", 1000, kill, 0.5);
 		String tenth = BenchmarkScenarios.TENTH + BenchmarkScenarios.LAST;
