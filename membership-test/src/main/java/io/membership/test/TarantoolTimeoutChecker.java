@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.membership.Evidence;
+import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
@@ -69,6 +70,9 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 				if (event instanceof MemberStatusChangedEvent change) {
 					onChange(original, suspectedAt, change);
 				}
+				else if (event.member().uri().equals(original.uri())) {
+					onOwnUpdate(event.member());
+				}
 			});
 		}
 	}
@@ -77,6 +81,17 @@ final class TarantoolTimeoutChecker implements GuaranteeChecker {
 	public void onStarted(FaultScenarioNode node) {
 		if (!node.isTarantool()) {
 			this.javaUris.add(node.uri());
+		}
+	}
+
+	/**
+	 * An isolated Tarantool member declares even itself dead. If it then changes its
+	 * payload, it publishes that same death with its next incarnation.
+	 */
+	private void onOwnUpdate(Member self) {
+		if (self.status() == MemberStatus.DEAD
+				&& this.justifiedDeaths.contains(new DeathDeclaration(self.uri(), self.incarnation() - 1))) {
+			this.justifiedDeaths.add(new DeathDeclaration(self.uri(), self.incarnation()));
 		}
 	}
 

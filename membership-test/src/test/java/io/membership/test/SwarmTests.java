@@ -137,6 +137,7 @@ class SwarmTests {
 			"nodes/10/15/local,gcm,forgetful,owners,one_seed,one_by_one,shared_hosts/rename:8539+0,proxy:26746+0,slow_link:97731+2089",
 			"nodes/223/8/looked_up,events,owners,one_by_one,shared_hosts/slow_link:43989+0,alone:39743+135,crash:7623+3649,stutter:31875+3513",
 			"nodes/701112/10/owners/slow_link:50285+4233", "nodes/701174/2/named,owners/freeze:65846+2637,swap:77313+0",
+			"nodes/900204/10/tarantool/blocked_all:41521+0,payloads:94430+6324",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
 	void regressionScenariosPass(String scenario) {
 		FaultScenario.parse(scenario).run();
