@@ -52,7 +52,7 @@ public record PeerMeasurements(int capabilities, long clockDeltaNanos, float smo
 
 	/** Returns whether nothing is known about the member. */
 	boolean isEmpty() {
-		return this.capabilities == RumorExtensionFields.UNKNOWN && !hasAnswered();
+		return this.capabilities == RumorExtensionFields.UNKNOWN && !hasAnswered() && this.deviationNanos == 0;
 	}
 
 	/** Returns whether the member has ever answered a probe of this node. */

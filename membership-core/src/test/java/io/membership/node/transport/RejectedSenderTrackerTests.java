@@ -41,7 +41,7 @@ class RejectedSenderTrackerTests {
 		}
 		assertThat(this.tracker.all()).hasSize(RejectedSenderTracker.MAX_SENDERS)
 			.first()
-			.extracting("uri.port")
+			.extracting((sender) -> sender.uri().port())
 			.isEqualTo(1000);
 	}
 
@@ -51,7 +51,7 @@ class RejectedSenderTrackerTests {
 			this.tracker.recordUnreadable(new InetSocketAddress("127.0.0.9", port), DropReason.UNDECRYPTABLE);
 		}
 		this.tracker.recordValid(new InetSocketAddress("127.0.0.9", 3301));
-		assertThat(this.tracker.all()).extracting("uri.port").containsExactly(3302);
+		assertThat(this.tracker.all()).extracting((sender) -> sender.uri().port()).containsExactly(3302);
 	}
 
 	@Test
