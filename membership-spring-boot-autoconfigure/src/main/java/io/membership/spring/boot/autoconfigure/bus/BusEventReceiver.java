@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,15 +45,16 @@ final class BusEventReceiver extends PublishedEventReceiver {
 	 * @param transport the source of the events
 	 * @param converter deserializes the events from JSON
 	 * @param matcher identifies this instance on the bus
+	 * @param turn the turn in rolling refreshes, or {@code null} if they are off
 	 * @param context contains the bus consumer and the listeners
 	 */
 	BusEventReceiver(ClusterBusTransport transport, MessageConverter converter, ServiceMatcher matcher,
-			AbstractApplicationContext context) {
+			@Nullable RefreshTurn turn, AbstractApplicationContext context) {
 		super("membership-bus", transport.node(), transport.tracing());
 		this.transport = transport;
 		this.converter = converter;
 		this.matcher = matcher;
-		this.rollingRefresh = new RollingRefreshParticipant(transport, matcher, context);
+		this.rollingRefresh = new RollingRefreshParticipant(transport, matcher, turn);
 		this.localPublisher = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
 				"A listener failed to handle a Spring Cloud Bus event", this.rollingRefresh::onListenerFailure);
 		this.consumer = SingletonSupplier.of(() -> consumer(context));

@@ -1,7 +1,9 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
+import java.util.List;
 import java.util.Set;
 
+import io.membership.EventRejectedException;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
@@ -65,6 +67,22 @@ final class ClusterBusTransport {
 
 	void publish(String name, Object value) {
 		this.tracing.publish(this.membership, name, value);
+	}
+
+	/**
+	 * Publishes a message of a rolling refresh. A rejection by the event rate limit is
+	 * ignored, because the rolling refresh tolerates lost messages.
+	 * @return whether the message was published
+	 */
+	boolean tryPublish(String name, List<?> fields) {
+		try {
+			publish(name, fields);
+			return true;
+		}
+		catch (EventRejectedException ex) {
+			logger.debug("A rolling refresh message was rejected", ex);
+			return false;
+		}
 	}
 
 	String eventName() {

@@ -2,12 +2,16 @@ package io.membership.spring.boot.autoconfigure.bus;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -19,6 +23,7 @@ import org.springframework.cloud.bus.BusBridge;
 import org.springframework.cloud.bus.BusConsumer;
 import org.springframework.cloud.bus.BusProperties;
 import org.springframework.cloud.bus.ServiceMatcher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -64,16 +69,53 @@ public final class MembershipBusAutoConfiguration {
 	@Lazy(false)
 	BusEventReceiver membershipBusReceiver(ClusterBusTransport transport,
 			@Qualifier("busJsonConverter") MessageConverter converter, ServiceMatcher matcher,
-			AbstractApplicationContext context) {
-		return new BusEventReceiver(transport, converter, matcher, context);
+			@Nullable RefreshTurn turn, AbstractApplicationContext context) {
+		return new BusEventReceiver(transport, converter, matcher, turn, context);
 	}
 
-	@Bean("membership.busTurns")
+	/** Configuration for applications that take part in rolling refreshes. */
+	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnBean(Membership.class)
 	@ConditionalOnMembershipBooleanProperty(name = MembershipBusProperties.PREFIX + ".in-turn")
-	@Lazy(false)
-	RollingRefreshCoordinator membershipBusTurns(ClusterBusTransport transport, MembershipBusProperties properties) {
-		return new RollingRefreshCoordinator(transport, properties.getTurnTimeout());
+	@Import(DelayedTaskScheduler.class)
+	static class RollingRefreshConfiguration {
+
+		@Bean("membership.busRefreshScopeRebuilder")
+		static RefreshScopeRebuilder membershipBusRefreshScopeRebuilder(ConfigurableListableBeanFactory beans) {
+			return new RefreshScopeRebuilder(beans);
+		}
+
+		@Bean("membership.busOwnRefreshDeferrer")
+		static OwnRefreshDeferrer membershipBusOwnRefreshDeferrer(BeanFactory beans) {
+			return new OwnRefreshDeferrer(beans);
+		}
+
+		@Bean("membership.busIdentity")
+		BusIdentityPublisher membershipBusIdentity(Membership membership, ServiceMatcher matcher,
+				ApplicationContext context) {
+			return new BusIdentityPublisher(membership, matcher, context);
+		}
+
+		@Bean("membership.busRefreshLock")
+		ServiceRefreshLock membershipBusRefreshLock(ClusterBusTransport transport, ServiceMatcher matcher,
+				DelayedTaskScheduler timer) {
+			return new ServiceRefreshLock(transport, matcher.getBusId(), timer.delayedExecutors("membership-bus-lock"));
+		}
+
+		@Bean("membership.busRefreshTurn")
+		RefreshTurn membershipBusRefreshTurn(ServiceRefreshLock lock, MembershipBusProperties properties,
+				RefreshScopeRebuilder rebuilder, ClusterEventTracing tracing, BeanFactory beans) {
+			return new RefreshTurn(lock, properties.getTurnTimeout(), rebuilder, tracing, beans);
+		}
+
+		@Bean("membership.busTurns")
+		@Lazy(false)
+		RollingRefreshCoordinator membershipBusTurns(ClusterBusTransport transport, MembershipBusProperties properties,
+				ServiceMatcher matcher, RefreshTurn turn, OwnRefreshDeferrer deferrer) {
+			return new RollingRefreshCoordinator(transport, properties.getTurnTimeout(),
+					new CoordinatorTurn(turn, matcher, deferrer));
+		}
+
 	}
 
 	/** Configuration for applications that can expose the bus endpoints over HTTP. */

@@ -90,10 +90,9 @@ final class MembershipBusBridge implements BusBridge {
 		}
 		String json = this.jsonMapper.writeValueAsString(event);
 		try {
-			RollingRefreshCoordinator coordinator = (event instanceof RefreshRemoteApplicationEvent)
-					? this.rollingRefresh.getIfAvailable() : null;
-			if (coordinator != null) {
-				coordinator.refreshAll(event.getId(), json);
+			RollingRefreshCoordinator coordinator = this.rollingRefresh.getIfAvailable();
+			if (coordinator != null && event instanceof RefreshRemoteApplicationEvent refresh) {
+				coordinator.refreshAll(refresh, json);
 			}
 			else {
 				transport.publish(transport.eventName(), json);

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import io.membership.EventRejectedException;
@@ -20,12 +22,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.cloud.bus.event.RefreshRemoteApplicationEvent;
+import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 
 /**
- * Coordinates a rolling configuration refresh: asks the other members to refresh one at a
- * time and stops at the first failure. The calling thread blocks until the refresh ends.
+ * Coordinates a rolling configuration refresh: asks the addressed members to refresh one
+ * at a time, and stops at the first failure. The calling thread blocks until the refresh
+ * ends.
  * <p>
  * A member participates if its payload announces support for rolling refresh. Requests
  * and results are broadcast to all members. A request therefore names its target member,
@@ -63,11 +68,19 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 
 	private final Duration timeout;
 
-	private final List<Object> participantEntry;
+	private final CoordinatorTurn ownTurn;
 
-	private volatile @Nullable PendingRequest pendingRequest;
+	/** The request that each running refresh is waiting for, by refresh ID. */
+	private final Map<String, PendingRequest> pendingRequests = new ConcurrentHashMap<>();
 
-	RollingRefreshCoordinator(ClusterBusTransport transport, Duration timeout) {
+	/**
+	 * Members of earlier releases do not take the {@link ServiceRefreshLock}. This
+	 * monitor keeps at least this coordinator from refreshing two of them at the same
+	 * time.
+	 */
+	private final Object earlierReleaseMonitor = new Object();
+
+	RollingRefreshCoordinator(ClusterBusTransport transport, Duration timeout, CoordinatorTurn ownTurn) {
 		super("membership-bus-turns", transport.node(), transport.tracing());
 		if (timeout.toSeconds() < 1 || timeout.compareTo(Duration.ofDays(1)) > 0) {
 			throw new InvalidMembershipPropertyException(MembershipBusProperties.PREFIX + ".turn-timeout", timeout,
@@ -76,30 +89,60 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 		}
 		this.transport = transport;
 		this.timeout = timeout;
-		this.participantEntry = List.of(VERSION, transport.eventName());
-		transport.node().setPayload(PAYLOAD_KEY, this.participantEntry);
+		this.ownTurn = ownTurn;
+		transport.node().setPayload(PAYLOAD_KEY, participantEntry(transport));
+	}
+
+	private static List<Object> participantEntry(ClusterBusTransport transport) {
+		return List.of(VERSION, transport.eventName());
+	}
+
+	/** Returns whether a member takes turns on the same bus as this instance. */
+	static boolean participates(Member member, ClusterBusTransport transport) {
+		return participantEntry(transport).equals(member.payload().get(PAYLOAD_KEY));
 	}
 
 	/**
-	 * Runs a rolling refresh. First refreshes each participating member, including
-	 * members that join in the meantime. Then broadcasts the event for the members that
-	 * do not participate.
-	 * @param id the ID of the refresh event
+	 * Runs a rolling refresh. First refreshes each addressed participant, including this
+	 * instance and members that join in the meantime. Then broadcasts the event for the
+	 * members that do not participate.
+	 * @param event the refresh event
 	 * @param json the serialized refresh event
 	 * @throws MembershipBusBridge.BusDeliveryException if a member fails to refresh
 	 */
-	synchronized void refreshAll(String id, String json) {
+	void refreshAll(RefreshRemoteApplicationEvent event, String json) {
 		Set<MemberUri> refreshed = new HashSet<>();
-		for (MemberUri nextMember = nextMember(refreshed); nextMember != null; nextMember = nextMember(refreshed)) {
-			String failure = requestRefresh(new PendingRequest(nextMember, id, new ArrayBlockingQueue<>(1)), json);
-			if (!failure.isEmpty()) {
-				throw new MembershipBusBridge.BusDeliveryException("The rolling refresh stopped at " + nextMember + ": "
-						+ failure + ". Other members refreshed so far: " + refreshed.size() + ".", null);
-			}
-			refreshed.add(nextMember);
+		MemberUri self = this.transport.node().myself().uri();
+		boolean isSelfFirst = this.ownTurn.comesFirst();
+		if (isSelfFirst) {
+			requireSuccess(self, this.ownTurn.run(event), refreshed);
+		}
+		for (Member next = nextMember(event, refreshed); next != null; next = nextMember(event, refreshed)) {
+			requireSuccess(next.uri(), refreshMember(next, event.getId(), json), refreshed);
+			refreshed.add(next.uri());
+		}
+		if (!isSelfFirst) {
+			requireSuccess(self, this.ownTurn.run(event), refreshed);
 		}
 		logger.info("Rolling refresh completed: members={}", refreshed.size());
 		broadcastToNonParticipants(json);
+	}
+
+	private static void requireSuccess(MemberUri member, String failure, Set<MemberUri> refreshed) {
+		if (!failure.isEmpty()) {
+			throw new MembershipBusBridge.BusDeliveryException("The rolling refresh stopped at " + member + ": "
+					+ failure + ". Other members refreshed so far: " + refreshed.size() + ".", null);
+		}
+	}
+
+	private String refreshMember(Member member, String id, String json) {
+		PendingRequest request = new PendingRequest(member.uri(), id, new ArrayBlockingQueue<>(1));
+		if (BusIdentity.of(member) != null) {
+			return requestRefresh(request, json);
+		}
+		synchronized (this.earlierReleaseMonitor) {
+			return requestRefresh(request, json);
+		}
 	}
 
 	/**
@@ -121,25 +164,31 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 	 * configuration breaks one member, a second attempt stops at the same member instead
 	 * of breaking another one.
 	 */
-	private @Nullable MemberUri nextMember(Set<MemberUri> refreshed) {
+	private @Nullable Member nextMember(RemoteApplicationEvent event, Set<MemberUri> refreshed) {
 		MemberUri self = this.transport.node().myself().uri();
 		return this.transport.node()
 			.members()
 			.values()
 			.stream()
-			.filter((member) -> isAliveOrSuspect(member)
-					&& this.participantEntry.equals(member.payload().get(PAYLOAD_KEY)))
-			.map(Member::uri)
-			.filter((uri) -> !uri.equals(self) && !refreshed.contains(uri))
-			.min(Comparator.naturalOrder())
+			.filter((member) -> !member.uri().equals(self) && !refreshed.contains(member.uri()))
+			.filter((member) -> isAliveOrSuspect(member) && participates(member, this.transport))
+			.sorted(Comparator.comparing(Member::uri))
+			.filter((member) -> mayBeAddressed(member, event))
+			.findFirst()
 			.orElse(null);
 	}
 
+	/** A member of an earlier release publishes no identity, and must decide itself. */
+	private static boolean mayBeAddressed(Member member, RemoteApplicationEvent event) {
+		BusIdentity identity = BusIdentity.of(member);
+		return identity == null || identity.mayBeAddressedBy(event);
+	}
+
 	private String requestRefresh(PendingRequest request, String json) {
-		this.pendingRequest = request;
+		this.pendingRequests.put(request.id(), request);
 		try {
 			for (long i = 0; i < this.timeout.dividedBy(RETRY_INTERVAL); i++) {
-				tryPublish(this.transport, REQUEST_EVENT, request.member().toString(), json);
+				this.transport.tryPublish(REQUEST_EVENT, List.of(request.member().toString(), json));
 				String result = request.result().poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
 				if (result != null) {
 					return result;
@@ -159,21 +208,7 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 			return "the call was interrupted";
 		}
 		finally {
-			this.pendingRequest = null;
-		}
-	}
-
-	/**
-	 * Publishes a request or a result. A rejection by the event rate limit is ignored:
-	 * the coordinator repeats its request, and the target member then sends its result
-	 * again.
-	 */
-	static void tryPublish(ClusterBusTransport transport, String name, String subject, String text) {
-		try {
-			transport.publish(name, List.of(subject, text));
-		}
-		catch (EventRejectedException ex) {
-			logger.debug("A rolling refresh message was rejected and will be sent again", ex);
+			this.pendingRequests.remove(request.id());
 		}
 	}
 
@@ -183,16 +218,17 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 
 	@Override
 	protected boolean accepts(PublishedEvent event) {
-		return this.pendingRequest != null && event.name().equals(RESULT_EVENT);
+		return !this.pendingRequests.isEmpty() && event.name().equals(RESULT_EVENT);
 	}
 
 	@Override
 	protected void receive(PublishedEvent event) {
-		PendingRequest request = this.pendingRequest;
-		if (request != null && event.origin().equals(request.member()) && event.value() instanceof List<?> fields
-				&& fields.size() == 2 && request.id().equals(fields.get(0))
+		if (event.value() instanceof List<?> fields && fields.size() == 2 && fields.get(0) instanceof String id
 				&& fields.get(1) instanceof String failure) {
-			request.result().offer(failure);
+			PendingRequest request = this.pendingRequests.get(id);
+			if (request != null && event.origin().equals(request.member())) {
+				request.result().offer(failure);
+			}
 		}
 	}
 

@@ -6,10 +6,16 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 import io.membership.Membership;
+import io.membership.PublishedEventListener;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterAll;
@@ -18,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -33,14 +41,19 @@ import org.springframework.cloud.bus.BusRefreshAutoConfiguration;
 import org.springframework.cloud.bus.PathServiceMatcherAutoConfiguration;
 import org.springframework.cloud.bus.endpoint.RefreshBusEndpoint;
 import org.springframework.cloud.bus.event.PathDestinationFactory;
+import org.springframework.cloud.bus.event.RefreshRemoteApplicationEvent;
 import org.springframework.cloud.bus.jackson.BusJacksonAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for the rolling refresh, with real nodes.
@@ -52,41 +65,53 @@ class RollingRefreshCoordinatorTests {
 	private final LoopbackCluster cluster = new LoopbackCluster();
 
 	/**
-	 * In order: the coordinator, two participants, and one instance without rolling
-	 * refresh.
+	 * In order: the coordinator and two more participants of the service {@code shop},
+	 * one of its instances without rolling refresh, and a participant of {@code billing}.
 	 */
 	private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
 	private final List<Integer> refreshed = new CopyOnWriteArrayList<>();
 
-	private volatile Runnable firstParticipantAction;
+	/** Runs during the refresh of each instance, and receives the instance's number. */
+	private volatile IntConsumer duringRefresh;
+
+	/** Tests whether the {@code @RefreshScope} bean of an instance cannot be created. */
+	private volatile IntPredicate isBeanBroken = (number) -> false;
 
 	private volatile boolean unhealthy;
 
 	@BeforeAll
 	void start() {
 		List<Membership> nodes = Stream.generate(this::startNode)
-			.limit(4)
+			.limit(5)
 			.sorted(Comparator.comparing((node) -> node.myself().uri()))
 			.toList();
 		for (Membership node : nodes) {
 			int number = this.instances.size();
 			AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 			TestPropertyValues
-				.of("spring.cloud.bus.id=shop:" + number + ":x", "membership.bus.allow-unprotected=true",
-						"membership.bus.in-turn=" + (number < 3))
+				.of("spring.cloud.bus.id=" + busId(number), "membership.bus.allow-unprotected=true",
+						"membership.bus.in-turn=" + (number != 3))
 				.applyTo(context);
 			context.registerBean(Membership.class, () -> node);
 			context.registerBean("shop", HealthIndicator.class,
 					() -> () -> (this.unhealthy ? Health.down() : Health.up()).build());
 			context.registerBean(ContextRefresher.class, () -> refresher(number, context));
+			context.registerBean(RefreshScope.class);
+			context.registerBean("limit", Integer.class, () -> {
+				Assert.state(!this.isBeanBroken.test(number), "hunter2");
+				return number;
+			}, (definition) -> definition.setScope("refresh"));
+			context.registerBean("unused", String.class, () -> {
+				throw new IllegalStateException("This lazy bean must never be created");
+			}, (definition) -> definition.setScope("refresh"), (definition) -> definition.setLazyInit(true));
 			context.register(Bus.class);
 			context.refresh();
 			this.instances.add(context);
 			node.addMember(nodes.get(0).myself().uri());
 		}
-		await()
-			.until(() -> nodes.stream().allMatch((node) -> node.members().size() == 4 && participantCount(node) == 3));
+		await().until(() -> nodes.stream()
+			.allMatch((node) -> node.members().size() == 5 && count(node, BusIdentity.PAYLOAD_KEY) == 4));
 	}
 
 	private Membership startNode() {
@@ -98,9 +123,8 @@ class RollingRefreshCoordinatorTests {
 
 			@Override
 			public synchronized Set<String> refresh() {
-				if (number == 1) {
-					RollingRefreshCoordinatorTests.this.firstParticipantAction.run();
-				}
+				RollingRefreshCoordinatorTests.this.duringRefresh.accept(number);
+				context.getBean(RefreshScope.class).refreshAll();
 				RollingRefreshCoordinatorTests.this.refreshed.add(number);
 				return Set.of();
 			}
@@ -116,7 +140,8 @@ class RollingRefreshCoordinatorTests {
 	void reset() {
 		this.refreshed.clear();
 		this.unhealthy = false;
-		this.firstParticipantAction = () -> {
+		this.isBeanBroken = (number) -> false;
+		this.duringRefresh = (number) -> {
 		};
 	}
 
@@ -130,17 +155,17 @@ class RollingRefreshCoordinatorTests {
 	void waitsForASlowInstanceAndRefreshesEachOnce() {
 		List<String> received = new CopyOnWriteArrayList<>();
 		node(2).addPublishedEventListener((event) -> received.add(event.name()));
-		this.firstParticipantAction = () -> await()
+		this.duringRefresh = (number) -> await()
 			.until(() -> Collections.frequency(received, RollingRefreshCoordinator.REQUEST_EVENT) >= 2);
 		refresh("shop");
 		await().until(() -> this.refreshed.contains(3));
 		refresh("shop", "2");
-		assertThat(this.refreshed).startsWith(1, 2).containsExactlyInAnyOrder(1, 2, 3, 0, 2);
+		assertThat(this.refreshed).containsExactly(1, 2, 0, 3, 2);
 	}
 
 	@Test
 	void stopsAtTheFirstInstanceThatFails() {
-		this.firstParticipantAction = () -> {
+		this.duringRefresh = (number) -> {
 			throw new IllegalArgumentException("hunter2");
 		};
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop"))
@@ -151,20 +176,83 @@ class RollingRefreshCoordinatorTests {
 
 	@Test
 	void stopsAtTheFirstInstanceWhoseHealthIsDown() {
-		this.firstParticipantAction = () -> this.unhealthy = true;
+		this.duringRefresh = (number) -> this.unhealthy = true;
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop")).withMessageContaining("DOWN");
 		assertThat(this.refreshed).containsExactly(1);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 1", "0, 3" })
+	void stopsAtTheFirstInstanceWithABrokenRefreshScopeBean(int broken, int expectedRefreshes) {
+		this.isBeanBroken = (number) -> number == broken;
+		assertThatIllegalStateException().isThrownBy(() -> refresh("shop"))
+			.withMessageContainingAll(node(broken).myself().uri().toString(), "Exception")
+			.withMessageNotContaining("hunter2");
+		assertThat(this.refreshed).hasSize(expectedRefreshes).endsWith(broken);
+		this.refreshed.clear();
+		assertThatIllegalStateException().isThrownBy(() -> endpoint(broken).busRefresh());
+		assertThat(this.refreshed).as("a second attempt through the broken instance").containsExactly(broken);
+		this.isBeanBroken = (number) -> false;
+		endpoint(broken).busRefreshWithDestination(new String[] { "shop", String.valueOf(broken) });
+	}
+
+	@Test
+	void runningRefreshOfAnotherServiceDoesNotBlock() {
+		CompletableFuture<Void> billingStarted = new CompletableFuture<>();
+		CompletableFuture<Void> shopEnded = new CompletableFuture<>();
+		this.duringRefresh = (number) -> {
+			if (number == 4) {
+				billingStarted.complete(null);
+				shopEnded.orTimeout(20, TimeUnit.SECONDS).join();
+			}
+		};
+		CompletableFuture<Void> billing = refreshInBackground(0, "billing");
+		billingStarted.orTimeout(20, TimeUnit.SECONDS).join();
+		refresh("shop", "2");
+		shopEnded.complete(null);
+		billing.join();
+		assertThat(this.refreshed).containsExactly(2, 4);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 2, 8, false", "0, 1, 2, false", "2, 0, 2, true" })
+	void instanceWaitsForTheTurnOfAnotherInstanceOfItsService(int first, int second, int seconds, boolean firstFails) {
+		this.isBeanBroken = (number) -> firstFails && number == first;
+		AtomicInteger secondRequests = new AtomicInteger();
+		CompletableFuture<Void> firstStarted = new CompletableFuture<>();
+		CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+		this.duringRefresh = (number) -> {
+			if (number == first) {
+				firstStarted.complete(null);
+				mayEnd.orTimeout(20, TimeUnit.SECONDS).join();
+			}
+		};
+		CompletableFuture<Void> one = refreshInBackground(0, "shop", String.valueOf(first));
+		firstStarted.orTimeout(20, TimeUnit.SECONDS).join();
+		PublishedEventListener counter = (event) -> secondRequests
+			.addAndGet((event.name().equals(RollingRefreshCoordinator.REQUEST_EVENT)
+					&& event.origin().equals(node(4).myself().uri())) ? 1 : 0);
+		node(3).addPublishedEventListener(counter);
+		CompletableFuture<Void> other = refreshInBackground(4, "shop", String.valueOf(second));
+		// The request is repeated every second, so the first case outlasts a lease
+		await().atMost(Duration.ofSeconds(20)).until(() -> secondRequests.get() >= seconds || other.isDone());
+		mayEnd.complete(null);
+		Throwable failure = catchThrowable(CompletableFuture.allOf(one, other)::join);
+		node(3).removePublishedEventListener(counter);
+		assertThat(failure != null).isEqualTo(firstFails);
+		assertThat(this.refreshed).isEqualTo(firstFails ? List.of(first) : List.of(first, second));
 	}
 
 	@Test
 	void stopsAtAnInstanceThatTimesOutOrLeaves() {
 		Membership caller = startNode();
 		Membership silent = startNode();
-		RollingRefreshCoordinator coordinator = new RollingRefreshCoordinator(transport(caller), Duration.ofSeconds(1));
+		RollingRefreshCoordinator coordinator = new RollingRefreshCoordinator(transport(caller), Duration.ofSeconds(1),
+				mock(CoordinatorTurn.class));
 		silent.setPayload(RollingRefreshCoordinator.PAYLOAD_KEY, List.of(1, "membership.bus.springCloudBus"));
 		silent.addMember(caller.myself().uri());
-		await().until(() -> participantCount(caller) == 2);
-		assertThatIllegalStateException().isThrownBy(() -> coordinator.refreshAll("1", "{}"))
+		await().until(() -> count(caller, RollingRefreshCoordinator.PAYLOAD_KEY) == 2);
+		assertThatIllegalStateException().isThrownBy(() -> coordinator.refreshAll(event(), "{}"))
 			.withMessageContaining("turn-timeout");
 		silent.addPublishedEventListener((event) -> {
 			if (event.value().toString().contains("fatal")) {
@@ -172,8 +260,8 @@ class RollingRefreshCoordinatorTests {
 			}
 		});
 		RollingRefreshCoordinator longTimeoutCoordinator = new RollingRefreshCoordinator(transport(caller),
-				Duration.ofMinutes(1));
-		assertThatIllegalStateException().isThrownBy(() -> longTimeoutCoordinator.refreshAll("2", "fatal"))
+				Duration.ofMinutes(1), mock(CoordinatorTurn.class));
+		assertThatIllegalStateException().isThrownBy(() -> longTimeoutCoordinator.refreshAll(event(), "fatal"))
 			.withMessageContaining("left or was declared dead");
 	}
 
@@ -182,21 +270,33 @@ class RollingRefreshCoordinatorTests {
 				new ClusterEventTracing(new StaticListableBeanFactory()));
 	}
 
-	private static long participantCount(Membership node) {
-		return node.members()
-			.values()
-			.stream()
-			.filter((member) -> member.payload().containsKey(RollingRefreshCoordinator.PAYLOAD_KEY))
-			.count();
+	private static long count(Membership node, String payloadKey) {
+		return node.members().values().stream().filter((member) -> member.payload().containsKey(payloadKey)).count();
 	}
 
 	private Membership node(int number) {
 		return this.instances.get(number).getBean(Membership.class);
 	}
 
+	private static RefreshRemoteApplicationEvent event() {
+		return new RefreshRemoteApplicationEvent("test", busId(0), () -> "**");
+	}
+
+	private static String busId(int number) {
+		return ((number < 4) ? "shop:" : "billing:") + number + ":x";
+	}
+
 	private void refresh(String... destination) {
-		new RefreshBusEndpoint(this.instances.get(0), "shop:0:x", new PathDestinationFactory())
-			.busRefreshWithDestination(destination);
+		endpoint(0).busRefreshWithDestination(destination);
+	}
+
+	private CompletableFuture<Void> refreshInBackground(int coordinator, String... destination) {
+		return CompletableFuture.runAsync(() -> endpoint(coordinator).busRefreshWithDestination(destination),
+				(task) -> new Thread(task).start());
+	}
+
+	private RefreshBusEndpoint endpoint(int number) {
+		return new RefreshBusEndpoint(this.instances.get(number), busId(number), new PathDestinationFactory());
 	}
 
 	@ImportAutoConfiguration({ PathServiceMatcherAutoConfiguration.class, BusAutoConfiguration.class,

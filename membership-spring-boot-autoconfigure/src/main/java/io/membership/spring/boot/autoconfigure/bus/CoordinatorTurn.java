@@ -1,0 +1,46 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import org.springframework.cloud.bus.ServiceMatcher;
+import org.springframework.cloud.bus.event.RefreshRemoteApplicationEvent;
+
+/**
+ * The turn of the instance that coordinates a rolling refresh.
+ */
+final class CoordinatorTurn {
+
+	private final RefreshTurn turn;
+
+	private final ServiceMatcher matcher;
+
+	private final OwnRefreshDeferrer deferrer;
+
+	CoordinatorTurn(RefreshTurn turn, ServiceMatcher matcher, OwnRefreshDeferrer deferrer) {
+		this.turn = turn;
+		this.matcher = matcher;
+		this.deferrer = deferrer;
+	}
+
+	/**
+	 * Returns whether this turn comes first instead of last. That is the case if this
+	 * instance has failed its previous turn. A second attempt with the same bad
+	 * configuration then stops here instead of breaking another instance.
+	 */
+	boolean comesFirst() {
+		return this.turn.hasLastTurnFailed();
+	}
+
+	/**
+	 * Refreshes this instance if the event addresses it.
+	 * @return the reason for the failure, or an empty string for success
+	 */
+	String run(RefreshRemoteApplicationEvent event) {
+		if (!this.matcher.isForSelf(event)) {
+			return "";
+		}
+		return this.turn.run(() -> {
+			this.deferrer.refresh(event);
+			return null;
+		});
+	}
+
+}
