@@ -133,6 +133,12 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
+			<groupId>org.springframework.retry</groupId>
+			<artifactId>spring-retry</artifactId>
+			<version>${spring-retry.version}</version>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-tx</artifactId>
 			<optional>true</optional>
@@ -304,29 +310,6 @@
 				<dependency>
 					<groupId>io.grpc</groupId>
 					<artifactId>grpc-stub</artifactId>
-					<scope>test</scope>
-				</dependency>
-			</dependencies>
-		</profile>
-		<!-- The Config client of Spring Cloud 2025.1 retries only with Spring Retry -->
-		<profile>
-			<id>boot41</id>
-			<dependencies>
-				<dependency>
-					<groupId>org.springframework.retry</groupId>
-					<artifactId>spring-retry</artifactId>
-					<version>${spring-retry.version}</version>
-					<scope>test</scope>
-				</dependency>
-			</dependencies>
-		</profile>
-		<profile>
-			<id>boot40</id>
-			<dependencies>
-				<dependency>
-					<groupId>org.springframework.retry</groupId>
-					<artifactId>spring-retry</artifactId>
-					<version>${spring-retry.version}</version>
 					<scope>test</scope>
 				</dependency>
 			</dependencies>

@@ -30,6 +30,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.openfeign.EnableFeignClients;
@@ -45,10 +46,13 @@ import org.springframework.security.web.server.MatcherSecurityWebFilterChain;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatchers;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestAttribute;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.service.annotation.GetExchange;
+import org.springframework.web.service.registry.ImportHttpServices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -126,6 +130,11 @@ class LoadBalancingClientsTests {
 			assertByKey((key) -> template.execute(URL, HttpMethod.GET,
 					(request) -> request.getAttributes().put(ATTRIBUTE, key), null));
 
+			RestTemplate built = caller.getBean("templates", RestTemplateBuilder.class).build();
+			assertByKey((key) -> built.execute(URL, HttpMethod.GET,
+					(request) -> request.getAttributes().put(ATTRIBUTE, key), null));
+			assertByKey(caller.getBean(OrdersByInterface.class)::get);
+
 			WebClient web = caller.getBean("web", WebClient.Builder.class).baseUrl(URL).build();
 			assertBalanced((name, value) -> web.get().header(name, value).retrieve().toBodilessEntity().block());
 			assertByKey((key) -> web.get().attribute(ATTRIBUTE, key).retrieve().toBodilessEntity().block());
@@ -202,10 +211,25 @@ class LoadBalancingClientsTests {
 
 	}
 
+	interface OrdersByInterface {
+
+		@GetExchange("/")
+		void get(@RequestAttribute(ATTRIBUTE) String user);
+
+	}
+
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	@EnableFeignClients(clients = OrdersByFeign.class)
+	@ImportHttpServices(group = "orders", types = OrdersByInterface.class)
 	static class Clients {
+
+		@Bean
+		@LoadBalanced
+		@SuppressWarnings({ "deprecation", "removal" }) // applications still use it
+		RestTemplateBuilder templates() {
+			return new RestTemplateBuilder();
+		}
 
 		@Bean
 		@LoadBalanced

@@ -17,6 +17,8 @@ import java.util.function.UnaryOperator;
 
 import com.jayway.jsonpath.DocumentContext;
 import com.jayway.jsonpath.JsonPath;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import io.membership.spring.boot.autoconfigure.discovery.TestServiceSettings;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
@@ -26,6 +28,7 @@ import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChe
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyValidatingBindHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.beans.BeanWrapperImpl;
@@ -65,7 +68,8 @@ class EveryPropertyTests {
 
 	/** Sample elements for the lists whose elements are not plain names. */
 	private static final Map<String, List<String>> ELEMENTS = Map.of("membership.allowed-networks",
-			List.of("10.0.0.0/8", "10.1.0.0/16"), "membership.encryption.accept", List.of("none", "aes-256-cbc"));
+			List.of("10.0.0.0/8", "10.1.0.0/16"), "membership.encryption.accept", List.of("none", "aes-256-cbc"),
+			"membership.discovery.outlier-detection.failure-statuses", List.of("502", "503"));
 
 	/**
 	 * The list properties whose elements are not normalized, because a running cluster
@@ -172,6 +176,16 @@ class EveryPropertyTests {
 		}
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "warm-up, true", "affinity.enabled, true", "outlier-detection.minimum-calls, true",
+			"afinity.header, false", "history.least-busy, false", "affinity-header, false", "outlier-detection, false",
+			"include-suspects, false" })
+	void unknownSettingOfAServiceIsReported(String setting, boolean isKnown) {
+		String name = "membership.discovery.services.orders." + setting;
+		assertThat(NAMES.check(List.of(file(name, "a"), variable(name, "a")))).hasSize(isKnown ? 0 : 2)
+			.allSatisfy((warning) -> assertThat(warning).contains("After the service ID", "'affinity.header'"));
+	}
+
 	static List<String> groups() {
 		return names("groups", ".*");
 	}
@@ -222,8 +236,11 @@ class EveryPropertyTests {
 	 */
 	private String diagnostics(String name, String text) {
 		try {
-			if (bind(name, variable(name, text)) instanceof MembershipProperties properties
-					&& this.warnings.isEmpty()) {
+			Object bound = bind(name, variable(name, text));
+			if (bound instanceof MembershipDiscoveryProperties discovery && this.warnings.isEmpty()) {
+				TestServiceSettings.validate(discovery);
+			}
+			if (bound instanceof MembershipProperties properties && this.warnings.isEmpty()) {
 				ListPropertyParser.seeds(properties);
 				ListPropertyParser.allowedMembers(properties);
 				ListPropertyParser.allowedNetworks(properties);

@@ -3,8 +3,7 @@ package io.membership.spring.boot.autoconfigure.balance;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
-import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.loadbalancer.Request;
@@ -19,9 +18,6 @@ import org.springframework.http.HttpHeaders;
  */
 final class AffinityKeyExtractor {
 
-	/** The syntax of header and cookie names (RFC 9110, 5.6.2). */
-	private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
-
 	private final @Nullable String attribute;
 
 	private final @Nullable String header;
@@ -30,20 +26,12 @@ final class AffinityKeyExtractor {
 
 	private final @Nullable String cookie;
 
-	AffinityKeyExtractor(MembershipDiscoveryProperties.Affinity properties) {
-		this.attribute = trimToNull(properties.getAttribute());
-		this.header = requireValidName("header", trimToNull(properties.getHeader()));
-		this.cookie = requireValidName("cookie", trimToNull(properties.getCookie()));
+	AffinityKeyExtractor(ServiceSettings.Affinity settings) {
+		this.attribute = settings.attribute();
+		this.header = settings.header();
+		this.cookie = settings.cookie();
 		this.cookiePattern = (this.cookie != null)
 				? Pattern.compile("(?:^|;) *+" + Pattern.quote(this.cookie) + "=\"?([^;\"]*)") : null;
-	}
-
-	private static @Nullable String requireValidName(String kind, @Nullable String name) {
-		if (name != null && !TOKEN.matcher(name).matches()) {
-			throw new InvalidMembershipPropertyException("membership.discovery.affinity." + kind, name,
-					"It is not a valid " + kind + " name.", "Specify the name of one " + kind + ", without its value.");
-		}
-		return name;
 	}
 
 	boolean isEnabled() {

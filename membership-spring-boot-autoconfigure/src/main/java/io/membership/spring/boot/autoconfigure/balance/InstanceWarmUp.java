@@ -2,7 +2,6 @@ package io.membership.spring.boot.autoconfigure.balance;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,43 +9,22 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-import io.membership.InvalidPayloadException;
 import io.membership.Member;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.context.ApplicationListener;
 
 /**
  * Implements slow start for new service instances. A new instance receives only a
  * fraction of its full load. This fraction is called the warm-up factor, and it grows
  * with the instance's age.
  * <p>
- * This class computes the factors of other instances. It also publishes the time at which
- * this instance became ready.
- * <p>
- * An instance's age counts from its published ready time. If there is no ready time, the
- * age counts from the start of its process. If neither time is published, the instance
- * receives its full load. Thread-safe.
+ * An instance's age counts from its {@linkplain ReadyTimePublisher ready time}. If there
+ * is no ready time, the age counts from the start of its process. If neither time is
+ * published, the instance receives its full load. Thread-safe.
  */
-final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent> {
-
-	/**
-	 * Key of the payload entry, which lists the format version and the ready time in
-	 * epoch milliseconds.
-	 */
-	static final String PAYLOAD_KEY = "discovery-ready";
-
-	private static final Long VERSION = 1L;
-
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.balance.WarmUp");
+final class InstanceWarmUp {
 
 	/**
 	 * The smallest fraction of its full load that a new instance receives. It is above
@@ -64,21 +42,13 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 
 	private final Set<MemberUri> pendingProbes = ConcurrentHashMap.newKeySet();
 
-	private volatile boolean readyTimePublished;
-
-	InstanceWarmUp(@Nullable Duration duration, Membership membership, LongSupplier wallMicros) {
-		if (duration != null && !duration.isZero()
-				&& (duration.toSeconds() < 1 || duration.compareTo(Duration.ofDays(1)) > 0)) {
-			throw new InvalidMembershipPropertyException("membership.discovery.warm-up", duration,
-					"The warm-up must be between one second and one day.",
-					"Set a duration in this range, with a unit, as in 30s. Or remove the property.");
-		}
-		this.durationMillis = (duration != null) ? duration.toMillis() : 0;
+	InstanceWarmUp(Duration duration, Membership membership, LongSupplier wallMicros) {
+		this.durationMillis = duration.toMillis();
 		this.membership = membership;
 		this.wallMicros = wallMicros;
 	}
 
-	boolean isEnabled() {
+	private boolean isEnabled() {
 		return this.durationMillis > 0;
 	}
 
@@ -91,16 +61,11 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	/**
-	 * Returns the current warm-up factor of each instance. If all instances are still
-	 * warming up, every factor is 1, because there is no warm instance to which load
-	 * could be shifted.
+	 * Returns the current warm-up factor of each instance. Only the ratios of the factors
+	 * matter, so instances that started together share the load evenly.
 	 */
 	double[] factors(List<WeightedInstance> candidates) {
-		double[] factors = candidates.stream().map(WeightedInstance::member).mapToDouble(this::factor).toArray();
-		if (Arrays.stream(factors).allMatch((value) -> value < 1)) {
-			Arrays.fill(factors, 1);
-		}
-		return factors;
+		return candidates.stream().map(WeightedInstance::member).mapToDouble(this::factor).toArray();
 	}
 
 	private double factor(@Nullable Member member) {
@@ -117,12 +82,8 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 	}
 
 	private static @Nullable Instant warmUpStart(Member member) {
-		if (member.payload().get(PAYLOAD_KEY) instanceof List<?> entry && entry.size() == 2
-				&& VERSION.equals(entry.get(0)) && entry.get(1) instanceof Long ready) {
-			return Instant.ofEpochMilli(ready);
-		}
-
-		return ServiceDescription.startTimeOf(member);
+		Instant ready = ReadyTimePublisher.readyTimeOf(member);
+		return (ready != null) ? ready : ServiceDescription.startTimeOf(member);
 	}
 
 	/**
@@ -145,29 +106,6 @@ final class InstanceWarmUp implements ApplicationListener<ApplicationReadyEvent>
 
 	private long nowMillis() {
 		return TimeUnit.MICROSECONDS.toMillis(this.wallMicros.getAsLong());
-	}
-
-	/**
-	 * Publishes the ready time, just before the instance starts to accept traffic. The
-	 * event is ignored if the HTTP port is not known yet. In that case the web server may
-	 * belong to a child context, which starts later and publishes its own ready event.
-	 */
-	@Override
-	public void onApplicationEvent(ApplicationReadyEvent event) {
-		ServiceDescription description = (isEnabled() && !this.readyTimePublished)
-				? ServiceDescription.of(this.membership.myself()) : null;
-		if (description != null && description.port() != null) {
-			this.readyTimePublished = true;
-			try {
-				this.membership.setPayload(PAYLOAD_KEY, List.of(VERSION, nowMillis()));
-			}
-			catch (InvalidPayloadException ex) {
-				logger.warn("This instance's metadata ('membership.payload') is too full to announce when warm-up "
-						+ "began. The instance may receive full traffic before it has warmed up. Remove entries "
-						+ "from 'membership.payload', or raise 'membership.max-packet-size' on all members. "
-						+ "Cause: {}", ex.getMessage());
-			}
-		}
 	}
 
 }

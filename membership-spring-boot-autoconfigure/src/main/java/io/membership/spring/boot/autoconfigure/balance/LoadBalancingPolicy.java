@@ -1,12 +1,16 @@
 package io.membership.spring.boot.autoconfigure.balance;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,12 +23,12 @@ import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Chooses an instance of one service for each call, based on affinity keys, weights,
- * warm-up and zones.
+ * warm-up, zones and load.
  * <p>
  * For each instance list, this class computes a distribution: the share of calls that
  * each instance receives. The shares change even if the list does not, because instances
  * warm up and calling applications come and go. A distribution is therefore recomputed
- * after a short refresh interval. Thread-safe and non-blocking.
+ * after a short refresh interval. Thread-safe.
  */
 final class LoadBalancingPolicy {
 
@@ -48,7 +52,11 @@ final class LoadBalancingPolicy {
 
 	private final @Nullable CallerZoneTracker callerTracker;
 
+	private final @Nullable InstanceLoadTracker loadTracker;
+
 	private final long refreshIntervalNanos;
+
+	private final Map<Rule, LongAdder> choices = new EnumMap<>(Rule.class);
 
 	/**
 	 * The sequence number of the latest call. The number determines which instance
@@ -59,13 +67,21 @@ final class LoadBalancingPolicy {
 
 	private volatile List<Distribution> cachedDistributions = List.of();
 
+	/**
+	 * Creates a policy.
+	 * @param callerTracker the tracker for zone balancing, or {@code null} if it is off
+	 * @param loadTracker the tracker for avoiding busy instances, or {@code null} if that
+	 * is off
+	 */
 	LoadBalancingPolicy(String service, Membership membership, LongSupplier nanoTime, InstanceWarmUp warmUp,
-			@Nullable CallerZoneTracker callerTracker) {
+			@Nullable CallerZoneTracker callerTracker, @Nullable InstanceLoadTracker loadTracker) {
 		this.service = service;
 		this.membership = membership;
 		this.nanoTime = nanoTime;
 		this.warmUp = warmUp;
 		this.callerTracker = callerTracker;
+		this.loadTracker = loadTracker;
+		Stream.of(Rule.values()).forEach((rule) -> this.choices.put(rule, new LongAdder()));
 		this.refreshIntervalNanos = Math.min(MAX_REFRESH_INTERVAL_NANOS, warmUp.stepNanos());
 	}
 
@@ -77,9 +93,26 @@ final class LoadBalancingPolicy {
 	 */
 	ServiceInstance choose(List<ServiceInstance> instances, @Nullable String key) {
 		Distribution distribution = distribution(instances);
-		int index = (key != null) ? distribution.affinity.ownerIndex(key)
-				: distribution.split.instanceIndex(this.callCounter.incrementAndGet());
+		int index = (key != null) ? chooseByKey(distribution, key) : chooseByShare(distribution);
 		return distribution.candidates.get(index).instance();
+	}
+
+	private int chooseByKey(Distribution distribution, String key) {
+		choices(Rule.AFFINITY).increment();
+		return distribution.affinity.ownerIndex(key);
+	}
+
+	private int chooseByShare(Distribution distribution) {
+		long callNumber = this.callCounter.incrementAndGet();
+		int planned = distribution.split.instanceIndex(callNumber);
+		int chosen = (distribution.leastBusy != null) ? distribution.leastBusy.choose(planned, callNumber) : planned;
+		choices((chosen == planned) ? Rule.SHARE : Rule.LEAST_BUSY).increment();
+		return chosen;
+	}
+
+	/** Returns the counter of the choices that a rule has decided. */
+	LongAdder choices(Rule rule) {
+		return Objects.requireNonNull(this.choices.get(rule));
 	}
 
 	private Distribution distribution(List<ServiceInstance> instances) {
@@ -112,9 +145,24 @@ final class LoadBalancingPolicy {
 			return List.of();
 		}
 		Distribution distribution = new Distribution(instances, 0);
-		return IntStream.range(0, distribution.candidates.size())
-			.mapToObj((i) -> distribution.explain(i, withKeys))
-			.toList();
+		int size = distribution.candidates.size();
+		double[] shares = (distribution.leastBusy != null) ? distribution.leastBusy.currentShares()
+				: IntStream.range(0, size).mapToDouble(distribution.split::share).toArray();
+		return IntStream.range(0, size).mapToObj((i) -> distribution.explain(i, shares[i], withKeys)).toList();
+	}
+
+	/** The rule that decided which instance receives a call. */
+	enum Rule {
+
+		/** The shares from weights, warm-up and zones. */
+		SHARE,
+
+		/** The affinity key of the call. */
+		AFFINITY,
+
+		/** The call was moved away from a slow or busy instance. */
+		LEAST_BUSY
+
 	}
 
 	/**
@@ -138,6 +186,8 @@ final class LoadBalancingPolicy {
 
 		private final AffinityKeyRouter affinity;
 
+		private final @Nullable LeastBusyChooser leastBusy;
+
 		Distribution(List<ServiceInstance> instances, long createdNanos) {
 			CallerZoneTracker tracker = LoadBalancingPolicy.this.callerTracker;
 			this.createdNanos = createdNanos;
@@ -149,7 +199,10 @@ final class LoadBalancingPolicy {
 			this.split = new WeightedTrafficSplit(this.candidates, this.warmUpFactors,
 					(targetShares) -> this.callersByZone.isEmpty() ? targetShares
 							: ZoneTrafficCalculator.distribute(this.localZone, this.callersByZone, targetShares));
-			this.affinity = new AffinityKeyRouter(LoadBalancingPolicy.this.service, this.candidates);
+			this.affinity = new AffinityKeyRouter(LoadBalancingPolicy.this.service, this.candidates,
+					this.warmUpFactors);
+			InstanceLoadTracker loads = LoadBalancingPolicy.this.loadTracker;
+			this.leastBusy = (loads != null) ? new LeastBusyChooser(this.candidates, this.split, loads) : null;
 		}
 
 		/**
@@ -169,20 +222,23 @@ final class LoadBalancingPolicy {
 			return true;
 		}
 
-		LoadBalancerShareReporter.InstanceShare explain(int index, boolean withKeys) {
+		LoadBalancerShareReporter.InstanceShare explain(int index, double share, boolean withKeys) {
 			WeightedInstance candidate = this.candidates.get(index);
 			List<String> reasons = new ArrayList<>();
 			if (this.warmUpFactors[index] < 1) {
 				reasons.add("warming up, at " + (int) (100 * this.warmUpFactors[index]) + " %");
 			}
 			if (this.candidates.stream().anyMatch((other) -> other.weight() != candidate.weight())) {
-				reasons.add("weight " + candidate.weight());
+				reasons.add("weight " + BigDecimal.valueOf(candidate.weight()).stripTrailingZeros().toPlainString());
 			}
 			if (!this.callersByZone.isEmpty()) {
 				reasons.add(explain(candidate.zone()));
 			}
-			return new LoadBalancerShareReporter.InstanceShare(WeightedInstance.name(candidate.instance()),
-					this.split.share(index), withKeys ? this.affinity.share(index) : null,
+			if (this.leastBusy != null) {
+				reasons.add(this.leastBusy.describeLoad(index));
+			}
+			return new LoadBalancerShareReporter.InstanceShare(WeightedInstance.name(candidate.instance()), share,
+					withKeys ? this.affinity.share(index) : null,
 					reasons.isEmpty() ? "full share" : String.join("; ", reasons));
 		}
 

@@ -1,14 +1,17 @@
 package io.membership.spring.boot.autoconfigure.balance;
 
+import java.util.Objects;
+
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClient;
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
-import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -18,12 +21,12 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
@@ -31,7 +34,7 @@ import org.springframework.util.StringUtils;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for load balancing with warm-up,
- * zone balancing and key affinity.
+ * zone balancing, key affinity and the avoidance of busy instances.
  */
 @AutoConfiguration(after = MembershipLoadBalancerAutoConfiguration.class)
 @ConditionalOnClass(ServiceInstance.class)
@@ -39,15 +42,14 @@ import org.springframework.util.StringUtils;
 public final class MembershipBalanceAutoConfiguration {
 
 	/**
-	 * Creates the warm-up bean even without a load balancer. An application that only
-	 * receives calls still needs the bean to publish the time at which it became ready.
+	 * Creates the publisher even without a load balancer, because an application that
+	 * only receives calls has a ready time too.
 	 */
 	@Bean("membership.warmUp")
 	@ConditionalOnMissingBean
-	InstanceWarmUp membershipWarmUp(MembershipDiscoveryProperties properties, Membership membership,
+	ReadyTimePublisher membershipWarmUp(ServiceSettingsLookup settings, Membership membership,
 			ObjectProvider<Platform> platform) {
-		return new InstanceWarmUp(properties.getWarmUp(), membership,
-				platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
+		return new ReadyTimePublisher(settings, membership, platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
 	}
 
 	/** Configuration for applications that use Spring Cloud LoadBalancer. */
@@ -56,7 +58,7 @@ public final class MembershipBalanceAutoConfiguration {
 	@ConditionalOnBean(MembershipLoadBalancerAutoConfiguration.class)
 	static class LoadBalancerConfiguration {
 
-		private static final String BALANCE_ZONES = "membership.discovery.balance-zones";
+		private static final String LOAD_BALANCER = "spring.cloud.loadbalancer.";
 
 		@Bean("membership.balanceDefaults")
 		static LoadBalancerClientSpecification membershipBalanceDefaults() {
@@ -66,45 +68,84 @@ public final class MembershipBalanceAutoConfiguration {
 
 		@Bean("membership.blockingCallAttributes")
 		@ConditionalOnClass(name = "org.springframework.web.client.RestClient")
-		@ConditionalOnProperty("membership.discovery.affinity.attribute")
+		@Conditional(OnAnyServiceCondition.AffinityAttribute.class)
 		static RequestAttributesPropagator membershipBlockingCallAttributes(ListableBeanFactory beans) {
 			return new RequestAttributesPropagator(beans);
 		}
 
 		@Bean("membership.callers")
 		@ConditionalOnMissingBean
-		@ConditionalOnMembershipBooleanProperty(name = BALANCE_ZONES)
+		@Conditional(OnAnyServiceCondition.BalanceZones.class)
 		CallerZoneTracker membershipCallers(Membership membership, LoadBalancerZoneConfig config,
-				Environment environment, DelayedTaskScheduler timer) {
-			String zone = config.getZone();
-			if (!StringUtils.hasText(zone)) {
-				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true,
-						"Zone-aware load balancing requires a zone, but none is configured for this instance.",
-						"Set 'membership.payload.zone'.");
+				ServiceSettingsLookup settings, Environment environment, DelayedTaskScheduler timer) {
+			String zone = Objects.requireNonNullElse(config.getZone(), "");
+			String configurations = environment.getProperty(LOAD_BALANCER + "configurations", "");
+			if (settings.defaults().balanceZones()) {
+				checkZoneBalancing("", zone, configurations);
 			}
-			if ("zone-preference"
-				.equalsIgnoreCase(environment.getProperty("spring.cloud.loadbalancer.configurations"))) {
-				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true,
-						"This property conflicts with the zone-preference configuration of Spring Cloud "
-								+ "LoadBalancer. That configuration hides the instances in other zones.",
-						"Remove 'spring.cloud.loadbalancer.configurations'.");
+			for (String service : settings.services()) {
+				if (settings.of(service).balanceZones()) {
+					checkZoneBalancing("services." + service + ".", zone, environment
+						.getProperty(LOAD_BALANCER + "clients." + service + ".configurations", configurations));
+				}
 			}
 			return new CallerZoneTracker(membership, environment.getProperty("spring.application.name", "application"),
 					zone, timer.delayedExecutors("membership-callers"));
 		}
 
+		private static void checkZoneBalancing(String group, String zone, String configurations) {
+			String property = "membership.discovery." + group + "balance-zones";
+			if (!StringUtils.hasText(zone)) {
+				throw new InvalidMembershipPropertyException(property, true,
+						"Zone-aware load balancing requires a zone, but none is configured for this instance.",
+						"Set 'membership.payload.zone'.");
+			}
+			if ("zone-preference".equalsIgnoreCase(configurations)) {
+				throw new InvalidMembershipPropertyException(property, true,
+						"This property conflicts with the zone-preference configuration of Spring Cloud "
+								+ "LoadBalancer. That configuration hides the instances in other zones.",
+						"Remove 'spring.cloud.loadbalancer.configurations'.");
+			}
+		}
+
+		@Bean("membership.callAttempts")
+		@ConditionalOnMissingBean
+		CallAttemptTracker membershipCallAttempts() {
+			return new CallAttemptTracker();
+		}
+
+		@Bean("membership.instanceLoads")
+		@ConditionalOnMissingBean
+		InstanceLoadTracker membershipInstanceLoads() {
+			return new InstanceLoadTracker(System::nanoTime);
+		}
+
 		@Bean("membership.loadBalancers")
 		@ConditionalOnMissingBean
 		@Lazy(false)
-		MembershipLoadBalancerRegistry membershipLoadBalancers(MembershipDiscoveryProperties properties,
-				Membership membership, InstanceWarmUp warmUp, @Nullable CallerZoneTracker callerTracker,
-				ObjectProvider<Platform> platform, ObjectProvider<MembershipDiscoveryClient> discovery) {
-			AffinityKeyExtractor keyExtractor = new AffinityKeyExtractor(properties.getAffinity());
+		MembershipLoadBalancerRegistry membershipLoadBalancers(ServiceSettingsLookup settings, Membership membership,
+				@Nullable CallerZoneTracker callerTracker, InstanceLoadTracker loadTracker,
+				ObjectProvider<Platform> platform, ServiceIndex index, EjectedInstanceTracker ejections) {
 			Platform clock = platform.getIfAvailable(() -> Platform.REAL);
-			return new MembershipLoadBalancerRegistry(
-					warmUp.isEnabled() || callerTracker != null || keyExtractor.isEnabled(), keyExtractor,
-					(service) -> new LoadBalancingPolicy(service, membership, clock::nanoTime, warmUp, callerTracker),
-					discovery);
+			return new MembershipLoadBalancerRegistry(settings,
+					(service, own) -> new LoadBalancingPolicy(service, membership, clock::nanoTime,
+							new InstanceWarmUp(own.warmUp(), membership, clock::wallMicros),
+							own.balanceZones() ? callerTracker : null, own.leastBusy() ? loadTracker : null),
+					index, ejections);
+		}
+
+	}
+
+	/** Configuration for applications that use the load balancer and Micrometer. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass({ LoadBalancerClientFactory.class, MeterBinder.class })
+	@ConditionalOnBean(MembershipLoadBalancerAutoConfiguration.class)
+	static class MetricsConfiguration {
+
+		@Bean("membership.loadBalancerMetrics")
+		@ConditionalOnMissingBean
+		LoadBalancerMetrics membershipLoadBalancerMetrics(MembershipLoadBalancerRegistry balancers) {
+			return new LoadBalancerMetrics(balancers);
 		}
 
 	}

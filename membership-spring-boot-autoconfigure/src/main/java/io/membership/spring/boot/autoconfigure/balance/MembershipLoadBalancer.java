@@ -1,10 +1,12 @@
 package io.membership.spring.boot.autoconfigure.balance;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,16 +70,22 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 		return new DefaultResponse(chosen);
 	}
 
+	LoadBalancingPolicy policy() {
+		return this.policy;
+	}
+
 	/**
 	 * Returns each instance's share of calls. Discovered instances that the suppliers
 	 * filter out are reported with a share of zero.
 	 */
-	CompletableFuture<List<LoadBalancerShareReporter.InstanceShare>> explain(List<ServiceInstance> discovered) {
+	CompletableFuture<List<LoadBalancerShareReporter.InstanceShare>> explain(List<ServiceInstance> discovered,
+			EjectedInstanceTracker ejections) {
 		return this.supplier.obtain().get().next().defaultIfEmpty(List.of()).map((supplied) -> {
 			Stream<LoadBalancerShareReporter.InstanceShare> excluded = discovered.stream()
 				.filter((instance) -> !supplied.contains(instance))
 				.map((instance) -> new LoadBalancerShareReporter.InstanceShare(WeightedInstance.name(instance), 0, null,
-						"excluded: unreachable from this node, or filtered by the load balancer"));
+						"excluded: " + Objects.requireNonNullElse(ejections.describeEjection(instance),
+								"unreachable from this node, or filtered by the load balancer")));
 			return Stream.concat(this.policy.explain(supplied, this.keyExtractor.isEnabled()).stream(), excluded)
 				.toList();
 		}).toFuture();

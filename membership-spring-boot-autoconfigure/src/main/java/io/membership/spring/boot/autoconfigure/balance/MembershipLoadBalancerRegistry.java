@@ -4,10 +4,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClient;
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -20,32 +25,62 @@ final class MembershipLoadBalancerRegistry implements LoadBalancerShareReporter 
 
 	private final Map<String, MembershipLoadBalancer> balancers = new ConcurrentSkipListMap<>();
 
-	private final boolean enabled;
+	private final List<Consumer<String>> serviceListeners = new CopyOnWriteArrayList<>();
 
-	private final AffinityKeyExtractor keyExtractor;
+	private final ServiceSettingsLookup settings;
 
-	private final Function<String, LoadBalancingPolicy> policyFactory;
+	private final BiFunction<String, ServiceSettings, LoadBalancingPolicy> policyFactory;
 
-	private final ObjectProvider<MembershipDiscoveryClient> discovery;
+	private final ServiceIndex index;
 
-	MembershipLoadBalancerRegistry(boolean enabled, AffinityKeyExtractor keyExtractor,
-			Function<String, LoadBalancingPolicy> policyFactory, ObjectProvider<MembershipDiscoveryClient> discovery) {
-		this.enabled = enabled;
-		this.keyExtractor = keyExtractor;
+	private final EjectedInstanceTracker ejections;
+
+	MembershipLoadBalancerRegistry(ServiceSettingsLookup settings,
+			BiFunction<String, ServiceSettings, LoadBalancingPolicy> policyFactory, ServiceIndex index,
+			EjectedInstanceTracker ejections) {
+		this.settings = settings;
 		this.policyFactory = policyFactory;
-		this.discovery = discovery;
+		this.index = index;
+		this.ejections = ejections;
+	}
+
+	/** Returns whether any load balancing feature is turned on for a service. */
+	boolean isCustomized(String service) {
+		return this.settings.of(service).isCustomized();
 	}
 
 	MembershipLoadBalancer create(String service, ObjectProvider<ServiceInstanceListSupplier> supplier) {
+		ServiceSettings serviceSettings = this.settings.of(service);
 		MembershipLoadBalancer balancer = new MembershipLoadBalancer(service, supplier,
-				this.policyFactory.apply(service), this.keyExtractor);
+				this.policyFactory.apply(service, serviceSettings),
+				new AffinityKeyExtractor(serviceSettings.affinity()));
 		this.balancers.put(service, balancer);
+		this.serviceListeners.forEach((listener) -> listener.accept(service));
 		return balancer;
+	}
+
+	/** Calls a listener at least once for each present and future service. */
+	void forEachService(Consumer<String> listener) {
+		this.serviceListeners.add(listener);
+		services().forEach(listener);
+	}
+
+	/** Returns how many choices a rule has decided, for all spellings of a service ID. */
+	long countChoices(String service, LoadBalancingPolicy.Rule rule) {
+		return this.balancers.entrySet()
+			.stream()
+			.filter((entry) -> entry.getKey().equalsIgnoreCase(service))
+			.mapToLong((entry) -> entry.getValue().policy().choices(rule).sum())
+			.sum();
+	}
+
+	long countEjected(String service) {
+		return this.index.instances(service).stream().filter(this.ejections::isEjected).count();
 	}
 
 	@Override
 	public boolean isEnabled() {
-		return this.enabled;
+		return this.settings.anyMatch(ServiceSettings::isCustomized) || !this.balancers.isEmpty();
 	}
 
 	@Override
@@ -56,11 +91,8 @@ final class MembershipLoadBalancerRegistry implements LoadBalancerShareReporter 
 	@Override
 	public CompletableFuture<List<InstanceShare>> sharesOf(String service) {
 		MembershipLoadBalancer balancer = this.balancers.get(service);
-		if (balancer == null) {
-			return CompletableFuture.completedFuture(List.of());
-		}
-		return balancer
-			.explain(this.discovery.stream().flatMap((client) -> client.getInstances(service).stream()).toList());
+		return (balancer != null) ? balancer.explain(this.index.instances(service), this.ejections)
+				: CompletableFuture.completedFuture(List.of());
 	}
 
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.client.loadbalancer.BlockingLoadBalancerInterceptor;
+import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
@@ -19,6 +21,10 @@ import org.springframework.web.client.RestTemplate;
  * RestTemplate} call to the load balancer, which Spring Cloud does not do. An interceptor
  * stores the attributes in a thread-local. This works because the load balancer chooses
  * the instance on the calling thread.
+ * <p>
+ * Spring Cloud adds one shared interceptor bean to every {@code RestClient.Builder},
+ * {@code RestTemplateBuilder} and HTTP service group, so this class decorates that bean.
+ * Only a {@code RestTemplate} bean gets a different interceptor.
  */
 final class RequestAttributesPropagator implements BeanPostProcessor {
 
@@ -39,10 +45,10 @@ final class RequestAttributesPropagator implements BeanPostProcessor {
 	@Override
 	@SuppressWarnings({ "deprecation", "removal" }) // applications still use RestTemplate
 	public Object postProcessAfterInitialization(Object bean, String name) {
-		if (bean instanceof RestClient.Builder builder && isLoadBalanced(name)) {
-			builder.requestInterceptors((interceptors) -> interceptors.add(0, RequestAttributesPropagator::intercept));
+		if (bean instanceof DeferringLoadBalancerInterceptor interceptor) {
+			return new PropagatingInterceptor(interceptor, this.beans);
 		}
-		else if (bean instanceof RestTemplate template && isLoadBalanced(name)) {
+		if (bean instanceof RestTemplate template && isLoadBalanced(name)) {
 			template.getInterceptors().add(0, RequestAttributesPropagator::intercept);
 		}
 		return bean;
@@ -64,6 +70,25 @@ final class RequestAttributesPropagator implements BeanPostProcessor {
 		finally {
 			current.set(outer);
 		}
+	}
+
+	/** Runs Spring Cloud's interceptor with the attributes in the thread-local. */
+	private static final class PropagatingInterceptor extends DeferringLoadBalancerInterceptor {
+
+		private final DeferringLoadBalancerInterceptor original;
+
+		PropagatingInterceptor(DeferringLoadBalancerInterceptor original, ListableBeanFactory beans) {
+			super(beans.getBeanProvider(BlockingLoadBalancerInterceptor.class));
+			this.original = original;
+		}
+
+		@Override
+		public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+				throws IOException {
+			return RequestAttributesPropagator.intercept(request, body,
+					(sameRequest, sameBody) -> this.original.intercept(sameRequest, sameBody, execution));
+		}
+
 	}
 
 }

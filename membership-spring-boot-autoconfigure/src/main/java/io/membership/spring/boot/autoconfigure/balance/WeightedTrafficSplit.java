@@ -52,8 +52,9 @@ final class WeightedTrafficSplit {
 		double cumulativeShare = 0;
 		for (int i = 0; i < loads.length; i++) {
 			String zone = candidates.get(i).zone();
-			this.shares[i] = loads[i] / totalLoad * zoneShares.getOrDefault(zone, 0.0)
-					/ targetShares.getOrDefault(zone, 1.0);
+			this.shares[i] = (loads[i] > 0)
+					? loads[i] / totalLoad * zoneShares.getOrDefault(zone, 0.0) / targetShares.getOrDefault(zone, 1.0)
+					: 0;
 			cumulativeShare += this.shares[i];
 			this.cumulativeShares[i] = cumulativeShare;
 		}
@@ -64,7 +65,42 @@ final class WeightedTrafficSplit {
 	 * number.
 	 */
 	int instanceIndex(long callNumber) {
-		double point = ((callNumber * GOLDEN_RATIO_MULTIPLIER) >>> 11) * 0x1p-53;
+		return indexAt(toFraction(callNumber * GOLDEN_RATIO_MULTIPLIER));
+	}
+
+	/**
+	 * Draws an alternative to an instance from the other instances, in proportion to
+	 * their shares. An instance with more than half of the calls does not always get an
+	 * alternative, so that a small instance such as a canary cannot receive all its
+	 * calls.
+	 * @param index the instance
+	 * @param random a uniformly distributed number
+	 * @return the index of the alternative, or {@code index} if there is none
+	 */
+	int alternativeIndex(int index, long random) {
+		double point = toFraction(random) * alternativeRange(index);
+		if (point >= 1 - this.shares[index]) {
+			return index;
+		}
+		return indexAt(
+				(point < this.cumulativeShares[index] - this.shares[index]) ? point : point + this.shares[index]);
+	}
+
+	/** Returns how often {@link #alternativeIndex} draws a certain other instance. */
+	double alternativeProbability(int index, int alternative) {
+		return this.shares[alternative] / alternativeRange(index);
+	}
+
+	private double alternativeRange(int index) {
+		return Math.max(this.shares[index], 1 - this.shares[index]);
+	}
+
+	/** Maps the range of a long to the range from 0 to 1. */
+	private static double toFraction(long number) {
+		return (number >>> 11) * 0x1p-53;
+	}
+
+	private int indexAt(double point) {
 		int found = Arrays.binarySearch(this.cumulativeShares, point);
 		return Math.min((found < 0) ? -found - 1 : found + 1, this.cumulativeShares.length - 1);
 	}

@@ -8,7 +8,10 @@
  * receives fewer requests. See {@code WeightedTrafficSplit} and {@code InstanceWarmUp}.
  * These requests stay in the caller's zone, except for the share that must go to other
  * zones to keep the load even. See {@code ZoneTrafficCalculator} and {@code
- * CallerZoneTracker}.
+ * CallerZoneTracker}. They can also avoid slow instances. See {@code LeastBusyChooser}.
+ * <p>
+ * A retry avoids the instances that its call has already tried. See {@code
+ * CallAttemptTracker}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.balance;

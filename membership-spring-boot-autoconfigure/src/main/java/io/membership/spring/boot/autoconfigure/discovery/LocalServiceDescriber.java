@@ -10,6 +10,7 @@ import io.membership.spring.boot.autoconfigure.internal.discovery.registration.L
 import io.membership.spring.boot.autoconfigure.internal.discovery.registration.PreferredAddressResolver;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
+import io.membership.spring.boot.autoconfigure.internal.service.InstanceWeight;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescriptionReader;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
@@ -176,6 +177,7 @@ final class LocalServiceDescriber {
 	 */
 	private Map<String, String> metadata(Map<String, String> actuatorMetadata) {
 		Map<String, String> metadata = new LinkedHashMap<>(this.properties.getMetadata());
+		checkWeight(metadata.get(InstanceWeight.METADATA_KEY));
 		metadata.putAll(this.addedMetadata);
 		metadata.forEach((name, value) -> checkPrintable("metadata." + name, name));
 		actuatorMetadata.forEach((name, value) -> {
@@ -210,6 +212,13 @@ final class LocalServiceDescriber {
 		}
 		checkPrintable(name, text);
 		return text;
+	}
+
+	private static void checkWeight(@Nullable String weight) {
+		if (StringUtils.hasText(weight) && InstanceWeight.parse(weight).isEmpty()) {
+			throw invalid("metadata." + InstanceWeight.METADATA_KEY, weight,
+					"A weight must be a number from 0 to " + Integer.MAX_VALUE + ", such as 5 or 0.1.");
+		}
 	}
 
 	private static void checkPrintable(String name, String text) {

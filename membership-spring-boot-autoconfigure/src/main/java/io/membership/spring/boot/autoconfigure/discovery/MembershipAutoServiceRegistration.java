@@ -21,8 +21,6 @@ import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ApplicationContextEvent;
-import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 
@@ -123,7 +121,7 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 	@Override
 	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
 		return AvailabilityChangeEvent.class.isAssignableFrom(type)
-				|| ApplicationContextEvent.class.isAssignableFrom(type) || LocalWebServer.isStartEvent(type);
+				|| ContextRefreshedEvent.class.isAssignableFrom(type) || LocalWebServer.isStartEvent(type);
 	}
 
 	@Override
@@ -135,9 +133,6 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		}
 		else if (event instanceof ContextRefreshedEvent refreshed) {
 			detectContainer(refreshed.getApplicationContext());
-		}
-		else if (event instanceof ContextClosedEvent && event.getSource() == this.describer.servingContext()) {
-			publishReadiness(ReadinessState.REFUSING_TRAFFIC);
 		}
 		else {
 			registerServer(LocalWebServer.fromEvent(event));
@@ -180,13 +175,18 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 
 	private void publishReadiness(ReadinessState state) {
 		try {
-			this.registry.setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+			this.registry.setReady(state == ReadinessState.ACCEPTING_TRAFFIC && !isClosing(this.context)
+					&& !isClosing(this.describer.servingContext()));
 		}
 		catch (RuntimeException ex) {
 			// The failure must not abort the startup or shutdown of the context
 			logger.warn("Failed to publish the readiness state {} to the cluster. Other instances will keep "
 					+ "routing requests based on this instance's previous state.", state, ex);
 		}
+	}
+
+	private static boolean isClosing(@Nullable ApplicationContext candidate) {
+		return candidate instanceof ConfigurableApplicationContext configurable && configurable.isClosed();
 	}
 
 	/**

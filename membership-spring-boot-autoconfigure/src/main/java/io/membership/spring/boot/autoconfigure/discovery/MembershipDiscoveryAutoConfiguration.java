@@ -11,6 +11,7 @@ import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceC
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndexUpdater;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
@@ -53,10 +54,20 @@ public final class MembershipDiscoveryAutoConfiguration {
 	@ConditionalOnMissingBean
 	ServiceLookup membershipServiceLookup(ServiceIndex index, Environment environment,
 			ObjectProvider<Platform> platform, MembershipProperties properties) {
-		boolean isRealPlatform = Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
-		return new ServiceLookup(index, MembershipServiceInstance::of,
-				() -> new BootstrapMemberLookup(Binder.get(environment), BindHandler.DEFAULT), isRealPlatform,
+		return new ServiceLookup(index, MembershipServiceInstance::ofAnyProtocol,
+				() -> new BootstrapMemberLookup(Binder.get(environment), BindHandler.DEFAULT), isReal(platform),
 				properties.getLifecycle().getPhase());
+	}
+
+	/** Returns whether the node uses the real network and clock, and not a simulation. */
+	static boolean isReal(ObjectProvider<Platform> platform) {
+		return Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
+	}
+
+	@Bean("membership.serviceSettings")
+	@ConditionalOnMissingBean
+	ServiceSettingsLookup membershipServiceSettings(MembershipDiscoveryProperties properties) {
+		return new ServiceSettingsFactory(properties).createLookup();
 	}
 
 	@Bean("membership.serviceIndexUpdater")
@@ -64,8 +75,9 @@ public final class MembershipDiscoveryAutoConfiguration {
 	ServiceIndexUpdater membershipServiceIndexUpdater(Membership membership, ServiceIndex index,
 			MembershipDiscoveryProperties properties, MembershipProperties membershipProperties,
 			ObjectProvider<ServiceChangeListener> listeners) {
-		return new ServiceIndexUpdater(membership, MembershipServiceInstance::of, index, properties.isIncludeSuspects(),
-				membershipProperties.getLifecycle().getPhase(), listeners.orderedStream().toList());
+		return new ServiceIndexUpdater(membership, MembershipServiceInstance::ofAnyProtocol, index,
+				properties.isIncludeSuspects(), membershipProperties.getLifecycle().getPhase(),
+				listeners.orderedStream().toList());
 	}
 
 	@Bean("membership.heartbeatPublisher")

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,12 @@ public class MembershipDiscoveryProperties {
 	private Map<String, String> metadata = new LinkedHashMap<>();
 
 	/**
+	 * Time for which an instance that is shutting down still serves calls after it has
+	 * told its callers to stop. Defaults to two protocol periods.
+	 */
+	private @Nullable Duration drainDelay;
+
+	/**
 	 * Whether discovery also returns instances whose members are suspected.
 	 */
 	private boolean includeSuspects;
@@ -110,7 +117,21 @@ public class MembershipDiscoveryProperties {
 	 */
 	private boolean balanceZones;
 
+	/**
+	 * Whether to move a call to another instance if the chosen instance is much slower or
+	 * busier.
+	 */
+	private boolean leastBusy;
+
 	private final Affinity affinity = new Affinity();
+
+	private final OutlierDetection outlierDetection = new OutlierDetection();
+
+	/**
+	 * Load balancing settings for individual called services, by service ID. They
+	 * override the settings for all services.
+	 */
+	private final Map<String, Service> services = new LinkedHashMap<>();
 
 	public boolean isEnabled() {
 		return this.enabled;
@@ -208,6 +229,14 @@ public class MembershipDiscoveryProperties {
 		this.metadata = metadata;
 	}
 
+	public @Nullable Duration getDrainDelay() {
+		return this.drainDelay;
+	}
+
+	public void setDrainDelay(@Nullable Duration drainDelay) {
+		this.drainDelay = drainDelay;
+	}
+
 	public boolean isIncludeSuspects() {
 		return this.includeSuspects;
 	}
@@ -248,8 +277,24 @@ public class MembershipDiscoveryProperties {
 		this.balanceZones = balanceZones;
 	}
 
+	public boolean isLeastBusy() {
+		return this.leastBusy;
+	}
+
+	public void setLeastBusy(boolean leastBusy) {
+		this.leastBusy = leastBusy;
+	}
+
 	public Affinity getAffinity() {
 		return this.affinity;
+	}
+
+	public OutlierDetection getOutlierDetection() {
+		return this.outlierDetection;
+	}
+
+	public Map<String, Service> getServices() {
+		return this.services;
 	}
 
 	/**
@@ -298,6 +343,165 @@ public class MembershipDiscoveryProperties {
 
 		public void setAttribute(@Nullable String attribute) {
 			this.attribute = attribute;
+		}
+
+	}
+
+	/**
+	 * Settings for ejecting instances whose calls fail unusually often.
+	 */
+	public static class OutlierDetection {
+
+		/**
+		 * Whether to temporarily eject an instance whose calls fail much more often than
+		 * those of the other instances. Defaults to false.
+		 */
+		private @Nullable Boolean enabled;
+
+		/**
+		 * HTTP status codes that count as failures. Exceptions always count. Defaults to
+		 * 500, 502, 503 and 504.
+		 */
+		private @Nullable List<Integer> failureStatuses;
+
+		/**
+		 * Number of percentage points by which the failure rate of an instance must
+		 * exceed that of the other instances. Defaults to 20.
+		 */
+		private @Nullable Integer failureMargin;
+
+		/**
+		 * Number of recent calls that an instance needs before it can be ejected, at most
+		 * 64. The other instances together need as many. Defaults to 10.
+		 */
+		private @Nullable Integer minimumCalls;
+
+		/**
+		 * Largest share of the instances of a service, in percent, that may be ejected
+		 * after the ejection of an outlier. Defaults to 50.
+		 */
+		private @Nullable Integer maxEjectedPercent;
+
+		public @Nullable Boolean getEnabled() {
+			return this.enabled;
+		}
+
+		public void setEnabled(@Nullable Boolean enabled) {
+			this.enabled = enabled;
+		}
+
+		public @Nullable List<Integer> getFailureStatuses() {
+			return this.failureStatuses;
+		}
+
+		public void setFailureStatuses(@Nullable List<Integer> failureStatuses) {
+			this.failureStatuses = failureStatuses;
+		}
+
+		public @Nullable Integer getFailureMargin() {
+			return this.failureMargin;
+		}
+
+		public void setFailureMargin(@Nullable Integer failureMargin) {
+			this.failureMargin = failureMargin;
+		}
+
+		public @Nullable Integer getMinimumCalls() {
+			return this.minimumCalls;
+		}
+
+		public void setMinimumCalls(@Nullable Integer minimumCalls) {
+			this.minimumCalls = minimumCalls;
+		}
+
+		public @Nullable Integer getMaxEjectedPercent() {
+			return this.maxEjectedPercent;
+		}
+
+		public void setMaxEjectedPercent(@Nullable Integer maxEjectedPercent) {
+			this.maxEjectedPercent = maxEjectedPercent;
+		}
+
+	}
+
+	/**
+	 * Load balancing settings for one called service. A setting that is not set has the
+	 * value for all services.
+	 */
+	public static class Service {
+
+		/**
+		 * Time over which a new instance ramps up to its full share of the calls. Zero
+		 * turns warm-up off.
+		 */
+		private @Nullable Duration warmUp;
+
+		/**
+		 * Whether to keep as many calls as possible in this application's zone.
+		 */
+		private @Nullable Boolean balanceZones;
+
+		/**
+		 * Whether to move a call to another instance if the chosen instance is much
+		 * slower or busier.
+		 */
+		private @Nullable Boolean leastBusy;
+
+		private final ServiceAffinity affinity = new ServiceAffinity();
+
+		private final OutlierDetection outlierDetection = new OutlierDetection();
+
+		public @Nullable Duration getWarmUp() {
+			return this.warmUp;
+		}
+
+		public void setWarmUp(@Nullable Duration warmUp) {
+			this.warmUp = warmUp;
+		}
+
+		public @Nullable Boolean getBalanceZones() {
+			return this.balanceZones;
+		}
+
+		public void setBalanceZones(@Nullable Boolean balanceZones) {
+			this.balanceZones = balanceZones;
+		}
+
+		public @Nullable Boolean getLeastBusy() {
+			return this.leastBusy;
+		}
+
+		public void setLeastBusy(@Nullable Boolean leastBusy) {
+			this.leastBusy = leastBusy;
+		}
+
+		public ServiceAffinity getAffinity() {
+			return this.affinity;
+		}
+
+		public OutlierDetection getOutlierDetection() {
+			return this.outlierDetection;
+		}
+
+	}
+
+	/**
+	 * The affinity of one called service. If it names a header, a cookie or an attribute,
+	 * it replaces all three names that are set for all services.
+	 */
+	public static class ServiceAffinity extends Affinity {
+
+		/**
+		 * Whether calls to this service use affinity.
+		 */
+		private boolean enabled = true;
+
+		public boolean isEnabled() {
+			return this.enabled;
+		}
+
+		public void setEnabled(boolean enabled) {
+			this.enabled = enabled;
 		}
 
 	}

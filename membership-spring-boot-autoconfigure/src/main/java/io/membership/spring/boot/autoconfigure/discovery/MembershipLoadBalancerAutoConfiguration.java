@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
@@ -8,8 +9,10 @@ import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.L
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstanceFilter;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstancesConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -21,6 +24,7 @@ import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -31,6 +35,7 @@ import org.springframework.util.StringUtils;
 @AutoConfiguration(after = MembershipDiscoveryAutoConfiguration.class, before = LoadBalancerAutoConfiguration.class)
 @ConditionalOnClass(LoadBalancerCacheManager.class)
 @ConditionalOnBean(ServiceIndex.class)
+@Import(CounterDefinition.MicrometerConfiguration.class)
 public final class MembershipLoadBalancerAutoConfiguration {
 
 	/**
@@ -69,8 +74,10 @@ public final class MembershipLoadBalancerAutoConfiguration {
 	@ConditionalOnMembershipBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".passive-health-checks",
 			matchIfMissing = true)
 	PassiveHealthCheck membershipPassiveHealthCheck(Membership membership, ServiceIndex index,
-			EjectedInstanceTracker ejected, LoadBalancerCacheEvictor cacheEvictor) {
-		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, cacheEvictor);
+			EjectedInstanceTracker ejected, LoadBalancerCacheEvictor cacheEvictor, ServiceSettingsLookup settings,
+			BeanFactory beans) {
+		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, cacheEvictor,
+				settings, beans);
 	}
 
 	/**

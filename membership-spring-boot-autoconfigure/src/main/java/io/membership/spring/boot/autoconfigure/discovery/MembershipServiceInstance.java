@@ -58,6 +58,16 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	}
 
 	/**
+	 * Returns the instance that a member describes. Unlike {@link #of}, this method also
+	 * returns an instance that has only a gRPC port.
+	 */
+	static @Nullable MembershipServiceInstance ofAnyProtocol(Member member) {
+		ServiceDescription description = ServiceDescription.of(member);
+		return (description != null && description.isCallableByAnyProtocol())
+				? new MembershipServiceInstance(member.uri(), description) : null;
+	}
+
+	/**
 	 * Returns the URI of the member that an instance represents, or {@code null} if the
 	 * instance is not a {@code MembershipServiceInstance}.
 	 */

@@ -32,6 +32,12 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 
 	private boolean outOfService;
 
+	/** Whether the published description lets other members call this application. */
+	private boolean callable;
+
+	private Runnable withdrawalListener = () -> {
+	};
+
 	MembershipServiceRegistry(Membership membership, LocalServiceDescriber describer) {
 		this.membership = membership;
 		this.describer = describer;
@@ -55,6 +61,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	public synchronized void deregister(@Nullable MembershipRegistration registration) {
 		this.registered = false;
 		this.membership.setPayload(ServiceDescription.PAYLOAD_KEY, null);
+		setCallable(false);
 	}
 
 	/**
@@ -109,7 +116,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 			this.describer.setProperties(this.describer.rebindProperties());
 			ServiceDescription description = this.describer.describe(state(this.ready, this.outOfService));
 			if (this.registered) {
-				description.publishTo(this.membership);
+				publish(description);
 			}
 		}
 		catch (RuntimeException ex) {
@@ -127,7 +134,24 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	private void publish(ServiceState state) {
-		this.describer.describe(state).publishTo(this.membership);
+		publish(this.describer.describe(state));
+	}
+
+	private void publish(ServiceDescription description) {
+		description.publishTo(this.membership);
+		setCallable(description.isCallableByAnyProtocol());
+	}
+
+	private void setCallable(boolean newCallable) {
+		if (this.callable && !newCallable) {
+			this.withdrawalListener.run();
+		}
+		this.callable = newCallable;
+	}
+
+	/** Sets the listener that runs whenever this application stops accepting calls. */
+	synchronized void setWithdrawalListener(Runnable listener) {
+		this.withdrawalListener = listener;
 	}
 
 	private static ServiceState state(boolean ready, boolean outOfService) {

@@ -1,6 +1,10 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
 import io.membership.Membership;
+import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
@@ -19,6 +23,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 
@@ -71,6 +76,25 @@ public final class MembershipServiceRegistryAutoConfiguration {
 					.filter(MembershipServiceRegistryAutoConfiguration::supportsMembershipRegistration)
 					.map(MembershipServiceRegistryAutoConfiguration::asGenericLifecycle)
 					.toList());
+	}
+
+	/**
+	 * Creates the drain. By default, a simulated node does not wait, because its callers
+	 * are simulated too.
+	 */
+	@Bean("membership.shutdownDrain")
+	@ConditionalOnMissingBean
+	@ConditionalOnBean(MembershipAutoServiceRegistration.class)
+	@Lazy(false)
+	ShutdownDrain membershipShutdownDrain(MembershipDiscoveryProperties properties, Membership membership,
+			MembershipServiceRegistry registry, MembershipRegistration registration, ApplicationContext context,
+			ObjectProvider<Platform> platform) {
+		Duration delay = properties.getDrainDelay();
+		return new ShutdownDrain(
+				(delay != null || MembershipDiscoveryAutoConfiguration.isReal(platform)) ? delay : Duration.ZERO,
+				membership, registry,
+				(closing) -> closing == context || closing == registration.describer().servingContext(),
+				System::nanoTime, TimeUnit.NANOSECONDS::sleep);
 	}
 
 	/**

@@ -7,6 +7,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationListener;
@@ -25,9 +26,6 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
  */
 final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEvent> {
 
-	/** The metadata key that other gRPC libraries for Spring Cloud use. */
-	static final String METADATA_KEY = "gRPC_port";
-
 	static final String PROPERTY = "membership.discovery.register-grpc-port";
 
 	private final MembershipServiceRegistry registry;
@@ -45,18 +43,19 @@ final class GrpcPortPublisher implements ApplicationListener<GrpcServerStartedEv
 	public void onApplicationEvent(GrpcServerStartedEvent event) {
 		Map<String, String> metadata = this.registration.getMetadata();
 		// In-process servers and servers on Unix domain sockets have no port
-		if (event.getPort() <= 0 || !Objects.equals(metadata.get(METADATA_KEY), this.publishedPort)) {
+		if (event.getPort() <= 0
+				|| !Objects.equals(metadata.get(ServiceDescription.GRPC_PORT_KEY), this.publishedPort)) {
 			return;
 		}
 		this.publishedPort = String.valueOf(event.getPort());
-		metadata.put(METADATA_KEY, this.publishedPort);
+		metadata.put(ServiceDescription.GRPC_PORT_KEY, this.publishedPort);
 		try {
 			if (!"UNKNOWN".equals(this.registry.<String>getStatus(this.registration))) {
 				this.registry.register(this.registration);
 			}
 		}
 		catch (InvalidPayloadException ex) {
-			metadata.put(METADATA_KEY, null);
+			metadata.put(ServiceDescription.GRPC_PORT_KEY, null);
 			throw new InvalidMembershipPropertyException(PROPERTY, true, String.valueOf(ex.getMessage()),
 					"The gRPC port does not fit into this instance's metadata. "
 							+ "Shorten 'membership.payload', or raise 'membership.max-packet-size' on all members.");

@@ -2,11 +2,10 @@ package io.membership.spring.boot.autoconfigure.grpc;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolver;
-import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -44,9 +43,9 @@ public final class MembershipGrpcAutoConfiguration {
 	 */
 	@Bean("membership.grpcTargets")
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	<T extends ManagedChannelBuilder<T>> MembershipNameResolverProvider<T> membershipGrpcTargets(Membership membership,
-			MembershipDiscoveryProperties properties, Environment environment) {
-		return new MembershipNameResolverProvider<>(membership, properties.isIncludeSuspects(), environment);
+	<T extends ManagedChannelBuilder<T>> MembershipNameResolverProvider<T> membershipGrpcTargets(ServiceLookup lookup,
+			Environment environment) {
+		return new MembershipNameResolverProvider<>(lookup, environment);
 	}
 
 }

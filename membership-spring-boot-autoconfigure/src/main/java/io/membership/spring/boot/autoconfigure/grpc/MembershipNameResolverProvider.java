@@ -7,11 +7,12 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
-import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -36,18 +37,17 @@ final class MembershipNameResolverProvider<T extends ManagedChannelBuilder<T>> e
 
 	private static final String SCHEME = "membership";
 
+	private static final String POLICY_PROPERTY = "default.load-balancing-policy";
+
 	private static final NameResolver.Args.Key<MembershipNameResolverProvider<?>> OWNER_KEY = NameResolver.Args.Key
 		.create(SCHEME);
 
-	private final Membership membership;
-
-	private final boolean includeSuspects;
+	private final ServiceLookup lookup;
 
 	private final Environment environment;
 
-	MembershipNameResolverProvider(Membership membership, boolean includeSuspects, Environment environment) {
-		this.membership = membership;
-		this.includeSuspects = includeSuspects;
+	MembershipNameResolverProvider(ServiceLookup lookup, Environment environment) {
+		this.lookup = lookup;
 		this.environment = environment;
 	}
 
@@ -62,18 +62,28 @@ final class MembershipNameResolverProvider<T extends ManagedChannelBuilder<T>> e
 	}
 
 	/**
-	 * Enables round robin, because gRPC's default policy sends all calls to the first
-	 * server.
+	 * Enables round robin unless the application has configured a policy. The default
+	 * policy of gRPC would send all calls to the first server.
 	 */
 	@Override
 	public void customize(String channel, T builder) {
-		String target = Binder.get(this.environment)
-			.bind(ConfigurationPropertyName.adapt("spring.grpc.client.channel." + channel + ".target", '.'),
-					Bindable.of(String.class))
+		String target = channelProperty(channel, "target")
 			.orElseGet(() -> this.environment.resolvePlaceholders(channel));
-		if (target.startsWith(SCHEME + ":/")) {
-			builder.setNameResolverArg(OWNER_KEY, this).defaultLoadBalancingPolicy("round_robin");
+		if (!target.startsWith(SCHEME + ":/")) {
+			return;
 		}
+		builder.setNameResolverArg(OWNER_KEY, this);
+		// Spring Boot applies the settings of the channel "default" to unlisted channels
+		if (!channelProperty(channel, POLICY_PROPERTY).isBound()
+				&& !channelProperty("default", POLICY_PROPERTY).isBound()) {
+			builder.defaultLoadBalancingPolicy("round_robin");
+		}
+	}
+
+	private BindResult<String> channelProperty(String channel, String name) {
+		return Binder.get(this.environment)
+			.bind(ConfigurationPropertyName.adapt("spring.grpc.client.channel." + channel + "." + name, '.'),
+					Bindable.of(String.class));
 	}
 
 	@Override
@@ -92,7 +102,7 @@ final class MembershipNameResolverProvider<T extends ManagedChannelBuilder<T>> e
 		Assert.hasText(service, () -> "The gRPC target " + target
 				+ " has no service ID. For a service named 'orders', use membership:///orders.");
 		MembershipNameResolverProvider<?> owner = Objects.requireNonNullElse(args.getArg(OWNER_KEY), this);
-		return new MembershipNameResolver(service, owner.membership, owner.includeSuspects, args);
+		return new MembershipNameResolver(service, owner.lookup, args);
 	}
 
 	@Override

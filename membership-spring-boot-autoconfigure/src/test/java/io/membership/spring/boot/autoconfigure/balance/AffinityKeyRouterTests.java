@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +18,7 @@ import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 /**
  * Tests that the same affinity key always goes to the same instance. Comments cite the
@@ -33,10 +34,10 @@ class AffinityKeyRouterTests {
 
 	/** jcmoraisjr/haproxy-ingress#146: two proxies number their servers differently. */
 	@Test
-	void callersAgreeRegardlessOfOrderZoneAndWarmUp() {
+	void callersAgreeRegardlessOfOrderAndZone() {
 		this.fleet.addInZones("aabb");
 		this.fleet.add(0);
-		List<ServiceInstance> owners = owners(this.caller);
+		List<ServiceInstance> owners = owners(this.fleet.caller(30));
 		Collections.reverse(this.fleet.instances);
 		assertThat(owners(this.fleet.caller(30, "gateway", "b"))).isEqualTo(owners);
 	}
@@ -80,14 +81,38 @@ class AffinityKeyRouterTests {
 		assertThat(Collections.frequency(owners(this.caller), canary)).isBetween(200, 300);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "0, 0", "0.1, 238", "1.5, 2143" })
+	void fractionalWeightDeterminesTheShareOfKeys(String weight, int expectedKeys) {
+		ServiceInstance canary = this.fleet.add(0, "d", Map.of("weight", weight));
+		this.fleet.addInZones("aa");
+		assertThat(Collections.frequency(owners(this.caller), canary)).isCloseTo(expectedKeys,
+				within(expectedKeys / 6));
+	}
+
+	@Test
+	void keysMoveGraduallyAndOnlyTowardAWarmingInstance() {
+		this.fleet.addInZones("aa");
+		LoadBalancingPolicy warming = this.fleet.caller(100);
+		List<ServiceInstance> before = owners(warming);
+		ServiceInstance added = this.fleet.add(10);
+		for (double factor : new double[] { 0.1, 0.4, 0.7, 1 }) {
+			List<ServiceInstance> after = owners(warming);
+			assertThat(differing(after, before)).containsOnly(added);
+			assertThat(Collections.frequency(after, added) / (double) KEYS).isCloseTo(factor / (2 + factor),
+					within(0.015));
+			before = after;
+			this.fleet.advanceSeconds(30);
+		}
+		assertThat(before).as("the owners for a caller without warm-up").isEqualTo(owners(this.caller));
+	}
+
 	/** caddyserver/caddy#2126: a request without the header fails. */
 	@ParameterizedTest
 	@CsvSource({ "Accept, text/plain,", "X-User, ' ',", "x-user, ann, ann", "Cookie, a=b; user=YW4=; c=d, YW4=",
 			"Cookie, user=\"ann\", ann", "Cookie, superuser=ann,", "Cookie, user=," })
 	void requestsWithoutAKeyAreBalancedNormally(String header, String value, String key) {
-		MembershipDiscoveryProperties.Affinity names = new MembershipDiscoveryProperties.Affinity();
-		names.setHeader("X-User");
-		names.setCookie("user");
+		ServiceSettings.Affinity names = new ServiceSettings.Affinity(null, "X-User", "user");
 		MockClientHttpRequest call = new MockClientHttpRequest();
 		call.getHeaders().add(header, value);
 		assertThat(new AffinityKeyExtractor(names)

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -158,22 +158,28 @@ class BalanceMeasurement {
 	void cost() {
 		SimulatedServiceFleet fleet = new SimulatedServiceFleet();
 		IntStream.range(0, 100).forEach((i) -> fleet.add(i, "z", "zone" + i % 3));
+		ObjectProvider<ServiceInstanceListSupplier> list = UntriedInstanceListSupplier.decorate(
+				ServiceInstanceListSuppliers.toProvider("orders", fleet.instances.toArray(ServiceInstance[]::new)),
+				new CallAttemptTracker());
+		MembershipLoadBalancer byShare = balancer(fleet, list, null);
+		MembershipLoadBalancer byLoad = balancer(fleet, list, new InstanceLoadTracker(System::nanoTime));
+		for (int round = 0; round < 5; round++) {
+			time("round robin", new RoundRobinLoadBalancer(list, "orders"), "X-Other");
+			time("warm-up and zones", byShare, "X-Other");
+			time("warm-up, zones and least busy", byLoad, "X-Other");
+			time("by key, with warm-up", byShare, "X-User");
+		}
+	}
+
+	private static MembershipLoadBalancer balancer(SimulatedServiceFleet fleet,
+			ObjectProvider<ServiceInstanceListSupplier> list, InstanceLoadTracker loads) {
 		Membership node = fleet.node(SimulatedServiceFleet.uri(0));
 		LoadBalancingPolicy policy = new LoadBalancingPolicy("orders", node, System::nanoTime,
 				new InstanceWarmUp(Duration.ofSeconds(30), node, () -> fleet.millis * 1000),
 				new CallerZoneTracker(node, "shop", "zone0", (delay) -> (task) -> {
-				}));
-		ObjectProvider<ServiceInstanceListSupplier> list = ServiceInstanceListSuppliers.toProvider("orders",
-				fleet.instances.toArray(ServiceInstance[]::new));
-		MembershipDiscoveryProperties.Affinity names = new MembershipDiscoveryProperties.Affinity();
-		names.setHeader("X-User");
-		MembershipLoadBalancer policyBalancer = new MembershipLoadBalancer("orders", list, policy,
-				new AffinityKeyExtractor(names));
-		for (int round = 0; round < 5; round++) {
-			time("round robin", new RoundRobinLoadBalancer(list, "orders"), "X-Other");
-			time("warm-up and zones", policyBalancer, "X-Other");
-			time("by key", policyBalancer, "X-User");
-		}
+				}), loads);
+		return new MembershipLoadBalancer("orders", list, policy,
+				new AffinityKeyExtractor(new ServiceSettings.Affinity(null, "X-User", null)));
 	}
 
 	private static void time(String name, ReactorServiceInstanceLoadBalancer balancer, String header) {

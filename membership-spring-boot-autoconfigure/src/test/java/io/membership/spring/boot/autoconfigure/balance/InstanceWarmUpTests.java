@@ -35,9 +35,18 @@ class InstanceWarmUpTests {
 	}
 
 	@Test
-	void loadIsEvenIfAllInstancesAreNew() {
-		IntStream.of(0, 5, 25).forEach(this.fleet::add);
+	void loadIsEvenIfAllInstancesStartedTogether() {
+		IntStream.of(9, 9, 9).forEach(this.fleet::add);
 		SimulatedServiceFleet.assertRatio(this.fleet.loads(this.fleet.caller(30)), 1, 1, 1);
+	}
+
+	@Test
+	void ratiosRemainWhenTheLastWarmInstanceLeaves() {
+		IntStream.of(SimulatedServiceFleet.WARMED_UP_AGE, 27, 24, 0).forEach(this.fleet::add);
+		LoadBalancingPolicy caller = this.fleet.caller(30);
+		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 1, 0.9, 0.8, 0.1);
+		this.fleet.instances.remove(0);
+		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 0.9, 0.8, 0.1);
 	}
 
 	/** envoyproxy/envoy#29008: a second new host ends the warm-up of the first. */
@@ -111,9 +120,10 @@ class InstanceWarmUpTests {
 	void ageCountsFromTheReadyTimeOrElseFromTheProcessStart() {
 		this.fleet.add(0, "b", null);
 		IntStream.of(15, 90, 90).forEach(this.fleet::add);
-		this.fleet.setPayload(SimulatedServiceFleet.uri(2), InstanceWarmUp.PAYLOAD_KEY,
+		this.fleet.setPayload(SimulatedServiceFleet.uri(2), ReadyTimePublisher.PAYLOAD_KEY,
 				List.of(1L, this.fleet.millis - 6000));
-		this.fleet.setPayload(SimulatedServiceFleet.uri(3), InstanceWarmUp.PAYLOAD_KEY, List.of(2L, this.fleet.millis));
+		this.fleet.setPayload(SimulatedServiceFleet.uri(3), ReadyTimePublisher.PAYLOAD_KEY,
+				List.of(2L, this.fleet.millis));
 		this.fleet.instances.add(new DefaultServiceInstance("of another registry", "orders", "other", 80, false));
 		SimulatedServiceFleet.assertRatio(this.fleet.loads(this.fleet.caller(30)), 1, 0.5, 0.2, 1, 1);
 	}
@@ -121,12 +131,29 @@ class InstanceWarmUpTests {
 	@Test
 	void weightsAndAgesMultiply() {
 		this.fleet.add(15, "d", Map.of("weight", 8));
-		Stream.of("3", "0", "heavy")
+		Stream.of("3", "0", "0.5", "heavy", "-2")
 			.forEach((weight) -> this.fleet.add(SimulatedServiceFleet.WARMED_UP_AGE, "d", Map.of("weight", weight)));
 		LoadBalancingPolicy caller = this.fleet.caller(30);
-		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 4, 3, 1, 1);
+		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 4, 3, 0, 0.5, 1, 1);
 		assertThat(caller.explain(this.fleet.instances, false).get(0).reason())
 			.isEqualTo("warming up, at 50 %; weight 8");
+	}
+
+	@Test
+	void instancesWithWeightZeroGetCallsOnlyIfNoOtherIsLeft() {
+		Stream.of("1", "0", "0").forEach((weight) -> this.fleet.add(0, "z", weight, "d", Map.of("weight", weight)));
+		LoadBalancingPolicy caller = this.fleet.caller(30, "shop", "0");
+		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 1, 0, 0);
+		this.fleet.instances.remove(0);
+		SimulatedServiceFleet.assertRatio(this.fleet.loads(caller), 1, 1);
+	}
+
+	@Test
+	void weightsOfACustomWeightFunctionAreNotAppliedTwice() {
+		this.fleet.add(0, "d", Map.of("weight", 0.25));
+		ServiceInstance heavy = this.fleet.add(0, "d", Map.of("weight", 0.75));
+		this.fleet.instances.addAll(List.of(heavy, heavy));
+		SimulatedServiceFleet.assertRatio(this.fleet.loads(this.fleet.caller(30)), 1, 3, 0, 0);
 	}
 
 	@Test

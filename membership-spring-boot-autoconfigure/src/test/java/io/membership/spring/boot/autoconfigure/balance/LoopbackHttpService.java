@@ -11,11 +11,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -59,15 +64,24 @@ final class LoopbackHttpService implements AutoCloseable {
 	 * next one
 	 */
 	void serve(String zone, Instant ready, IntToDoubleFunction millis) throws IOException {
+		serve(zone, ready, millis, () -> 204, Executors.newSingleThreadExecutor());
+	}
+
+	/** Starts a warmed-up instance that handles any number of requests at a time. */
+	void serveConcurrently(DoubleSupplier millis, IntSupplier status) throws IOException {
+		serve("a", Instant.EPOCH, (served) -> millis.getAsDouble(), status, Executors.newCachedThreadPool());
+	}
+
+	private void serve(String zone, Instant ready, IntToDoubleFunction millis, IntSupplier status,
+			ExecutorService worker) throws IOException {
 		int number = this.nodes.size();
 		AtomicInteger served = new AtomicInteger();
 		HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1000);
-		ExecutorService worker = Executors.newSingleThreadExecutor();
 		server.setExecutor(worker);
 		server.createContext("/", (exchange) -> {
 			sleepUntil(System.nanoTime() + (long) (1e6 * millis.applyAsDouble(served.getAndIncrement())));
 			exchange.getResponseHeaders().add("X-Instance", String.valueOf(number));
-			exchange.sendResponseHeaders(204, -1);
+			exchange.sendResponseHeaders(status.getAsInt(), -1);
 			exchange.close();
 		});
 		server.start();
@@ -76,7 +90,7 @@ final class LoopbackHttpService implements AutoCloseable {
 			.bindAddress("127.0.0.1")
 			.advertisedHost("127.0.0.1")
 			.port(0)
-			.payload(InstanceWarmUp.PAYLOAD_KEY, List.of(1, ready.toEpochMilli()))
+			.payload(ReadyTimePublisher.PAYLOAD_KEY, List.of(1, ready.toEpochMilli()))
 			.payload("discovery", Map.of("s", "orders", "p", server.getAddress().getPort(), "z", zone))));
 		this.nodes.get(number).addMember(this.nodes.get(Math.max(0, number - 1)).myself().uri());
 	}
@@ -116,6 +130,15 @@ final class LoopbackHttpService implements AutoCloseable {
 		catch (RestClientException ex) {
 			return -1;
 		}
+	}
+
+	/** Returns the sum of a counter over all callers and tags. */
+	double count(String meter) {
+		return this.applications.stream()
+			.flatMap((application) -> Stream.ofNullable(application.getBeanProvider(MeterRegistry.class).getIfUnique()))
+			.flatMap((registry) -> registry.find(meter).counters().stream())
+			.mapToDouble(Counter::count)
+			.sum();
 	}
 
 	@Override

@@ -22,6 +22,9 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClie
 import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,9 +56,11 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.mock.http.client.MockClientHttpRequest;
+import org.springframework.mock.http.client.MockClientHttpResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -118,6 +123,60 @@ class MembershipBalanceAutoConfigurationTests {
 		});
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "0, 0", "0.5, 20" })
+	void weightedConfigurationHonorsZeroAndFractions(String weight, int expectedCalls) {
+		this.runner.withPropertyValues("spring.cloud.loadbalancer.configurations=weighted").run((context) -> {
+			join(context, LoopbackCluster.builder(), Map.of("p", 1, "d", Map.of("weight", weight)));
+			join(context, LoopbackCluster.builder(), Map.of("p", 2, "d", Map.of("weight", 2)));
+			await().untilAsserted(() -> assertThat(Collections.frequency(ports(context), 1)).isCloseTo(expectedCalls,
+					within(expectedCalls / 8)));
+		});
+	}
+
+	@Test
+	void settingsOfOneServiceDoNotAffectAnother() {
+		this.runner
+			.withPropertyValues("membership.discovery.services.orders.balance-zones=true", "membership.payload.zone=a")
+			.run((context) -> {
+				join(context, LoopbackCluster.builder(), Map.of("p", 1, "z", "a"));
+				assertThat(ports(context)).containsOnly(1);
+				assertThat(reasons(context)).singleElement().asString().startsWith("own zone a");
+				assertThat(context.getBean(LoadBalancerClientFactory.class).getInstance("billing"))
+					.isInstanceOf(RoundRobinLoadBalancer.class);
+			});
+	}
+
+	@Test
+	void ejectionAndChoicesAreShownOnTheDashboardAndInMeters() {
+		this.runner
+			.withPropertyValues("membership.discovery.outlier-detection.enabled=true",
+					"membership.discovery.least-busy=true")
+			.run((context) -> {
+				MeterRegistry meters = new SimpleMeterRegistry();
+				context.getBeansOfType(MeterBinder.class).values().forEach((binder) -> binder.bindTo(meters));
+				IntStream.of(1, 2, 3).forEach((port) -> join(context, LoopbackCluster.builder(), Map.of("p", port)));
+				await().untilAsserted(() -> {
+					for (int i = 0; i < 40; i++) {
+						context.getBean(LoadBalancerClient.class)
+							.execute("orders", (instance) -> new MockClientHttpResponse(new byte[0],
+									(instance.getPort() == 1) ? 503 : 200));
+					}
+					assertThat(reasons(context)).hasSize(3)
+						.anyMatch((reason) -> reason.matches("excluded: \\d+ of its last \\d+ calls failed, .*"))
+						.anyMatch((reason) -> reason.startsWith("active calls: 0, response time: "));
+					assertThat(meters.get("membership.loadbalancer.ejected").tag("service", "orders").gauge().value())
+						.isEqualTo(1);
+				});
+				assertThat(meters.get("membership.loadbalancer.ejections")
+					.tags("service", "orders", "reason", "outlier")
+					.counter()
+					.count()).isEqualTo(1);
+				assertThat(meters.get("membership.loadbalancer.choices").tag("rule", "share").functionCounter().count())
+					.isPositive();
+			});
+	}
+
 	@Test
 	void newInstanceWarmsUpAlthoughItsClockIsADayBehind() {
 		Platform late = (Platform) Proxy.newProxyInstance(getClass().getClassLoader(),
@@ -127,7 +186,7 @@ class MembershipBalanceAutoConfigurationTests {
 						: method.invoke(Platform.REAL, arguments));
 		this.runner.withPropertyValues(WARM_UP).run((context) -> {
 			becomeReady(context);
-			assertThat(node(context).myself().payload()).containsKey(InstanceWarmUp.PAYLOAD_KEY);
+			assertThat(node(context).myself().payload()).containsKey(ReadyTimePublisher.PAYLOAD_KEY);
 			assertThat(balancer(context)).isInstanceOf(MembershipLoadBalancer.class);
 			join(context, LoopbackCluster.builder().platform(late), Map.of("p", 1, "b", late.wallMicros() / 1_000_000));
 			join(context, LoopbackCluster.builder(), Map.of("p", 2));
@@ -194,7 +253,9 @@ class MembershipBalanceAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "warm-up, 30, '', 30s", "affinity.header, X-User: ann, '', without its value",
-			"balance-zones, true, '', membership.payload.zone", "balance-zones, true, a, zone-preference" })
+			"balance-zones, true, '', membership.payload.zone", "balance-zones, true, a, zone-preference",
+			"services.orders.balance-zones, true, '', membership.payload.zone", "metadata.weight, heavy, '', 0.1",
+			"metadata.weight, -1, '', 0.1", "drain-delay, -1s, '', 5s" })
 	void invalidConfigurationFailsTheStartup(String name, String value, String zone, String remedy) {
 		this.runner
 			.withPropertyValues("membership.discovery." + name + "=" + value, "membership.discovery.zone=" + zone,

@@ -50,6 +50,11 @@ final class SimulatedServiceFleet {
 	boolean isPayloadFull;
 
 	/**
+	 * The tracker for callers that are created from now on, if they avoid busy instances.
+	 */
+	InstanceLoadTracker loadTracker;
+
+	/**
 	 * Adds an instance with the given process age in seconds. The fields are additional
 	 * key-value pairs for its service description.
 	 */
@@ -87,7 +92,8 @@ final class SimulatedServiceFleet {
 		CallerZoneTracker callers = (zone != null) ? new CallerZoneTracker(node, application, zone,
 				(delay) -> delay.isZero() ? Runnable::run : this.timers::add) : null;
 		return new LoadBalancingPolicy("orders", node, () -> this.millis * 1_000_000,
-				new InstanceWarmUp(Duration.ofSeconds(warmUp), node, () -> this.millis * 1000), callers);
+				new InstanceWarmUp(Duration.ofSeconds(warmUp), node, () -> this.millis * 1000), callers,
+				this.loadTracker);
 	}
 
 	void advanceSeconds(int seconds) {

@@ -1,29 +1,26 @@
 package io.membership.spring.boot.autoconfigure.grpc;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ServerCalls;
+import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.MembershipBuilder;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
@@ -34,15 +31,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Answers;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.grpc.client.ClientInterceptorsConfigurer;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.grpc.client.DefaultGrpcChannelFactory;
-import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
@@ -51,6 +50,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
 /**
@@ -58,12 +59,6 @@ import static org.mockito.Mockito.verifyNoInteractions;
  */
 @Tag("slow")
 class MembershipGrpcAutoConfigurationTests {
-
-	private static final MethodDescriptor<Integer, Integer> IDENTIFY = MethodDescriptor
-		.newBuilder(new OneByteMarshaller(), new OneByteMarshaller())
-		.setType(MethodDescriptor.MethodType.UNARY)
-		.setFullMethodName("Orders/Who")
-		.build();
 
 	private final List<Server> servers = new ArrayList<>();
 
@@ -82,15 +77,10 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	@SuppressWarnings("unchecked") // the bean accepts any builder type
 	void callsFollowServersThatJoinAndLeave() {
 		// The first application in this JVM belongs to a different cluster
 		this.runner.run((unrelated) -> this.publishingRunner.run((context) -> {
-			GrpcChannelBuilderCustomizer<NettyChannelBuilder> targets = context
-				.getBean(MembershipNameResolverProvider.class);
-			DefaultGrpcChannelFactory<NettyChannelBuilder> channels = new DefaultGrpcChannelFactory<>(List.of(targets),
-					new ClientInterceptorsConfigurer(context));
-			channels.setVirtualTargets((target) -> target);
+			DefaultGrpcChannelFactory<NettyChannelBuilder> channels = NumberedGrpcService.channels(context);
 			try (LoopbackCluster cluster = new LoopbackCluster()) {
 				ManagedChannel channel = channels.createChannel("membership:///orders");
 				assertThatThrownBy(() -> respondingServers(channel))
@@ -114,6 +104,76 @@ class MembershipGrpcAutoConfigurationTests {
 				channels.destroy();
 			}
 		}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "round_robin", "pick_first" })
+	void channelForgetsTheLastServerAlthoughItsPortStaysOpen(String policy) {
+		this.runner.run((context) -> {
+			ManagedChannel channel = buildChannel(context, policy);
+			try (LoopbackCluster cluster = new LoopbackCluster()) {
+				MemberUri seed = context.getBean(Membership.class).myself().uri();
+				Membership last = cluster.start(grpcInstance(1).seeds(seed));
+				await().ignoreExceptions().until(() -> respondingServers(channel), Set.of(1)::equals);
+				last.leave();
+				await().untilAsserted(() -> assertThatThrownBy(() -> respondingServers(channel))
+					.hasMessage("UNAVAILABLE: No servers available for service: orders"));
+				CompletableFuture<Integer> waiting = CompletableFuture
+					.supplyAsync(() -> NumberedGrpcService.call(channel, CallOptions.DEFAULT.withWaitForReady()));
+				cluster.start(grpcInstance(2).seeds(seed));
+				assertThat(waiting.join()).isEqualTo(2);
+			}
+			finally {
+				channel.shutdownNow();
+			}
+		});
+	}
+
+	@Test
+	void newChannelFindsServersBeforeTheNodeStartsAndAfterItStops() throws IOException {
+		try (LoopbackCluster cluster = new LoopbackCluster()) {
+			Membership server = cluster.start(grpcInstance(1));
+			List<Set<Integer>> responses = new ArrayList<>();
+			Consumer<ApplicationContext> call = (context) -> {
+				ManagedChannel channel = buildChannel(context, "round_robin");
+				responses.add(respondingServers(channel));
+				channel.shutdownNow();
+			};
+			this.runner.withPropertyValues("membership.seeds=" + server.myself().uri())
+				.withInitializer((context) -> ((GenericApplicationContext) context)
+					.registerBean(SmartInitializingSingleton.class, () -> () -> call.accept(context)))
+				.run((context) -> {
+					call.accept(context);
+					context.stop();
+					call.accept(context);
+				});
+			assertThat(responses).hasSize(3).containsOnly(Set.of(1));
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "orders, 0", "default, 0", "billing, 1" })
+	@SuppressWarnings("unchecked") // the bean accepts any builder type
+	void configuredPolicyIsNotOverwritten(String configuredChannel, int expectedCalls) {
+		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class, Answers.RETURNS_SELF);
+		this.runner
+			.withPropertyValues("spring.grpc.client.channel.orders.target=membership:///orders",
+					"spring.grpc.client.channel." + configuredChannel + ".default.load-balancing-policy=pick_first")
+			.run((context) -> context.getBean(MembershipNameResolverProvider.class).customize("orders", builder));
+		verify(builder, times(expectedCalls)).defaultLoadBalancingPolicy("round_robin");
+	}
+
+	@SuppressWarnings("unchecked") // the bean accepts any builder type
+	private static ManagedChannel buildChannel(ApplicationContext context, String policy) {
+		NettyChannelBuilder builder = NettyChannelBuilder.forTarget("membership:///orders").usePlaintext();
+		context.getBean(MembershipNameResolverProvider.class).customize("membership:///orders", builder);
+		return builder.defaultLoadBalancingPolicy(policy).build();
+	}
+
+	/** Starts a gRPC server, and returns a member that offers nothing else. */
+	private MembershipBuilder grpcInstance(int number) throws IOException {
+		return LoopbackCluster.builder()
+			.payload("discovery", Map.of("s", "orders", "d", Map.of("gRPC_port", serve(number))));
 	}
 
 	@ParameterizedTest
@@ -173,40 +233,16 @@ class MembershipGrpcAutoConfigurationTests {
 
 	private int serve(int number) throws IOException {
 		Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-			.addService(ServerServiceDefinition.builder("Orders")
-				.addMethod(IDENTIFY, ServerCalls.asyncUnaryCall((request, response) -> {
-					response.onNext(number);
-					response.onCompleted();
-				}))
-				.build())
+			.addService(NumberedGrpcService.definition(number))
 			.build();
 		this.servers.add(server);
 		return server.start().getPort();
 	}
 
 	private static Set<Integer> respondingServers(ManagedChannel channel) {
-		return Stream.generate(() -> ClientCalls.blockingUnaryCall(channel, IDENTIFY, CallOptions.DEFAULT, 0))
+		return Stream.generate(() -> NumberedGrpcService.call(channel, CallOptions.DEFAULT))
 			.limit(4)
 			.collect(Collectors.toSet());
-	}
-
-	private static final class OneByteMarshaller implements MethodDescriptor.Marshaller<Integer> {
-
-		@Override
-		public InputStream stream(Integer value) {
-			return new ByteArrayInputStream(new byte[] { value.byteValue() });
-		}
-
-		@Override
-		public Integer parse(InputStream stream) {
-			try {
-				return stream.read();
-			}
-			catch (IOException ex) {
-				throw new UncheckedIOException(ex);
-			}
-		}
-
 	}
 
 }

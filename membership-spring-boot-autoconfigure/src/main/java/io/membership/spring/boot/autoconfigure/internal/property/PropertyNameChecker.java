@@ -182,8 +182,11 @@ public final class PropertyNameChecker {
 		if (name.startsWith("\u00a0") && source.containsProperty(PREFIX)) {
 			return "Indent it with regular spaces instead of no-break spaces.";
 		}
-		if (!normalize(lowerCase).startsWith(PREFIX) || isKnown(lowerCase, isVariable)) {
+		if (!normalize(lowerCase).startsWith(PREFIX)) {
 			return null;
+		}
+		if (isKnown(lowerCase, isVariable)) {
+			return ServicePropertyNames.remedy(lowerCase, isVariable, this.known);
 		}
 		for (KnownProperty group : this.groups) {
 			if (group.matches(lowerCase, isVariable)) {
@@ -202,7 +205,7 @@ public final class PropertyNameChecker {
 		}
 		return this.groups.stream()
 			.filter((group) -> !group.isRoot() && group.isPrefixOf(lowerCase, isVariable))
-			.findFirst()
+			.max(Comparator.comparingInt((group) -> group.name().length()))
 			.map((group) -> "Use " + oneOf(namesIn(group.name())) + ".")
 			.orElse(null);
 	}

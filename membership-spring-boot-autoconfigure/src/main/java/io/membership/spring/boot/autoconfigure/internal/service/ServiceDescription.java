@@ -51,6 +51,11 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	public static final String CONTEXT_PATH_KEY = "context-path";
 
 	/**
+	 * Metadata key of the gRPC port. Other gRPC libraries for Spring Cloud use it too.
+	 */
+	public static final String GRPC_PORT_KEY = "gRPC_port";
+
+	/**
 	 * The latest process start time that is accepted from a member, in epoch seconds. It
 	 * lies in the year 2106. Larger values are ignored, because clients may fail to
 	 * display them.
@@ -98,6 +103,13 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	/** Returns whether the service has a port and accepts traffic. */
 	public boolean isCallable() {
 		return this.port != null && this.state == ServiceState.UP;
+	}
+
+	/**
+	 * Returns whether the service accepts traffic on its regular port or its gRPC port.
+	 */
+	public boolean isCallableByAnyProtocol() {
+		return isCallable() || (this.state == ServiceState.UP && this.metadata.containsKey(GRPC_PORT_KEY));
 	}
 
 	/** Returns the location of the application that runs on the given member. */

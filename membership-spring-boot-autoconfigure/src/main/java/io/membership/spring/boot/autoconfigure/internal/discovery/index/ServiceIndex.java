@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
@@ -32,21 +33,29 @@ public final class ServiceIndex {
 	 * The immutable snapshot for readers. Instances are sorted so that round robin keeps
 	 * a stable order across changes.
 	 */
-	private volatile Snapshot snapshot = new Snapshot(Map.of());
+	private volatile Snapshot anyProtocol = new Snapshot(Map.of());
 
-	/** Returns the sorted IDs of all services that have an instance. */
+	/** The same snapshot without the instances that have only a gRPC port. */
+	private volatile Snapshot withRegularPort = this.anyProtocol;
+
+	/**
+	 * Returns the sorted IDs of all services that have an instance with a regular port.
+	 */
 	List<String> services() {
-		return List.copyOf(this.snapshot.services().keySet());
+		return List.copyOf(this.withRegularPort.services().keySet());
 	}
 
 	/**
-	 * Returns the instances of a service, sorted by member URI. If no service has exactly
-	 * the given ID, the lookup is repeated ignoring case.
+	 * Returns the instances of a service that have a regular port, sorted by member URI.
+	 * If no service has exactly the given ID, the lookup is repeated ignoring case.
 	 */
 	public List<ServiceInstance> instances(String service) {
-		Snapshot current = this.snapshot;
-		List<ServiceInstance> instances = current.services().get(service);
-		return (instances != null) ? instances : current.ignoringCase().getOrDefault(service, List.of());
+		return this.withRegularPort.instances(service);
+	}
+
+	/** Returns the {@link #instances}, and also those that have only a gRPC port. */
+	List<ServiceInstance> instancesOfAnyProtocol(String service) {
+		return this.anyProtocol.instances(service);
 	}
 
 	/**
@@ -85,13 +94,19 @@ public final class ServiceIndex {
 			}
 		});
 		if (!changed.isEmpty()) {
-			Map<String, List<ServiceInstance>> updated = new TreeMap<>(this.snapshot.services());
-			changed.forEach((service) -> updated.put(service, List.copyOf(instancesByMember(service).values())));
-			updated.values().removeIf(List::isEmpty);
+			this.anyProtocol = updateSnapshot(this.anyProtocol, changed, (instance) -> true);
+			this.withRegularPort = updateSnapshot(this.withRegularPort, changed, (instance) -> instance.getPort() > 0);
 			this.byService.values().removeIf(Map::isEmpty);
-			this.snapshot = new Snapshot(updated);
 		}
 		return changed;
+	}
+
+	private Snapshot updateSnapshot(Snapshot previous, Set<String> changed, Predicate<ServiceInstance> isIncluded) {
+		Map<String, List<ServiceInstance>> updated = new TreeMap<>(previous.services());
+		changed.forEach((service) -> updated.put(service,
+				instancesByMember(service).values().stream().filter(isIncluded).toList()));
+		updated.values().removeIf(List::isEmpty);
+		return new Snapshot(updated);
 	}
 
 	private SortedMap<MemberUri, ServiceInstance> instancesByMember(String service) {
@@ -109,6 +124,11 @@ public final class ServiceIndex {
 			this(services, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
 			services.forEach((service, instances) -> this.ignoringCase.merge(service, instances,
 					(first, second) -> Stream.concat(first.stream(), second.stream()).toList()));
+		}
+
+		List<ServiceInstance> instances(String service) {
+			List<ServiceInstance> instances = this.services.get(service);
+			return (instances != null) ? instances : this.ignoringCase.getOrDefault(service, List.of());
 		}
 
 	}

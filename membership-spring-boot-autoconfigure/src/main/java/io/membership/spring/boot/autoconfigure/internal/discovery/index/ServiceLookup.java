@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.discovery.index;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -20,7 +21,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Looks up service instances for the discovery clients. Thread-safe.
+ * Looks up service instances for the discovery clients and for gRPC channels.
+ * Thread-safe.
  * <p>
  * A lookup first reads the {@link ServiceIndex}. The index is incomplete during startup,
  * so an empty result may be wrong. After an empty result, the next step depends on the
@@ -60,6 +62,8 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	 */
 	private Duration remainingSeedTime = Duration.ofSeconds(3);
 
+	private final Set<ServiceChangeListener> subscribers = new CopyOnWriteArraySet<>();
+
 	private volatile boolean startingUp;
 
 	private volatile long joinDeadlineNanos;
@@ -82,6 +86,20 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 
 	public List<ServiceInstance> instances(String service) {
 		return find((known) -> known.instances(service));
+	}
+
+	/** Returns the {@link #instances}, and also those that have only a gRPC port. */
+	public List<ServiceInstance> instancesOfAnyProtocol(String service) {
+		return find((known) -> known.instancesOfAnyProtocol(service));
+	}
+
+	/** Adds a listener that is not a bean. The listener must not block or throw. */
+	public void subscribe(ServiceChangeListener subscriber) {
+		this.subscribers.add(subscriber);
+	}
+
+	public void unsubscribe(ServiceChangeListener subscriber) {
+		this.subscribers.remove(subscriber);
 	}
 
 	public List<String> services() {
@@ -145,8 +163,11 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	}
 
 	@Override
-	public synchronized void servicesChanged(Set<String> services, long version) {
-		notifyAll();
+	public void servicesChanged(Set<String> services, long version) {
+		synchronized (this) {
+			notifyAll();
+		}
+		this.subscribers.forEach((subscriber) -> subscriber.servicesChanged(services, version));
 	}
 
 	/**

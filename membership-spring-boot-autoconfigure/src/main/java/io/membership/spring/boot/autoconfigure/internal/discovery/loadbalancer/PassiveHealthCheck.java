@@ -1,15 +1,20 @@
 package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.CompletionContext.Status;
@@ -18,14 +23,18 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 
 /**
- * Detects unreachable instances from the outcome of load-balanced calls. After a
- * connection failure, this class ejects the instance temporarily and asks the failure
- * detector to probe its member immediately.
+ * Detects unreachable and failing instances from the outcome of load-balanced calls.
+ * After a connection failure, this class ejects the instance temporarily and asks the
+ * failure detector to probe its member immediately. It passes all other outcomes to the
+ * {@link OutlierDetector}, if outlier detection is on for the service.
  */
 public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.discovery.PassiveHealthCheck");
+
+	private static final CounterDefinition EJECTIONS = new CounterDefinition("membership.loadbalancer.ejections",
+			"Ejections of instances from load balancing", "service", "reason");
 
 	private final Membership membership;
 
@@ -37,13 +46,22 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 
 	private final LoadBalancerCacheEvictor cacheEvictor;
 
+	private final ServiceSettingsLookup settings;
+
+	private final Map<String, OutlierDetector> outlierDetectors = new ConcurrentHashMap<>();
+
+	private final BeanFactory beans;
+
 	public PassiveHealthCheck(Membership membership, InstanceMemberResolver memberResolver, ServiceIndex index,
-			EjectedInstanceTracker ejectionTracker, LoadBalancerCacheEvictor cacheEvictor) {
+			EjectedInstanceTracker ejectionTracker, LoadBalancerCacheEvictor cacheEvictor,
+			ServiceSettingsLookup settings, BeanFactory beans) {
 		this.membership = membership;
 		this.memberResolver = memberResolver;
 		this.index = index;
 		this.ejectionTracker = ejectionTracker;
 		this.cacheEvictor = cacheEvictor;
+		this.settings = settings;
+		this.beans = beans;
 	}
 
 	@Override
@@ -54,25 +72,41 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 	@Override
 	public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
 		calledInstances(response)
-			.forEach((instance) -> evictIfEjected(instance, this.ejectionTracker.recordCallStart(instance)));
+			.forEach((instance) -> evictIfEjected(instance, this.ejectionTracker.recordCallStart(instance, request)));
 	}
 
 	@Override
 	public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
-		if (call.status() == Status.SUCCESS) {
-			calledInstances(call.getLoadBalancerResponse()).forEach(this::onSuccess);
-		}
-		else if (call.status() == Status.FAILED && ConnectFailureClassifier.isConnectFailure(call.getThrowable())) {
+		if (call.status() == Status.FAILED && ConnectFailureClassifier.isConnectFailure(call.getThrowable())) {
 			calledInstances(call.getLoadBalancerResponse())
 				.forEach((instance) -> onConnectFailure(instance, call.getThrowable()));
 		}
+		else if (call.status() != Status.DISCARD) {
+			calledInstances(call.getLoadBalancerResponse()).forEach((instance) -> onOutcome(instance, call));
+		}
 	}
 
-	private void onSuccess(ServiceInstance instance) {
-		if (this.ejectionTracker.recordSuccess(instance)) {
-			logger.info("Restored {} to load balancing after a successful call", instance);
-			this.cacheEvictor.evict(instance.getServiceId(), Duration.ZERO);
+	private void onOutcome(ServiceInstance instance, CompletionContext<?, ?, ?> call) {
+		if (call.status() == Status.SUCCESS && this.ejectionTracker.recordResponse(instance)) {
+			onRestored(instance);
 		}
+		ServiceSettings.OutlierDetection detection = this.settings.of(instance.getServiceId()).outlierDetection();
+		if (detection == null) {
+			return;
+		}
+		boolean failed = CallOutcomes.isFailure(call, detection.failureStatuses());
+		if (!failed && this.ejectionTracker.recordSuccess(instance, call.getLoadBalancerRequest())) {
+			onRestored(instance);
+		}
+		this.outlierDetectors
+			.computeIfAbsent(instance.getServiceId(),
+					(service) -> new OutlierDetector(detection, this.ejectionTracker, new OutlierListener()))
+			.recordCall(instance, failed, this.index.instances(instance.getServiceId()));
+	}
+
+	private void onRestored(ServiceInstance instance) {
+		logger.info("Restored {} to load balancing after a successful call", instance);
+		this.cacheEvictor.evict(instance.getServiceId(), Duration.ZERO);
 	}
 
 	private void onConnectFailure(ServiceInstance instance, @Nullable Throwable error) {
@@ -81,8 +115,13 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 		if (ejectionTime != null) {
 			logger.info("Temporarily ejected {} from load balancing after a connection failure: {}", instance,
 					String.valueOf(error));
-			evictIfEjected(instance, ejectionTime);
+			onEjected(instance, ejectionTime, "connection");
 		}
+	}
+
+	private void onEjected(ServiceInstance instance, Duration ejectionTime, String reason) {
+		this.cacheEvictor.evict(instance.getServiceId(), ejectionTime);
+		EJECTIONS.increment(this.beans, instance.getServiceId().toLowerCase(Locale.ROOT), reason);
 	}
 
 	private void evictIfEjected(ServiceInstance instance, @Nullable Duration ejectionTime) {
@@ -112,6 +151,21 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 			.stream()
 			.filter((instance) -> instance.getPort() == called.getPort()
 					&& instance.getHost().equals(called.getHost()));
+	}
+
+	private final class OutlierListener implements OutlierDetector.Listener {
+
+		@Override
+		public void onOutlierEjected(ServiceInstance instance, Duration ejectionTime, String evidence) {
+			logger.info("Temporarily ejected {} from load balancing, because {}", instance, evidence);
+			onEjected(instance, ejectionTime, "outlier");
+		}
+
+		@Override
+		public void onPauseChanged(ServiceInstance instance, Duration maxDuration) {
+			evictIfEjected(instance, maxDuration);
+		}
+
 	}
 
 }

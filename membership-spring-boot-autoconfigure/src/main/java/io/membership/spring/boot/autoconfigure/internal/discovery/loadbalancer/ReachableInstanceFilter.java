@@ -15,7 +15,7 @@ import org.springframework.cloud.client.ServiceInstance;
  * filter has two steps:
  * <ol>
  * <li>It removes ejected instances. An instance is ejected, or temporarily excluded,
- * after a connection to it has failed.</li>
+ * after a connection failure or as an outlier.</li>
  * <li>It removes instances whose members respond only to indirect probes.</li>
  * </ol>
  * <p>

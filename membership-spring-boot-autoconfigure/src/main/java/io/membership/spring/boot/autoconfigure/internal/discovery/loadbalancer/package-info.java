@@ -1,7 +1,7 @@
 /**
  * The integration with Spring Cloud LoadBalancer. It evicts cached instance lists when
- * the index changes, and temporarily ejects instances that this application cannot reach.
- * Not API.
+ * the index changes, and temporarily ejects instances that are unreachable or keep
+ * failing. Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;

@@ -28,6 +28,15 @@ class ServiceIndexTests {
 	private final ServiceIndex index = new ServiceIndex();
 
 	@Test
+	void instanceWithOnlyAGrpcPortIsHiddenFromOtherCallers() {
+		this.index.update(MemberUri.parse("a:1"),
+				TestServiceInstances.instance("a:1", Map.of("s", "orders", "d", Map.of("gRPC_port", 9090))));
+		assertThat(this.index.instancesOfAnyProtocol("ORDERS")).hasSize(1);
+		assertThat(this.index.instances("orders")).isEmpty();
+		assertThat(this.index.services()).isEmpty();
+	}
+
+	@Test
 	void isEmptyAtFirst() {
 		assertThat(this.index.services()).isEmpty();
 		assertThat(this.index.instances("orders")).isEmpty();

@@ -75,13 +75,13 @@ class EjectedInstanceTrackerTests {
 
 	@Test
 	void allowsOneTrialCallAfterAnEjection() {
-		assertThat(this.ejected.recordCallStart(this.instance)).isNull();
+		assertThat(this.ejected.recordCallStart(this.instance, "call")).isNull();
 		this.ejected.recordFailure(this.instance);
-		assertThat(this.ejected.recordCallStart(this.instance))
+		assertThat(this.ejected.recordCallStart(this.instance, "call"))
 			.as("call during an ejection, made because all instances are ejected")
 			.isNull();
 		advance(Duration.ofSeconds(1));
-		assertThat(this.ejected.recordCallStart(this.instance)).isEqualTo(Duration.ofSeconds(2));
+		assertThat(this.ejected.recordCallStart(this.instance, "call")).isEqualTo(Duration.ofSeconds(2));
 		assertThat(this.ejected.isEjected(this.instance)).isTrue();
 		assertThat(this.ejected.recordFailure(this.instance)).as("the trial call already started the next ejection")
 			.isNull();
@@ -91,9 +91,9 @@ class EjectedInstanceTrackerTests {
 
 	@Test
 	void successfulCallResetsTheEjection() {
-		assertThat(this.ejected.recordSuccess(this.instance)).isFalse();
+		assertThat(this.ejected.recordResponse(this.instance)).isFalse();
 		this.ejected.recordFailure(this.instance);
-		assertThat(this.ejected.recordSuccess(this.instance)).isTrue();
+		assertThat(this.ejected.recordResponse(this.instance)).isTrue();
 		assertThat(this.ejected.isEjected(this.instance)).isFalse();
 		assertThat(this.ejected.recordFailure(this.instance)).isEqualTo(Duration.ofSeconds(1));
 	}
@@ -107,7 +107,7 @@ class EjectedInstanceTrackerTests {
 		assertThat(this.ejected.isEjected(this.instance)).isTrue();
 		givenMember(2, 8L);
 		assertThat(this.ejected.isEjected(this.instance)).isFalse();
-		assertThat(this.ejected.recordCallStart(this.instance)).isNull();
+		assertThat(this.ejected.recordCallStart(this.instance, "call")).isNull();
 	}
 
 	/**

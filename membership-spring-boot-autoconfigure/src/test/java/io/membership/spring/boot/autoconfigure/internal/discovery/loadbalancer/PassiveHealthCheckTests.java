@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 
@@ -44,7 +45,10 @@ class PassiveHealthCheckTests {
 
 	private final PassiveHealthCheck check = new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf,
 			this.index, this.ejected,
-			new LoadBalancerCacheEvictor(new DefaultListableBeanFactory(), (delay) -> Runnable::run));
+			new LoadBalancerCacheEvictor(new DefaultListableBeanFactory(), (delay) -> Runnable::run),
+			new ServiceSettingsLookup(
+					new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, false, null), Map.of()),
+			new DefaultListableBeanFactory());
 
 	@BeforeEach
 	void setUp() {

@@ -54,7 +54,7 @@ class ReachableInstanceFilterTests {
 		assertThat(filter(this.a, this.b, this.c)).containsExactly(this.c);
 		this.ejected.recordFailure(this.c);
 		assertThat(filter(this.a, this.b, this.c)).containsExactly(this.a, this.b, this.c);
-		this.ejected.recordSuccess(this.c);
+		this.ejected.recordResponse(this.c);
 		assertThat(filter(this.a, this.b, this.c)).as("the only working instance after a transient failure")
 			.containsExactly(this.c);
 	}

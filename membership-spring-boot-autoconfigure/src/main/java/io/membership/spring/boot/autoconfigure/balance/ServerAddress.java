@@ -1,0 +1,15 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * The host and port of a service instance. Unlike the instance object, the address stays
+ * equal if a gateway wraps the instance or the instance changes its metadata.
+ */
+record ServerAddress(String host, int port) {
+
+	static ServerAddress of(ServiceInstance instance) {
+		return new ServerAddress(instance.getHost(), instance.getPort());
+	}
+
+}

@@ -1,0 +1,51 @@
+package io.membership.spring.boot.autoconfigure.discovery;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests the position of the {@link ShutdownDrain} among the other steps of a shutdown.
+ */
+class ShutdownOrderTests {
+
+	@Test
+	void instanceRefusesTrafficBeforeOtherListenersRunAndCannotBecomeReadyAgain() {
+		List<String> statuses = new ArrayList<>();
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
+					MembershipDiscoveryAutoConfiguration.class, MembershipServiceRegistryAutoConfiguration.class))
+			.withPropertyValues(LoopbackCluster.properties("membership.discovery.port=80"))
+			.withInitializer((context) -> context.addApplicationListener((event) -> {
+				if (event instanceof ContextClosedEvent) {
+					statuses.add(status(context));
+					AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+					statuses.add(status(context));
+				}
+			}))
+			.run((context) -> {
+				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
+						ReadinessState.ACCEPTING_TRAFFIC);
+				statuses.add(status(context));
+			});
+		assertThat(statuses).containsExactly("UP", "REFUSING_TRAFFIC", "REFUSING_TRAFFIC");
+	}
+
+	private static String status(ApplicationContext context) {
+		return context.getBean(MembershipServiceRegistry.class)
+			.getStatus(context.getBean(MembershipRegistration.class));
+	}
+
+}
