@@ -129,7 +129,7 @@ class ExportedTracesTests {
 		awaitSpans(
 				request(this.sender,
 						() -> this.sender.publishEvent(
-								new RefreshRemoteApplicationEvent(this, busId(this.sender), () -> "nobody:**"))),
+								new RefreshRemoteApplicationEvent(this, busId(this.sender), () -> busId(this.receiver)))),
 				"membership.bus-turn process", "membership.bus-turn-taken publish");
 	}
 
