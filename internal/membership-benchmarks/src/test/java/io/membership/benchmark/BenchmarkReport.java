@@ -85,7 +85,7 @@ final class BenchmarkReport {
 					BenchmarkScenarios.BYTES),
 			new Table("Idle, side by side", "CPU ms per member and second",
 					"Milliseconds of CPU time per member and second in an idle cluster. All engines ran at the same time, and were measured after a warm-up (`warm`, 15 minutes unless the command says otherwise). The send-and-echo loop (`EchoLoopDriver`) has the JVM options, processes, threads and packet rate of `membership`, but no protocol."
-					+ " An idle JVM compiles its code slowly, so `membership` needs more CPU time after a shorter warm-up.",
+							+ " An idle JVM compiles its code slowly, so `membership` needs more CPU time after a shorter warm-up.",
 					IdleCpuComparison.CPU),
 			new Table("Memory", "kB per node",
 					"Kilobytes of memory per node: the heap after a garbage collection, or the resident memory for Serf and Tarantool."

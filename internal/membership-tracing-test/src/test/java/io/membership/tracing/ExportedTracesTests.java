@@ -128,8 +128,8 @@ class ExportedTracesTests {
 	void traceContinuesInRollingRefresh() {
 		awaitSpans(
 				request(this.sender,
-						() -> this.sender.publishEvent(
-								new RefreshRemoteApplicationEvent(this, busId(this.sender), () -> busId(this.receiver)))),
+						() -> this.sender.publishEvent(new RefreshRemoteApplicationEvent(this, busId(this.sender),
+								() -> busId(this.receiver)))),
 				"membership.bus-turn process", "membership.bus-turn-taken publish");
 	}
 
