@@ -141,7 +141,7 @@ final class RunningNode {
 		this.platform = platform;
 		this.addressManager = addressManager;
 		RandomGenerator random = platform.createRandom();
-		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0);
+		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0, false);
 		this.memberList = memberList;
 		this.changeLogger = new MemberChangeLogger(platform::nanoTime);
 		this.listeners = listeners;

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>Pings to the other participants check that the quorum is reachable. The quorum is
  * the minimum number of participants that a job requires. A check starts if a probe
- * fails, if local health is poor, or if many members are suspect. A participant counts
- * only if it responds, because only an ack proves that the participant receives this
- * node's packets.</li>
+ * fails, if local health is poor, if many members are suspect, or if this node is
+ * withholding suspicions. A participant counts only if it responds, because only an ack
+ * proves that the participant receives this node's packets.</li>
  * <li>Pings to the seed nodes are sent while all seed nodes are down. A restarted seed
  * node knows no members. Unless a member contacts the seed node soon, the seed node
  * assumes that it is alone and takes all keys.</li>
@@ -184,7 +184,8 @@ final class OwnershipQuorumChecker {
 	}
 
 	private boolean mayBePartitioned() {
-		return this.hasProbeFailed || isProbingSlowly() || hasManySuspects() || isAnyQuorumLost();
+		return this.hasProbeFailed || isProbingSlowly() || hasManySuspects() || isAnyQuorumLost()
+				|| this.protocol.state().detectionDelayed();
 	}
 
 	private boolean isAnyQuorumLost() {

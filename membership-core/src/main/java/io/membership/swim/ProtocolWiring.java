@@ -16,8 +16,10 @@ import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.LocalMemberAnnouncer;
+import io.membership.swim.gossip.MassFailureVerifier;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.gossip.TarantoolSuspicionVerifier;
 import io.membership.swim.join.ClusterJoiner;
@@ -90,6 +92,8 @@ final class ProtocolWiring {
 	private final LifelineMonitor lifelines;
 
 	private final IcmpRefusalFilter refusalFilter;
+
+	private final RefutationMonitor refutations;
 
 	private final DeathVerifier verifier;
 
@@ -170,8 +174,12 @@ final class ProtocolWiring {
 				this.limiter, this::onLifelineBroken);
 		this.refusalFilter = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
 				this.capabilities, this.lifelines);
+		this.refutations = new RefutationMonitor(environment, options);
+		VerifierRequests verifierRequests = new VerifierRequests();
+		MassFailureVerifier massFailure = new MassFailureVerifier(environment, options, this.health, this.table,
+				this.refutations, verifierRequests);
 		this.verifier = new DeathVerifier(options, this.health, this.table, this.capabilities, this.refusalFilter,
-				this.disseminator, new VerifierRequests());
+				this.disseminator, massFailure, verifierRequests);
 		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
 				this.clock, this.table, this.capabilities, this.disseminator, this::contact);
 		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
@@ -179,7 +187,7 @@ final class ProtocolWiring {
 		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
 				this.capabilities, this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
 		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.disseminator, this.announcer,
-				this.verifier, clusterFilter, this.admission);
+				this.verifier, this.refutations, clusterFilter, this.admission);
 
 		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner);
 		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip,
@@ -211,7 +219,7 @@ final class ProtocolWiring {
 				this.probes, this::probeOnSameHost);
 		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.limiter);
 		this.detector = new FailureDetector(environment, options, this.clock, this.health, this.table, this.probes,
-				this.verifier, this.refusalFilter, this.joiner, this.isolation, schedule, selfCheck,
+				this.verifier, this.refutations, this.refusalFilter, this.joiner, this.isolation, schedule, selfCheck,
 				this.sameHostProber, this.reporter);
 		this.finalPingSender = new FinalPingSender(this.health, this.table, this.probes, this.routing,
 				this.verifier::onFinalPingUnanswered);
@@ -389,6 +397,7 @@ final class ProtocolWiring {
 
 		@Override
 		public void onMissedPeriod() {
+			ProtocolWiring.this.refutations.onMissedPeriod();
 			ProtocolWiring.this.pauseRecovery.onMissedPeriod();
 		}
 

@@ -17,9 +17,11 @@ import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.LocalMemberAnnouncer;
+import io.membership.swim.gossip.MassFailureVerifier;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.gossip.TarantoolSuspicionVerifier;
 import io.membership.swim.probe.EventReplayProtection;
@@ -152,6 +154,8 @@ public final class ProtocolFixture {
 	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
 			DeathVerifier.VerificationPinger requests) {
 		return new DeathVerifier(this.options, this.health, this.table, this.capabilities, refusals, dissemination,
+				new MassFailureVerifier(this.environment, this.options, this.health, this.table,
+						new RefutationMonitor(this.environment, this.options), requests),
 				requests);
 	}
 
@@ -169,7 +173,7 @@ public final class ProtocolFixture {
 	public GossipHandler newGossipHandler(RumorDisseminator dissemination, LocalMemberAnnouncer self,
 			DeathVerifier verifier, ForeignClusterFilter foreignClusterFilter, MemberAdmission admission) {
 		return new GossipHandler(this.clock, this.table, this.capabilities, dissemination, self, verifier,
-				foreignClusterFilter, admission);
+				new RefutationMonitor(this.environment, this.options), foreignClusterFilter, admission);
 	}
 
 	LifelineMonitor newLifelineMonitor() {

@@ -75,6 +75,27 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	void gracePeriodOfAProbeDoesNotDelayDetectingAPartition() {
+		startWithMinimum(5);
+		// Make each other member refute repeatedly
+		for (int pause = 0; pause < 12; pause++) {
+			VirtualHost paused = this.hosts.get(1 + pause % 4);
+			paused.freeze();
+			this.network.run(Duration.ofMillis(2500));
+			paused.thaw();
+			this.network.run(Duration.ofSeconds(2));
+		}
+		this.network.run(Duration.ofSeconds(8));
+		assertThat(this.nodes.get(0).state().period()).isEqualTo(this.options.protocolPeriod());
+		assertThat(KEYS).anyMatch(job(0)::isMine);
+		this.network.isolate(this.hosts.subList(0, 1));
+		// One period until the next probe, one until it would fail without a grace
+		// period, and two for the quorum check
+		this.network.run(this.options.protocolPeriod().multipliedBy(4));
+		assertThat(KEYS).noneMatch(job(0)::isMine);
+	}
+
+	@Test
 	void quorumLossIsDetectedWithoutExtensions() {
 		this.options = MembershipOptions.builder().extensions(Set.of()).build();
 		startWithMinimum(15);

@@ -102,6 +102,16 @@ class SwarmTests {
 		FaultScenario.parse("nodes/1/6/lifelines,events,owners/" + fault).run();
 	}
 
+	/**
+	 * Three of the members share the uplink, which the retries of their probers can keep
+	 * full.
+	 */
+	@Test
+	@Tag("slow")
+	void fewMembersOnASlowUplinkRecover() {
+		FaultScenario.parse("nodes/5013/40/owners/slow_link:92+0").run();
+	}
+
 	@ParameterizedTest
 	@MethodSource("seedsOfNodes")
 	void overloadIsTheOnlyAdditionToTheScenarioOfASeed(long seed) {

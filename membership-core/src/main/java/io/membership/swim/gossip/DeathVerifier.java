@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * the full ack timeout.</li>
  * <li>In every other case, the member gets a full probe, with indirect probers. If that
  * probe fails, a member that was already suspect is declared dead. A member that was
- * alive becomes suspect.</li>
+ * alive becomes suspect. While many members are failing during an overload, the
+ * {@link MassFailureVerifier} replaces these probes.</li>
  * </ul>
  * <p>
  * This node doubts a crash report, and does not shorten the check, in these cases:
@@ -82,6 +83,8 @@ public final class DeathVerifier {
 
 	private final RumorDisseminator disseminator;
 
+	private final MassFailureVerifier massFailure;
+
 	private final VerificationPinger pinger;
 
 	private final Map<MemberUri, Report> awaitingPing = new HashMap<>(0);
@@ -113,13 +116,14 @@ public final class DeathVerifier {
 
 	public DeathVerifier(Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
 			CapabilityNegotiator capabilities, LocalEvidence localEvidence, RumorDisseminator disseminator,
-			VerificationPinger pinger) {
+			MassFailureVerifier massFailure, VerificationPinger pinger) {
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.localEvidence = localEvidence;
 		this.disseminator = disseminator;
+		this.massFailure = massFailure;
 		this.pinger = pinger;
 	}
 
@@ -147,8 +151,10 @@ public final class DeathVerifier {
 			accept.run();
 		}
 		else if (!isCrashProven && !hadTime) {
-			storeReport(this.queuedForProbe, new Report(rumor, accept));
-			startProbes();
+			if (!tryVerifyWithoutProbe(rumor)) {
+				storeReport(this.queuedForProbe, new Report(rumor, accept));
+				startProbes();
+			}
 		}
 		else if (isPending(rumor) || storeReport(this.awaitingPing, new Report(rumor, accept))) {
 			if (isCrashProven) {
@@ -156,6 +162,10 @@ public final class DeathVerifier {
 			}
 			this.pinger.finalPing(rumor, isCrashProven && !this.localEvidence.isLocalFaultSuspected());
 		}
+	}
+
+	private boolean tryVerifyWithoutProbe(Rumor rumor) {
+		return this.massFailure.tryVerify(rumor, this.queuedForProbe.size() + this.awaitingProbe.size());
 	}
 
 	private boolean isAboutKnownIncarnation(Rumor rumor) {
@@ -208,6 +218,7 @@ public final class DeathVerifier {
 	 * that the member is running.
 	 */
 	public void onAck(MemberUri member) {
+		this.massFailure.onAck(member);
 		Report report = removeReport(this.awaitingPing, member);
 		if (report != null) {
 			this.disproved.put(member, report.rumor().incarnation());
@@ -220,6 +231,7 @@ public final class DeathVerifier {
 		if (suspicion != null) {
 			suspicion.onFinalPingUnanswered();
 		}
+		this.massFailure.onPingUnanswered(member);
 	}
 
 	/**
@@ -263,7 +275,8 @@ public final class DeathVerifier {
 			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < limit) {
 				MemberUri member = this.queuedForProbe.keySet().iterator().next();
 				Report report = Objects.requireNonNull(removeReport(this.queuedForProbe, member));
-				if (!needsVerification(report.rumor()) || this.awaitingPing.containsKey(member)) {
+				if (!needsVerification(report.rumor()) || this.awaitingPing.containsKey(member)
+						|| tryVerifyWithoutProbe(report.rumor())) {
 					continue;
 				}
 				if (this.awaitingProbe.put(member, report) == null) {
@@ -304,6 +317,7 @@ public final class DeathVerifier {
 		this.queuedForProbe.clear();
 		this.awaitingProbe.clear();
 		this.reportedAgain.clear();
+		this.massFailure.stop();
 	}
 
 	/**

@@ -49,6 +49,8 @@ public final class GossipHandler {
 
 	private final DeathVerifier verifier;
 
+	private final RefutationMonitor refutations;
+
 	private final ForeignClusterFilter clusterFilter;
 
 	private final MemberAdmission admission;
@@ -64,12 +66,13 @@ public final class GossipHandler {
 
 	public GossipHandler(PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities,
 			RumorDisseminator disseminator, LocalMemberAnnouncer announcer, DeathVerifier verifier,
-			ForeignClusterFilter clusterFilter, MemberAdmission admission) {
+			RefutationMonitor refutations, ForeignClusterFilter clusterFilter, MemberAdmission admission) {
 		this.table = table;
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
 		this.announcer = announcer;
 		this.verifier = verifier;
+		this.refutations = refutations;
 		this.clusterFilter = clusterFilter;
 		this.admission = admission;
 		this.leaveRepeatTimer = clock.timer();
@@ -83,10 +86,22 @@ public final class GossipHandler {
 		if (this.table.isSelf(rumor.uri())) {
 			this.announcer.refuteIfWrong(rumor, evidence);
 		}
-		else if (!this.clusterFilter.rejectIfUnverified(rumor, evidence.reporter())) {
+		else if (!this.clusterFilter.rejectIfUnverified(rumor, evidence.reporter())
+				&& !isOutdatedSuspicion(rumor, evidence.reporter())) {
 			this.table.clearStale(rumor.uri());
 			applyIfVerified(rumor, evidence);
 		}
+	}
+
+	/**
+	 * Returns whether to ignore a reported suspicion, see {@link RefutationMonitor}. A
+	 * Tarantool node declares its suspects dead without a final ping, so its suspicions
+	 * must be forwarded in order to be refuted.
+	 */
+	private boolean isOutdatedSuspicion(Rumor rumor, @Nullable MemberUri reporter) {
+		return rumor.status() == MemberStatus.SUSPECT && this.refutations.areSuspicionsOutdated()
+				&& this.table.hasStatus(rumor.uri(), MemberStatus.ALIVE) && reporter != null
+				&& this.capabilities.hasAnyCapability(reporter);
 	}
 
 	/** Applies a rumor. A rumor that reports a death must pass verification first. */
@@ -117,9 +132,11 @@ public final class GossipHandler {
 	public void applyAndGossip(Rumor received, Evidence evidence) {
 		Rumor rumor = withWitnesses(received);
 		Long deadSince = (rumor.isAlive() && !this.table.isTarantoolMode()) ? this.table.deadSince(rumor.uri()) : null;
+		Rumor before = this.table.get(rumor.uri());
 		boolean refutes = deadSince != null
-				|| (rumor.isAlive() && this.table.hasStatus(rumor.uri(), MemberStatus.SUSPECT));
+				|| (rumor.isAlive() && before != null && before.status() == MemberStatus.SUSPECT);
 		if (this.admission.tryAdmit(rumor, evidence) && this.table.apply(rumor, evidence)) {
+			this.refutations.onRumorApplied(rumor, before);
 			if (refutes) {
 				boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
 				this.disseminator.addRefutation(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);

@@ -13,6 +13,7 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
 import io.membership.swim.gossip.DeathVerifier;
+import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.join.ClusterJoiner;
 import io.membership.swim.join.IsolationDetector;
 import io.membership.swim.state.LocalHealth;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Probes one member in each protocol period (SWIM §4.1). It probes further members when
  * there is a sign of failure, such as a failed call of the application. Failed probes are
- * passed to the {@link FailureReporter}.
+ * passed to the {@link FailureReporter}. A member that has {@linkplain RefutationMonitor
+ * refuted repeatedly} gets one more protocol period to answer.
  */
 public final class FailureDetector implements Probe.Listener {
 
@@ -49,6 +51,8 @@ public final class FailureDetector implements Probe.Listener {
 	private final InflightProbes probes;
 
 	private final DeathVerifier verifier;
+
+	private final RefutationMonitor refutations;
 
 	private final IcmpRefusalFilter refusalFilter;
 
@@ -99,8 +103,9 @@ public final class FailureDetector implements Probe.Listener {
 
 	public FailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			LocalHealth health, MemberTable table, InflightProbes probes, DeathVerifier verifier,
-			IcmpRefusalFilter refusalFilter, ClusterJoiner joiner, IsolationDetector isolation, ProbeSchedule schedule,
-			SelfReachabilityCheck selfCheck, SameHostCrashProber sameHostProber, FailureReporter reporter) {
+			RefutationMonitor refutations, IcmpRefusalFilter refusalFilter, ClusterJoiner joiner,
+			IsolationDetector isolation, ProbeSchedule schedule, SelfReachabilityCheck selfCheck,
+			SameHostCrashProber sameHostProber, FailureReporter reporter) {
 		this.scheduler = scheduler;
 		this.periodStartNanos = scheduler.nanoTime();
 		this.options = options;
@@ -108,6 +113,7 @@ public final class FailureDetector implements Probe.Listener {
 		this.table = table;
 		this.probes = probes;
 		this.verifier = verifier;
+		this.refutations = refutations;
 		this.refusalFilter = refusalFilter;
 		this.joiner = joiner;
 		this.isolation = isolation;
@@ -154,7 +160,9 @@ public final class FailureDetector implements Probe.Listener {
 		}
 		MemberUri target = this.schedule.next();
 		if (target != null) {
-			this.periodicProbe = this.probes.create(Probe.Reason.PERIODIC, target, this);
+			Duration grace = this.refutations.hasRefutedRepeatedly(target) ? this.options.get().protocolPeriod()
+					: Duration.ZERO;
+			this.periodicProbe = this.probes.create(Probe.Reason.PERIODIC, target, this).withGracePeriod(grace);
 			this.periodicProbe.start();
 		}
 		this.joiner.onPeriodStart();
@@ -357,6 +365,15 @@ public final class FailureDetector implements Probe.Listener {
 		if (this.table.isTarantoolMode()) {
 			this.schedule.endRound();
 		}
+	}
+
+	/**
+	 * Returns whether this node is withholding suspicions, so that it would notice a real
+	 * failure later than usual.
+	 */
+	public boolean isDetectionDelayed() {
+		return this.refutations.areSuspicionsOutdated()
+				|| (this.periodicProbe != null && this.periodicProbe.isUsingGracePeriod());
 	}
 
 	public long periodStartNanos() {

@@ -95,6 +95,8 @@ public final class Probe {
 
 	private @Nullable Duration timeLimit;
 
+	private Duration gracePeriod = Duration.ZERO;
+
 	/**
 	 * The extra time that the target has to answer if the PING travels over TCP and the
 	 * connections must be opened first.
@@ -161,6 +163,23 @@ public final class Probe {
 	Probe withTimeout(Duration limit) {
 		this.timeLimit = limit;
 		return this;
+	}
+
+	/**
+	 * Lets a periodic probe wait longer for the ACK of its first PING. All later steps
+	 * and the timeout move by the same time.
+	 */
+	Probe withGracePeriod(Duration grace) {
+		this.gracePeriod = grace;
+		return this;
+	}
+
+	/**
+	 * Returns whether only the grace period keeps this probe from taking further steps.
+	 */
+	boolean isUsingGracePeriod() {
+		return !this.gracePeriod.isZero() && !isCompleted()
+				&& elapsed().compareTo(this.routing.timeout(this.target)) > 0;
 	}
 
 	/**
@@ -278,7 +297,7 @@ public final class Probe {
 		Duration timeout = this.routing.timeout(this.target);
 		if (sendResult == SendResult.SENT && !timeout.isZero()) {
 			Duration delay = this.routing.refusalProbeDelay(this.target);
-			this.stepTimer.schedule(delay, () -> onAckLate(timeout, timeout.minus(delay)));
+			this.stepTimer.schedule(delay.plus(this.gracePeriod), () -> onAckLate(timeout, timeout.minus(delay)));
 		}
 		else {
 			startIndirectProbe();
@@ -438,14 +457,16 @@ public final class Probe {
 	/**
 	 * Ends a periodic probe because its protocol period is over. If the PING had to wait
 	 * for new TCP connections, the probe does not end yet. The target then gets
-	 * {@link #connectionDelay} as extra time to answer.
+	 * {@link #connectionDelay} as extra time to answer. A grace period extends the probe
+	 * too.
 	 */
 	void onPeriodEnd() {
-		if (this.connectionDelay.isZero()) {
+		Duration extraTime = this.connectionDelay.plus(this.gracePeriod);
+		if (extraTime.isZero()) {
 			timeOut();
 		}
 		else if (!this.timeoutTimer.isScheduled()) {
-			this.timeoutTimer.schedule(this.connectionDelay, this::timeOut);
+			this.timeoutTimer.schedule(extraTime, this::timeOut);
 		}
 	}
 

@@ -221,6 +221,10 @@ public final class MemberTable {
 		return this.suspicions.isEmpty() ? List.of() : List.copyOf(this.suspicions.values());
 	}
 
+	public int suspectCount() {
+		return this.suspicions.size();
+	}
+
 	public @Nullable Suspicion suspicionOf(MemberUri uri) {
 		return this.suspicions.get(uri);
 	}

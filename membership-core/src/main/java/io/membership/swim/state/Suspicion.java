@@ -65,6 +65,9 @@ public final class Suspicion {
 	 */
 	private boolean isSuspectedLocally;
 
+	/** Whether a report of the suspect's death counts as full confirmation. */
+	private boolean isDeathReported;
+
 	private FinalPing finalPing = FinalPing.NOT_SENT;
 
 	private long startNanos;
@@ -89,6 +92,7 @@ public final class Suspicion {
 		this.timeoutStartNanos = this.startNanos;
 		this.suspectingMembers = List.of();
 		this.isSuspectedLocally = false;
+		this.isDeathReported = false;
 		this.refused = List.of();
 		this.finalPing = FinalPing.NOT_SENT;
 		if (!confirm(report)) {
@@ -150,9 +154,22 @@ public final class Suspicion {
 	}
 
 	/**
-	 * Restarts the timeout and discards the refusals, because the suspect has responded.
+	 * Counts another member's report of the suspect's death as full confirmation, so that
+	 * the configured suspect timeout applies.
+	 */
+	public void onDeathReported() {
+		if (!this.isDeathReported) {
+			this.isDeathReported = true;
+			setTimer();
+		}
+	}
+
+	/**
+	 * Restarts the timeout and discards the refusals and any death report, because the
+	 * suspect has responded.
 	 */
 	void restartTimeout() {
+		this.isDeathReported = false;
 		this.finalPing = FinalPing.NOT_SENT;
 		this.timeoutStartNanos = this.scheduler.nanoTime();
 		this.refused = List.of();
@@ -275,7 +292,8 @@ public final class Suspicion {
 	 * <li>If dynamic suspicion is enabled and enough members are alive to confirm the
 	 * suspicion, the time starts above the configured suspect timeout. Each confirmation
 	 * shortens the time.</li>
-	 * <li>Otherwise the configured suspect timeout applies.</li>
+	 * <li>Otherwise, and after a {@linkplain #onDeathReported death report}, the
+	 * configured suspect timeout applies.</li>
 	 * </ul>
 	 * <p>
 	 * Tarantool nodes and some other members count as alive, but cannot send
@@ -290,7 +308,8 @@ public final class Suspicion {
 		if (uses(MembershipExtension.REFUSAL_PROBE) && isPortClosed()) {
 			return Durations.shorter(current.refusedTimeout(), base);
 		}
-		boolean isDynamic = uses(MembershipExtension.DYNAMIC_SUSPICION) && this.table.aliveCount() > MAX_CONFIRMATIONS;
+		boolean isDynamic = uses(MembershipExtension.DYNAMIC_SUSPICION) && this.table.aliveCount() > MAX_CONFIRMATIONS
+				&& !this.isDeathReported;
 		return isDynamic ? timeout(confirmations(), base, base.multipliedBy(MAX_TIMEOUT_MULTIPLIER)) : base;
 	}
 
