@@ -66,6 +66,19 @@ class ProbeGracePeriodTests {
 	}
 
 	@Test
+	void ackDuringTheGracePeriodIsNoRoundTripSample() {
+		refute();
+		refute();
+		this.cluster.advance(PERIOD.multipliedBy(3));
+		awaitUnansweredProbe();
+		this.cluster.advance(PERIOD.dividedBy(2));
+		this.subject.ack(this.node.uri(), this.subject.last(Message.Ping.class).data());
+		this.cluster.advance(MOMENT);
+		assertThat(this.node.protocol().state().detectionDelayed()).isFalse();
+		assertThat(this.node.parts().table().measurements(this.subject.uri()).roundTripTime()).isLessThan(MOMENT);
+	}
+
+	@Test
 	void refutationsThatAreFarApartEarnNoGracePeriod() {
 		refute();
 		this.cluster.advance(PERIOD.multipliedBy(30));

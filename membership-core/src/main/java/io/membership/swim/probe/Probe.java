@@ -109,6 +109,8 @@ public final class Probe {
 	 */
 	private @Nullable Integer sequence;
 
+	private boolean isInGracePeriod;
+
 	private boolean sentFullPing;
 
 	private boolean retried;
@@ -178,8 +180,7 @@ public final class Probe {
 	 * Returns whether only the grace period keeps this probe from taking further steps.
 	 */
 	boolean isUsingGracePeriod() {
-		return !this.gracePeriod.isZero() && !isCompleted()
-				&& elapsed().compareTo(this.routing.timeout(this.target)) > 0;
+		return this.isInGracePeriod && !isCompleted();
 	}
 
 	/**
@@ -297,11 +298,28 @@ public final class Probe {
 		Duration timeout = this.routing.timeout(this.target);
 		if (sendResult == SendResult.SENT && !timeout.isZero()) {
 			Duration delay = this.routing.refusalProbeDelay(this.target);
-			this.stepTimer.schedule(delay.plus(this.gracePeriod), () -> onAckLate(timeout, timeout.minus(delay)));
+			Runnable onLate = () -> onAckLate(timeout, timeout.minus(delay));
+			this.stepTimer.schedule(delay, this.gracePeriod.isZero() ? onLate : () -> startGracePeriod(onLate));
 		}
 		else {
 			startIndirectProbe();
 		}
+	}
+
+	/**
+	 * Suspends the probe for its grace period. The PING counts as retried from now on,
+	 * because the transport may repeat it by TCP. An overloaded member's round trip
+	 * should not lengthen the timeouts for other members either.
+	 */
+	private void startGracePeriod(Runnable nextStep) {
+		Duration remaining = Durations.longer(duration().minus(elapsed()), Duration.ZERO).plus(this.connectionDelay);
+		this.isInGracePeriod = true;
+		this.retried = true;
+		this.stepTimer.schedule(this.gracePeriod, () -> {
+			this.isInGracePeriod = false;
+			this.timeoutTimer.schedule(remaining, this::timeOut);
+			nextStep.run();
+		});
 	}
 
 	/**
@@ -457,16 +475,18 @@ public final class Probe {
 	/**
 	 * Ends a periodic probe because its protocol period is over. If the PING had to wait
 	 * for new TCP connections, the probe does not end yet. The target then gets
-	 * {@link #connectionDelay} as extra time to answer. A grace period extends the probe
-	 * too.
+	 * {@link #connectionDelay} as extra time to answer. A probe that has used a grace
+	 * period has its own timeout.
 	 */
 	void onPeriodEnd() {
-		Duration extraTime = this.connectionDelay.plus(this.gracePeriod);
-		if (extraTime.isZero()) {
+		if (this.isInGracePeriod || this.timeoutTimer.isScheduled()) {
+			return;
+		}
+		if (this.connectionDelay.isZero()) {
 			timeOut();
 		}
-		else if (!this.timeoutTimer.isScheduled()) {
-			this.timeoutTimer.schedule(extraTime, this::timeOut);
+		else {
+			this.timeoutTimer.schedule(this.connectionDelay, this::timeOut);
 		}
 	}
 
