@@ -24,8 +24,11 @@ enum ResourceMetric {
 	/** Bytes in direct buffers. */
 	DIRECT("direct memory, MB", 1e6, true),
 
-	/** Loaded classes. */
-	CLASSES("classes", 1, true),
+	/**
+	 * Loaded classes. The count grows for hours without a leak, because the JVM creates
+	 * the class of a lambda only when a rare fault first runs that code.
+	 */
+	CLASSES("classes", 1, false),
 
 	/**
 	 * Metaspace bytes. Metaspace grows without new classes as methods are first run or
