@@ -156,6 +156,16 @@ class MassFailureVerificationTests {
 	}
 
 	@Test
+	void reportsThatWereQueuedBeforeTheMassFailureGetNoFullProbe() {
+		this.node.parts().health().degrade();
+		report(this.failed, MemberStatus.DEAD);
+		reportSubject(MemberStatus.DEAD);
+		assertThat(fullProbes()).isPositive();
+		this.cluster.advance(OPTIONS.protocolPeriod().multipliedBy(2));
+		assertThat(fullProbes()).isZero();
+	}
+
+	@Test
 	void massFailureLastsForTheSuspectTimeoutTimesTheMultiplier() {
 		this.failed.forEach(FakePeer::answering);
 		this.subject.answering();

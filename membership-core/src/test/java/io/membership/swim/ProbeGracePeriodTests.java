@@ -7,6 +7,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
+import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,20 @@ class ProbeGracePeriodTests {
 		refute();
 		this.cluster.advance(PERIOD.multipliedBy(28));
 		assertThat(periodsUntilSuspected()).isEqualTo(2);
+	}
+
+	@Test
+	void refutationsOfSuspicionsThatThisNodeNeverHeardOfCountToo() {
+		gossip(this.subject.alive(2));
+		gossip(this.subject.alive(3));
+		assertThat(periodsUntilSuspected()).isEqualTo(2);
+	}
+
+	@Test
+	void changedCapabilitiesAreNoRefutations() {
+		gossip(this.subject.announcing(Capability.GOSSIP.bit()).alive(2));
+		gossip(this.subject.announcing(Capability.NEGATIVE_ACKS.bit()).alive(3));
+		assertThat(periodsUntilSuspected()).isEqualTo(1);
 	}
 
 	@Test

@@ -13,11 +13,11 @@ import io.membership.swim.state.Scheduler;
  * Decides when gossip rounds run. While rounds are needed, one runs per gossip period
  * (memberlist: {@code GossipInterval}). The first round after an idle time runs
  * immediately. The local health multiplier lengthens the period, because gossip adds to
- * an overload. While the {@link BacklogMonitor} reports a backlog, rounds run rarely.
+ * an overload. While this node is overloaded itself, rounds run rarely.
  */
 final class GossipRoundScheduler {
 
-	/** The factor by which a backlog lengthens the gossip period. */
+	/** The factor by which an overload of this node lengthens the gossip period. */
 	static final int BACKLOG_SLOWDOWN = 25;
 
 	private final Scheduler scheduler;
@@ -27,6 +27,8 @@ final class GossipRoundScheduler {
 	private final LocalHealth health;
 
 	private final BacklogMonitor backlog;
+
+	private final BooleanSupplier isOverloaded;
 
 	private final BooleanSupplier isNeeded;
 
@@ -45,11 +47,13 @@ final class GossipRoundScheduler {
 	 * @param round runs one round, and returns whether it had any recipients
 	 */
 	GossipRoundScheduler(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			LocalHealth health, BacklogMonitor backlog, BooleanSupplier isNeeded, BooleanSupplier round) {
+			LocalHealth health, BacklogMonitor backlog, BooleanSupplier isOverloaded, BooleanSupplier isNeeded,
+			BooleanSupplier round) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.health = health;
 		this.backlog = backlog;
+		this.isOverloaded = isOverloaded;
 		this.isNeeded = isNeeded;
 		this.round = round;
 		this.timer = clock.timer();
@@ -115,7 +119,7 @@ final class GossipRoundScheduler {
 	}
 
 	private void startPeriod() {
-		int slowdown = this.backlog.isBacklogged() ? BACKLOG_SLOWDOWN : this.health.multiplier();
+		int slowdown = this.isOverloaded.getAsBoolean() ? BACKLOG_SLOWDOWN : this.health.multiplier();
 		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos() * slowdown;
 	}
 

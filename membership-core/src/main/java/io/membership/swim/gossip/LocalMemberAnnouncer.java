@@ -186,7 +186,7 @@ public final class LocalMemberAnnouncer {
 			return;
 		}
 		if (!rumor.isAlive()) {
-			this.health.degrade();
+			this.health.onOwnRefutation();
 		}
 		else if (!this.duplicateDetector.mayRefute(rumor, evidence.reporter())) {
 			return;

@@ -23,7 +23,7 @@ import io.membership.swim.state.SendResult;
  * <ol>
  * <li>the state of the recipient, so that the recipient can refute it;</li>
  * <li>the state of this node;</li>
- * <li>queued rumors, unless this node has a backlog and the recipient compares member
+ * <li>queued rumors, unless this node is overloaded and the recipient compares member
  * list digests;</li>
  * <li>the states of random members, called <em>filler</em>, in any remaining space.</li>
  * </ol>

@@ -11,6 +11,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
 import io.membership.support.RateLimit;
+import io.membership.swim.state.RefutationHistory;
 import io.membership.swim.state.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +25,14 @@ import org.jspecify.annotations.Nullable;
  * long after the pause. Each node that adopts such a suspicion stops calling a healthy
  * member, and later has to ping it. In a large cluster, that work delays the refutations.
  * <p>
- * A member that has <em>refuted repeatedly</em> is probably overloaded, and gets more
- * time to answer a probe. The retries and indirect probes that follow one late ACK would
- * make it send about nine ACKs, and would keep it overloaded.
+ * A member that has {@linkplain RefutationHistory refuted repeatedly} is probably
+ * overloaded, and gets more time to answer a probe. The retries and indirect probes that
+ * follow one late ACK would make it send about nine ACKs, and would keep it overloaded.
  */
 public final class RefutationMonitor {
 
 	/** The number of refutations within one suspect timeout that is still normal. */
 	private static final int MAX_NORMAL_REFUTATIONS = 8;
-
-	/**
-	 * A member has refuted repeatedly if its last two refutations were less than this
-	 * many protocol periods apart, and the last one is equally recent.
-	 */
-	private static final int RECENT_PERIODS = 30;
 
 	private static final int MAX_TRACKED_MEMBERS = 64;
 
@@ -45,10 +40,7 @@ public final class RefutationMonitor {
 
 	private final Supplier<MembershipOptions> options;
 
-	/**
-	 * The last refutation of each member that this node has listed as suspect or dead.
-	 */
-	private final Map<MemberUri, Refutation> lastRefutations = new BoundedMap<>(MAX_TRACKED_MEMBERS);
+	private final Map<MemberUri, RefutationHistory> histories = new BoundedMap<>(MAX_TRACKED_MEMBERS);
 
 	/** The state of the token bucket from which each refutation takes a token. */
 	private long fullAtNanos;
@@ -69,16 +61,19 @@ public final class RefutationMonitor {
 			return;
 		}
 		if (before.status() == MemberStatus.LEFT || rumor.bootId() != before.bootId()) {
-			this.lastRefutations.remove(rumor.uri());
+			this.histories.remove(rumor.uri());
 		}
-		else if (!before.isAlive()) {
+		else if (!before.isAlive() || changesOnlyIncarnation(rumor, before)) {
 			count(1);
-			boolean isRepeated = isRecent(this.lastRefutations.get(rumor.uri()));
-			this.lastRefutations.put(rumor.uri(), new Refutation(this.scheduler.nanoTime(), isRepeated));
+			this.histories.put(rumor.uri(), RefutationHistory.afterRefutation(this.histories.get(rumor.uri()),
+					this.scheduler.nanoTime(), this.options.get().protocolPeriod()));
 		}
-		else if (Objects.equals(rumor.payload(), before.payload())) {
-			count(1);
-		}
+	}
+
+	private static boolean changesOnlyIncarnation(Rumor rumor, Rumor before) {
+		return Objects.equals(rumor.payload(), before.payload())
+				&& rumor.supplement().capabilities() == before.supplement().capabilities()
+				&& rumor.supplement().keys().equals(before.supplement().keys());
 	}
 
 	/** Treats reported suspicions as outdated for one suspect timeout. */
@@ -105,13 +100,10 @@ public final class RefutationMonitor {
 
 	/** Returns whether a member should get more time to answer a probe. */
 	public boolean hasRefutedRepeatedly(MemberUri member) {
-		Refutation last = this.lastRefutations.get(member);
-		return last != null && last.isRepeated() && isRecent(last) && isEnabled();
-	}
-
-	private boolean isRecent(@Nullable Refutation refutation) {
-		return refutation != null && this.scheduler.nanoTime() - refutation.nanos() < RECENT_PERIODS
-				* this.options.get().protocolPeriod().toNanos();
+		RefutationHistory history = this.histories.get(member);
+		return history != null
+				&& history.hasRefutedRepeatedly(this.scheduler.nanoTime(), this.options.get().protocolPeriod())
+				&& isEnabled();
 	}
 
 	private boolean isEnabled() {
@@ -120,9 +112,6 @@ public final class RefutationMonitor {
 
 	private long windowNanos() {
 		return this.options.get().suspectTimeout().toNanos();
-	}
-
-	private record Refutation(long nanos, boolean isRepeated) {
 	}
 
 }

@@ -35,9 +35,9 @@ import io.membership.swim.state.Suspicion;
  * Random forwarding alone would need several times as many packets. When the broadcast
  * ends, a few gossip rounds make up for lost packets.
  * <p>
- * The {@link BroadcastBudget} limits broadcasts, and a node with a backlog broadcasts
- * only refutations and its own state. Under churn or overload, most rumors are therefore
- * only gossiped. {@linkplain Rumor#isCrashReport() Crash reports} are exempt, because
+ * The {@link BroadcastBudget} limits broadcasts, and an overloaded node broadcasts only
+ * refutations and its own state. Under churn or overload, most rumors are therefore only
+ * gossiped. {@linkplain Rumor#isCrashReport() Crash reports} are exempt, because
  * applications are waiting for the failover. An overload causes no crash reports, because
  * a slow member's port is not closed.
  */

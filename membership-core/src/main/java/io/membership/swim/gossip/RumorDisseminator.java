@@ -150,8 +150,8 @@ public final class RumorDisseminator {
 		this.backlog = new BacklogMonitor(scheduler, options, clock, this::onBacklogCleared);
 		this.broadcaster = new RumorBroadcaster(scheduler, options, clock, health, table, capabilities, this,
 				new BroadcastBudget(scheduler, transport, options, health), this.backlog);
-		this.rounds = new GossipRoundScheduler(scheduler, options, clock, health, this.backlog, this::isRoundNeeded,
-				this::runRound);
+		this.rounds = new GossipRoundScheduler(scheduler, options, clock, health, this.backlog, this::isOverloaded,
+				this::isRoundNeeded, this::runRound);
 	}
 
 	// The queue
@@ -183,27 +183,34 @@ public final class RumorDisseminator {
 
 	/**
 	 * Starts disseminating an ALIVE rumor about a member that was suspect or gone. Such a
-	 * rumor has to catch up with the report that it refutes, so a backlog does not keep
+	 * rumor has to catch up with the report that it refutes, so an overload does not keep
 	 * it from being broadcast.
 	 */
 	void addRefutation(Rumor rumor) {
 		enqueue(rumor, tryBroadcast(rumor, true));
 	}
 
-	private boolean tryBroadcast(Rumor rumor, boolean despiteBacklog) {
-		boolean isDue = rumor.isCrashReport()
-				|| (rumor.timeToLive() > 0 && (despiteBacklog || !this.backlog.isBacklogged()));
+	private boolean tryBroadcast(Rumor rumor, boolean despiteOverload) {
+		boolean isDue = rumor.isCrashReport() || (rumor.timeToLive() > 0 && (despiteOverload || !isOverloaded()));
 		return isDue && this.rounds.isStarted() && isGossipEnabled() && this.table.mayGossipAbout(rumor.uri())
 				&& this.broadcaster.offer(rumor);
 	}
 
 	/**
-	 * Returns whether this node has a backlog, and leaves most updates to push-pull. When
+	 * Returns whether this node is overloaded, and leaves most updates to push-pull. When
 	 * many members change at once, push-pull needs far fewer bytes than gossip, because
 	 * it transfers only the parts of the member list that differ.
 	 */
 	boolean reliesOnPushPull() {
-		return this.backlog.isBacklogged() && this.capabilities.has(Capability.VIEW_DIGEST);
+		return isOverloaded() && this.capabilities.has(Capability.VIEW_DIGEST);
+	}
+
+	/**
+	 * Returns whether this node is short of CPU time or bandwidth, and should gossip
+	 * less.
+	 */
+	private boolean isOverloaded() {
+		return this.backlog.isBacklogged() || this.health.isAnsweringTooLate();
 	}
 
 	/** Queues a rumor that other members probably know already, without a broadcast. */
