@@ -65,7 +65,7 @@ final class BenchmarkReport {
 
 			The `light` run takes five minutes and writes to `target`. The `full` run takes hours and regenerates this page. The Javadoc of
 			`ClusterBenchmark` describes further settings and their requirements. Each engine, size and part can be measured separately, and
-			the page is written from all saved results. [commands.tsv](benchmarks/commands.tsv) has the settings behind every figure.""";
+			the page is written from all [saved results](../internal/membership-benchmarks/results). [commands.tsv](benchmarks/commands.tsv) has the settings behind every figure.""";
 
 	private static final String COMMAND = "mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,"
 			+ ":membership-benchmarks \\\n\t-Dsurefire.failIfNoSpecifiedTests=false";

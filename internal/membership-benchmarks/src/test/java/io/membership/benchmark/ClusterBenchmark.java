@@ -71,6 +71,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <li>{@code release=FILE}: the location of the released jar
  * <li>{@code build=NAME}: the build that the report names for the figures, by default the
  * last commit that changed the engine
+ * <li>{@code results=DIRECTORY}: the location of the saved results
  * <li>{@code output=DIRECTORY}: the location of the report
  * </ul>
  * As root on Linux, each cluster spans three {@link BenchmarkHosts hosts}, and traffic is
@@ -81,13 +82,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  * memberlist needs the Debian packages {@code golang-go} and {@code
  * golang-github-hashicorp-memberlist-dev}, and Serf needs {@code serf}.
  * <p>
- * Results are saved in {@code target/benchmarks}, in one file for each engine, size and
- * part. A run replaces only the files that it measures, and writes the report from all
- * files. {@code mvn clean} deletes them.
+ * Results are saved in one file for each engine, size and part. A run replaces only the
+ * files that it measures, and writes the report from all files. The {@code full} preset
+ * saves them in this module's directory {@code results}, which is under version control,
+ * so that a part can be measured again without losing the others. Mix only results from
+ * the same kind of machine.
  */
 public final class ClusterBenchmark {
-
-	private static final Path RESULTS = Path.of("target", "benchmarks");
 
 	/** The Git pathspec of the engine's sources. */
 	private static final String ENGINE_SOURCES = ":/membership-core/src/main";
@@ -104,11 +105,12 @@ public final class ClusterBenchmark {
 			Map.entry("budget", "30"), Map.entry("patience", "40"), Map.entry("settle", "30"), Map.entry("idle", "30"),
 			Map.entry("starve", "30"), Map.entry("quota", "20,10,5,3"), Map.entry("wait", "60"),
 			Map.entry("watch", "600"), Map.entry("members", "9999"), Map.entry("quiet", "60"), Map.entry("rest", "6"),
-			Map.entry("processes", "110"), Map.entry("reference", ""), Map.entry("output", "../../docs"));
+			Map.entry("processes", "110"), Map.entry("reference", ""), Map.entry("results", "results"),
+			Map.entry("output", "../../docs"));
 
 	private static final List<String> LIGHT = List.of("engines=membership,scalecube,jgroups,hazelcast", "nodes=20",
 			"parts=start,idle,payload,leave,kill", "starts=1", "repetitions=3", "budget=20", "patience=40", "settle=5",
-			"idle=10", "output=target/benchmarks");
+			"idle=10", "results=target/benchmarks", "output=target/benchmarks");
 
 	private final CommandLineSettings settings = new CommandLineSettings(FULL);
 
@@ -159,7 +161,7 @@ public final class ClusterBenchmark {
 		benchmark.read(String.join(" ", arguments));
 		System.setProperty(BenchmarkedEngines.TARANTOOL_DIRECTORY_PROPERTY, benchmark.settings.text("reference"));
 		System.setProperty(ReleasedEngine.JAR_PROPERTY, benchmark.settings.text("release"));
-		Files.createDirectories(RESULTS);
+		Files.createDirectories(benchmark.resultsDirectory());
 		List<BenchmarkedEngine> engines = benchmark.availableEngines();
 		for (BenchmarkedEngine engine : engines) {
 			benchmark.run(engine);
@@ -178,8 +180,13 @@ public final class ClusterBenchmark {
 		if (parts.contains("operations") && ids.contains(PerformanceGoals.SUBJECT)) {
 			benchmark.runOperations();
 		}
-		new BenchmarkReport(RESULTS, MissedGoalExplanations.load()).write(Path.of(benchmark.settings.text("output")));
+		new BenchmarkReport(benchmark.resultsDirectory(), MissedGoalExplanations.load())
+			.write(Path.of(benchmark.settings.text("output")));
 		Runtime.getRuntime().halt(0);
+	}
+
+	private Path resultsDirectory() {
+		return Path.of(this.settings.text("results"));
 	}
 
 	private List<BenchmarkedEngine> availableEngines() {
@@ -220,7 +227,7 @@ public final class ClusterBenchmark {
 					System.out.println("side by side, " + nodes + " nodes: " + ex.getMessage());
 					benchmark.addFailure("the part beside failed for one of its engines: " + ex.getMessage());
 				}
-				benchmark.save(RESULTS);
+				benchmark.save(resultsDirectory());
 			}
 		}
 	}
@@ -233,7 +240,8 @@ public final class ClusterBenchmark {
 		catch (TimeoutException | IOException ex) {
 			results.addFailure(String.valueOf(ex.getMessage()));
 		}
-		results.save(RESULTS.resolve(released ? NodeFootprintScenario.RELEASE_FILE : NodeFootprintScenario.FILE));
+		results.save(
+				resultsDirectory().resolve(released ? NodeFootprintScenario.RELEASE_FILE : NodeFootprintScenario.FILE));
 	}
 
 	/** Runs the microbenchmarks, and adds the command and build to their results. */
@@ -241,8 +249,8 @@ public final class ClusterBenchmark {
 		System.setProperty("membership.micro", String.join(" ", this.settings.list("micro")));
 		new Microbenchmarks().measure();
 		ExperimentResults results = results();
-		results.addAll(ExperimentResults.load(RESULTS.resolve(Microbenchmarks.FILE)));
-		results.save(RESULTS.resolve(Microbenchmarks.FILE));
+		results.addAll(ExperimentResults.load(Microbenchmarks.RESULTS));
+		results.save(resultsDirectory().resolve(Microbenchmarks.FILE));
 	}
 
 	/** Measures each cluster size in order, until a size forms no cluster. */
@@ -250,7 +258,7 @@ public final class ClusterBenchmark {
 		int failedSize = 0;
 		for (int nodes : this.settings.list("nodes").stream().map(Integer::valueOf).toList()) {
 			IdleMachineWaiter.kill(ProcessHandle.current().descendants().toList());
-			ClusterRun run = new ClusterRun(engine, nodes, this.settings, RESULTS, this::results);
+			ClusterRun run = new ClusterRun(engine, nodes, this.settings, resultsDirectory(), this::results);
 			long begin = System.nanoTime();
 			if (failedSize > 0 && nodes > failedSize) {
 				run.skip("not tried, because " + failedSize + " nodes could not run");
@@ -273,8 +281,8 @@ public final class ClusterBenchmark {
 	private ExperimentResults results() {
 		ExperimentResults results = new ExperimentResults();
 		// Keep local paths out of the published report
-		results.addCommand(
-				this.command.replaceAll(" (output|release)=\\S*", "").replaceAll("reference=\\S*", "reference=…"));
+		results.addCommand(this.command.replaceAll(" (output|results|release)=\\S*", "")
+			.replaceAll("reference=\\S*", "reference=…"));
 		return results;
 	}
 

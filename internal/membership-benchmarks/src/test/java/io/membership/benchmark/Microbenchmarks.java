@@ -41,7 +41,7 @@ public final class Microbenchmarks {
 
 	static final String FILE = "micro.tsv";
 
-	private static final Path RESULTS = Path.of("target", "benchmarks", FILE);
+	static final Path RESULTS = Path.of("target", "benchmarks", FILE);
 
 	static final String NANOS = "ns";
 
