@@ -15,9 +15,9 @@ public enum MembershipExtension {
 	 * timeout and gossip period, to avoid suspecting healthy members (Lifeguard §IV.A,
 	 * <em>local health aware probe</em>). It does the same when acks arrive too late,
 	 * which indicates that other members or the network are overloaded. A node whose
-	 * protocol thread has a backlog also gossips less. A node is slower to suspect
-	 * members after recent suspicions were refuted. A slow node verifies many
-	 * simultaneous deaths with fewer packets.
+	 * protocol thread has a backlog, or that is suspected repeatedly, also gossips less.
+	 * A node is slower to suspect members after recent suspicions were refuted. A slow
+	 * node verifies many simultaneous deaths with fewer packets.
 	 */
 	LOCAL_HEALTH,
 

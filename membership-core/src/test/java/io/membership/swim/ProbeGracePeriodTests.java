@@ -9,6 +9,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
+import io.membership.swim.state.SendResult;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +92,29 @@ class ProbeGracePeriodTests {
 		this.cluster.advance(MOMENT);
 		assertThat(this.node.protocol().state().detectionDelayed()).isFalse();
 		assertThat(this.node.parts().table().measurements(this.subject.uri()).roundTripTime()).isLessThan(MOMENT);
+	}
+
+	@Test
+	void pauseBeforeTheGracePeriodLeavesTimeForTheRetry() {
+		refute();
+		refute();
+		awaitUnansweredProbe();
+		this.cluster.time().freeze(PERIOD.multipliedBy(3));
+		this.cluster.advance(PERIOD.plus(OPTIONS.ackTimeout()).plusMillis(50));
+		assertThat(this.node.statusOf(this.subject)).isEqualTo(MemberStatus.ALIVE);
+	}
+
+	@Test
+	void failedSendEndsTheGracePeriod() {
+		refute();
+		refute();
+		awaitUnansweredProbe();
+		this.cluster.advance(PERIOD.dividedBy(2));
+		assertThat(this.node.protocol().state().detectionDelayed()).isTrue();
+		FakePeer indirectProber = this.cluster.peer(3);
+		this.node.protocol().addMember(indirectProber.uri());
+		this.node.protocol().undeliverable(this.subject.uri(), SendResult.FAILED);
+		assertThat(this.node.protocol().state().detectionDelayed()).isFalse();
 	}
 
 	@Test

@@ -18,7 +18,7 @@ import io.membership.swim.state.Scheduler;
 final class GossipRoundScheduler {
 
 	/** The factor by which an overload of this node lengthens the gossip period. */
-	static final int BACKLOG_SLOWDOWN = 25;
+	static final int OVERLOAD_SLOWDOWN = 25;
 
 	private final Scheduler scheduler;
 
@@ -119,7 +119,7 @@ final class GossipRoundScheduler {
 	}
 
 	private void startPeriod() {
-		int slowdown = this.isOverloaded.getAsBoolean() ? BACKLOG_SLOWDOWN : this.health.multiplier();
+		int slowdown = this.isOverloaded.getAsBoolean() ? OVERLOAD_SLOWDOWN : this.health.multiplier();
 		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos() * slowdown;
 	}
 

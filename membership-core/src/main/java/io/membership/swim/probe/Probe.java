@@ -312,14 +312,26 @@ public final class Probe {
 	 * should not lengthen the timeouts for other members either.
 	 */
 	private void startGracePeriod(Runnable nextStep) {
-		Duration remaining = Durations.longer(duration().minus(elapsed()), Duration.ZERO).plus(this.connectionDelay);
+		if (!isDirect()) {
+			nextStep.run();
+			return;
+		}
 		this.isInGracePeriod = true;
 		this.retried = true;
 		this.stepTimer.schedule(this.gracePeriod, () -> {
-			this.isInGracePeriod = false;
-			this.timeoutTimer.schedule(remaining, this::timeOut);
+			endGracePeriod();
 			nextStep.run();
 		});
+	}
+
+	/** Gives the remaining steps as much time as they have without a grace period. */
+	private void endGracePeriod() {
+		if (this.isInGracePeriod) {
+			this.isInGracePeriod = false;
+			Duration remaining = duration().minus(this.routing.refusalProbeDelay(this.target));
+			this.timeoutTimer.schedule(Durations.longer(remaining, Duration.ZERO).plus(this.connectionDelay),
+					this::timeOut);
+		}
 	}
 
 	/**
@@ -405,6 +417,7 @@ public final class Probe {
 			close();
 			return;
 		}
+		endGracePeriod();
 		this.listener.onDirectProbeFailed(this);
 		this.resolver.recheckAddress(this.target);
 		boolean resent = !this.sentFullPing && !this.indirect.hasRefusal() && sendFullPing() == SendResult.SENT;

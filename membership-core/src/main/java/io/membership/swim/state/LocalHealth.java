@@ -92,8 +92,7 @@ public final class LocalHealth {
 	}
 
 	/**
-	 * Raises the score by one. This happens when this node was paused, or has to refute a
-	 * report that it is not alive.
+	 * Raises the score by one, for example because this node was paused.
 	 */
 	public void degrade() {
 		adjust(1);
