@@ -41,7 +41,7 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	JGROUPS("JGroups", JChannel.class,
 			"its tcp.xml, by which a node whose first request is lost joins by a merge, after about 48 s", 25, false),
 
-	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join, no data", 25, false),
+	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join with a timeout of 120 s, no data", 25, false),
 
 	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver", 25,
 			false);

@@ -16,6 +16,13 @@ import com.hazelcast.core.HazelcastInstance;
  */
 final class HazelcastDriver implements BenchmarkNodeLauncher {
 
+	/**
+	 * The time after which a node gives up a join attempt. With the default of 5 s, a busy
+	 * master can admit a node just as it gives up. That node then counts as joined, but
+	 * knows no master and ignores all later member lists.
+	 */
+	private static final int JOIN_TIMEOUT_SECONDS = 120;
+
 	@Override
 	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = new Config().setClusterName("benchmark").setInstanceName(String.valueOf(port));
@@ -28,6 +35,9 @@ final class HazelcastDriver implements BenchmarkNodeLauncher {
 		join.getTcpIpConfig()
 			.setEnabled(true)
 			.setMembers(BenchmarkNodeLauncher.addresses(seeds.isEmpty() ? List.of(port) : seeds));
+		if (!seeds.isEmpty()) {
+			join.getTcpIpConfig().setConnectionTimeoutSeconds(JOIN_TIMEOUT_SECONDS);
+		}
 		config.addListenerConfig(new ListenerConfig(new MembershipListener() {
 
 			@Override
