@@ -41,10 +41,13 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	JGROUPS("JGroups", JChannel.class,
 			"its tcp.xml, by which a node whose first request is lost joins by a merge, after about 48 s", 25, false),
 
-	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join with a timeout of 120 s, no data", 25, false),
+	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join with a timeout of 120 s, no data", 25,
+			false),
 
-	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver", 25,
-			false);
+	PEKKO("Apache Pekko cluster", ClusterEvent.class,
+			"default configuration, Artery TCP, its split brain resolver. About 60 nodes saturate two processors. Their"
+					+ " heartbeats then arrive late, they mark each other as unreachable, and the nodes shut down",
+			25, false);
 
 	/** The setup that the documentation recommends for many nodes in one process. */
 	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";

@@ -17,9 +17,9 @@ import com.hazelcast.core.HazelcastInstance;
 final class HazelcastDriver implements BenchmarkNodeLauncher {
 
 	/**
-	 * The time after which a node gives up a join attempt. With the default of 5 s, a busy
-	 * master can admit a node just as it gives up. That node then counts as joined, but
-	 * knows no master and ignores all later member lists.
+	 * The time after which a node gives up a join attempt. With the default of 5 s, a
+	 * busy master can admit a node just as it gives up. That node then counts as joined,
+	 * but knows no master and ignores all later member lists.
 	 */
 	private static final int JOIN_TIMEOUT_SECONDS = 120;
 
