@@ -1,5 +1,6 @@
 package io.membership.swim.gossip;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -65,9 +66,20 @@ public final class RefutationMonitor {
 		}
 		else if (!before.isAlive() || changesOnlyIncarnation(rumor, before)) {
 			count(1);
-			this.histories.put(rumor.uri(), RefutationHistory.afterRefutation(this.histories.get(rumor.uri()),
-					this.scheduler.nanoTime(), this.options.get().protocolPeriod()));
+			addToHistory(rumor.uri());
 		}
+	}
+
+	/** Records a refutation, and discards the histories that no longer have an effect. */
+	private void addToHistory(MemberUri member) {
+		long now = this.scheduler.nanoTime();
+		Duration period = this.options.get().protocolPeriod();
+		this.histories.values().removeIf((history) -> !history.isRecent(now, period));
+		this.histories.put(member, RefutationHistory.afterRefutation(this.histories.get(member), now, period));
+	}
+
+	int trackedMembers() {
+		return this.histories.size();
 	}
 
 	private static boolean changesOnlyIncarnation(Rumor rumor, Rumor before) {

@@ -26,7 +26,7 @@ public record RefutationHistory(long lastNanos, boolean wasRepeated) {
 		return this.wasRepeated && isRecent(nowNanos, protocolPeriod);
 	}
 
-	private boolean isRecent(long nowNanos, Duration protocolPeriod) {
+	public boolean isRecent(long nowNanos, Duration protocolPeriod) {
 		return nowNanos - this.lastNanos < RECENT_PERIODS * protocolPeriod.toNanos();
 	}
 
