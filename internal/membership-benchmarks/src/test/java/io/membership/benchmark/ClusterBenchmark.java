@@ -84,9 +84,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <p>
  * Results are saved in one file for each engine, size and part. A run replaces only the
  * files that it measures, and writes the report from all files. The {@code full} preset
- * saves them in this module's directory {@code results}, which is under version control,
- * so that a part can be measured again without losing the others. Mix only results from
- * the same kind of machine.
+ * saves them in this module's directory {@code results}. Commit that directory together
+ * with the report, so that a part can be measured again without losing the others. Mix
+ * only results from the same kind of machine.
  */
 public final class ClusterBenchmark {
 
