@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -102,6 +103,9 @@ final class OwnershipQuorumChecker {
 	private final SwimProtocol protocol;
 
 	private final Set<MemberUri> responders = new LinkedHashSet<>();
+
+	/** The members that were pinged in the current check and have not responded. */
+	private final Set<MemberUri> unanswered = new HashSet<>();
 
 	/** The number of rounds in the current check, or 0 between checks. */
 	private int rounds;
@@ -233,7 +237,8 @@ final class OwnershipQuorumChecker {
 		}
 		if (this.rounds == ROUNDS_PER_CHECK) {
 			this.rounds = 0;
-			this.backoff.endCheck(isAnyMissing, this.environment.nanoTime(), this.registry.handoverNanos());
+			this.backoff.endCheck(isAnyMissing, this.unanswered.size(), this.protocol.isAnsweringTooLate(),
+					this.environment.nanoTime(), this.registry.handoverNanos());
 		}
 	}
 
@@ -250,6 +255,7 @@ final class OwnershipQuorumChecker {
 		if (this.rounds++ == 0) {
 			this.hasProbeFailed = false;
 			this.responders.clear();
+			this.unanswered.clear();
 		}
 		if (this.rounds == 2 && this.pacer.hasWaitingPings()) {
 			return;
@@ -283,6 +289,7 @@ final class OwnershipQuorumChecker {
 		Duration usualRoundTrip = this.registry.roundTripTime(member);
 		this.lastPingNanos = sentNanos;
 		this.slowMembers.add(member);
+		this.unanswered.add(member);
 		this.protocol.call(member, member, () -> {
 			onDirectAck(member, this.environment.nanoTime() - sentNanos, usualRoundTrip);
 			onAck(member);
@@ -302,6 +309,7 @@ final class OwnershipQuorumChecker {
 	}
 
 	private void onAck(MemberUri member) {
+		this.unanswered.remove(member);
 		this.recentAcks += this.responders.add(member) ? 1 : 0;
 		if (this.rounds > 1
 				&& this.registry.ownerships().stream().allMatch((job) -> progressOf(job).missingAcks() <= 0)) {

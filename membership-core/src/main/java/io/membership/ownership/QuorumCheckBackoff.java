@@ -9,10 +9,13 @@ import org.jspecify.annotations.Nullable;
  * idle traffic, so continuous checks can sustain an overload after its cause has ended.
  * The node has no quorum during a suspension, and therefore owns no keys.
  * <p>
- * The sign of congestion is an ack that is much slower than the member's usual round
- * trip. A missing ack is no such sign, because the member may be down or cut off. A node
- * in a network partition therefore keeps checking, and regains its quorum as soon as the
- * network is repaired. Only the protocol thread may use this class.
+ * The main sign of congestion is an ack that is much slower than the member's usual round
+ * trip. A missing ack alone does not indicate congestion, because the member may be down
+ * or cut off. A node in a network partition therefore keeps checking.
+ * <p>
+ * On a full uplink, however, no ack arrives before its ping has timed out. Many missing
+ * acks therefore count as congestion if other members keep suspecting this node. Only the
+ * protocol thread may use this class.
  */
 final class QuorumCheckBackoff {
 
@@ -31,6 +34,12 @@ final class QuorumCheckBackoff {
 	 * costs too little to cause an overload.
 	 */
 	static final int MIN_DELAYED_ACKS = 3;
+
+	/**
+	 * The minimum number of unanswered members that indicates a full uplink. A check of
+	 * fewer members costs too little to cause an overload.
+	 */
+	static final int MIN_UNANSWERED_MEMBERS = 8;
 
 	private int acks;
 
@@ -55,10 +64,17 @@ final class QuorumCheckBackoff {
 
 	/**
 	 * Ends a check. A suspension starts if several acks were delayed, and either the
-	 * check has failed or most of its acks were delayed.
+	 * check has failed or most of its acks were delayed. It also starts if the check has
+	 * failed, many members did not answer, and this node answers too late.
+	 * @param unansweredMembers the number of pinged members that did not respond
+	 * @param isAnsweringTooLate whether this node has refuted repeatedly and has poor
+	 * local health
 	 */
-	void endCheck(boolean hasFailed, long now, long periodNanos) {
-		boolean isCongested = this.delayedAcks >= MIN_DELAYED_ACKS && (hasFailed || 2 * this.delayedAcks > this.acks);
+	void endCheck(boolean hasFailed, int unansweredMembers, boolean isAnsweringTooLate, long now, long periodNanos) {
+		boolean hasDelayedAcks = this.delayedAcks >= MIN_DELAYED_ACKS;
+		boolean isUplinkFull = isAnsweringTooLate && unansweredMembers >= MIN_UNANSWERED_MEMBERS;
+		boolean isCongested = hasFailed ? hasDelayedAcks || isUplinkFull
+				: hasDelayedAcks && 2 * this.delayedAcks > this.acks;
 		this.acks = 0;
 		this.delayedAcks = 0;
 		if (isCongested) {

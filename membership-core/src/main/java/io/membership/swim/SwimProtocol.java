@@ -461,6 +461,14 @@ public final class SwimProtocol {
 				this.wiring.isolation().lastResponseNanos(), this.wiring.detector().isDetectionDelayed());
 	}
 
+	/**
+	 * Returns whether this node's answers keep reaching the other members too late.
+	 * @return whether the node shows the signs of its own overload
+	 */
+	public boolean isAnsweringTooLate() {
+		return this.wiring.health().isAnsweringTooLate();
+	}
+
 	/** Returns the protocol's components, for tests. */
 	ProtocolWiring wiring() {
 		return this.wiring;

@@ -29,6 +29,14 @@ class QuorumCheckBackoffTests {
 		assertThat(this.backoff.isSuspended(this.now)).isEqualTo(isSuspended);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "true, 8, true, true", "false, 8, true, false", "true, 7, true, false", "true, 100, false, false" })
+	void manyMissingAcksStartASuspensionOnlyIfTheCheckFailsAndTheNodeAnswersTooLate(boolean hasFailed,
+			int unansweredMembers, boolean isAnsweringTooLate, boolean isSuspended) {
+		this.backoff.endCheck(hasFailed, unansweredMembers, isAnsweringTooLate, this.now, PERIOD);
+		assertThat(this.backoff.isSuspended(this.now)).isEqualTo(isSuspended);
+	}
+
 	@Test
 	void repeatedSuspensionsDoubleUpToALimitAndStartAgainAfterAQuietTime() {
 		List<Integer> lengths = new ArrayList<>();
@@ -48,7 +56,7 @@ class QuorumCheckBackoffTests {
 		for (int i = 0; i < prompt + delayed; i++) {
 			this.backoff.onAck(USUAL.plusMillis((i < prompt) ? 200 : 300).toNanos(), USUAL, PERIOD);
 		}
-		this.backoff.endCheck(hasFailed, this.now, PERIOD);
+		this.backoff.endCheck(hasFailed, 0, false, this.now, PERIOD);
 	}
 
 }

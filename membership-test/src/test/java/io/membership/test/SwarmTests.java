@@ -112,6 +112,16 @@ class SwarmTests {
 		FaultScenario.parse("nodes/5013/40/owners/slow_link:92+0").run();
 	}
 
+	/**
+	 * The uplink of three members is so full that their quorum checks get no ack at all,
+	 * and the repeated checks would keep it full.
+	 */
+	@Test
+	@Tag("slow")
+	void failingQuorumChecksDoNotKeepAnUplinkFull() {
+		FaultScenario.parse("nodes/1300560/50/local,owners/slow_link:52099+0").run();
+	}
+
 	@ParameterizedTest
 	@MethodSource("seedsOfNodes")
 	void overloadIsTheOnlyAdditionToTheScenarioOfASeed(long seed) {
