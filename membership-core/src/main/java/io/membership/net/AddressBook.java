@@ -186,6 +186,16 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
+	 * Returns whether a member's cached address is uncertain, without a lookup.
+	 * @param uri the member's URI
+	 * @return {@code false} if the URI is not cached or its host is an IP literal
+	 */
+	public boolean isUncertain(MemberUri uri) {
+		CacheEntry entry = hostNameEntry(uri);
+		return entry != null && entry.peerAddresses.isUncertain();
+	}
+
+	/**
 	 * Records the address from which a member's packet arrived. The packet may be forged,
 	 * so its source address does not replace the member's cached address. If the two
 	 * addresses differ, messages to the member go to both.

@@ -12,6 +12,7 @@ import io.membership.MemberUri;
 import io.membership.messaging.MessageNetwork;
 import io.membership.net.AddressBook;
 import io.membership.node.transport.NodeEncryption;
+import io.membership.node.transport.PeerAddressVerifier;
 
 /** Gives the message layer thread-safe access to the addresses of a running node. */
 final class NodeMessageNetwork implements MessageNetwork {
@@ -20,14 +21,17 @@ final class NodeMessageNetwork implements MessageNetwork {
 
 	private final AddressBook addressBook;
 
+	private final PeerAddressVerifier addressVerifier;
+
 	private final NodeEncryption encryption;
 
 	private final Supplier<InetSocketAddress> boundAddress;
 
-	NodeMessageNetwork(Executor protocolThread, AddressBook addressBook, NodeEncryption encryption,
-			Supplier<InetSocketAddress> boundAddress) {
+	NodeMessageNetwork(Executor protocolThread, AddressBook addressBook, PeerAddressVerifier addressVerifier,
+			NodeEncryption encryption, Supplier<InetSocketAddress> boundAddress) {
 		this.protocolThread = protocolThread;
 		this.addressBook = addressBook;
+		this.addressVerifier = addressVerifier;
 		this.encryption = encryption;
 		this.boundAddress = boundAddress;
 	}
@@ -40,7 +44,7 @@ final class NodeMessageNetwork implements MessageNetwork {
 	@Override
 	public void resolve(MemberUri member, Consumer<InetSocketAddress> callback) {
 		try {
-			this.protocolThread.execute(() -> findAddress(member, callback));
+			this.protocolThread.execute(() -> this.addressVerifier.verify(member, () -> findAddress(member, callback)));
 		}
 		catch (RejectedExecutionException ex) {
 			// The node is stopping, so the connection is no longer needed

@@ -56,6 +56,7 @@ import io.membership.node.transport.OwnAddressMonitor;
 import io.membership.node.transport.PacketReceiver;
 import io.membership.node.transport.PacketSender;
 import io.membership.node.transport.PeerAddressLearner;
+import io.membership.node.transport.PeerAddressVerifier;
 import io.membership.node.transport.ProtocolScheduler;
 import io.membership.node.transport.RejectedSenderTracker;
 import io.membership.node.transport.TcpDemandTracker;
@@ -96,6 +97,8 @@ final class RunningNode {
 	private final ProtocolThread loop;
 
 	private final AddressBook addressBook;
+
+	private final PeerAddressVerifier addressVerifier;
 
 	private final SeedNodeDiscovery seeds;
 
@@ -176,8 +179,10 @@ final class RunningNode {
 			this.sender = new PacketSender(this::encode, this::maxPacketSize, this::isTarantoolMode, this.addressBook,
 					this.tcpFallback, observer, lossDetector, this.sourceFilter, memberList::isAlive,
 					(to, result) -> protocol().undeliverable(to, result));
+			this.addressVerifier = new PeerAddressVerifier(scheduler, this.addressBook,
+					(member, callback) -> protocol().ping(member, callback));
 			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addressBook::cachedAddress,
-					memberList, this.lifelinePort, this::boundAddress);
+					this.addressVerifier::verify, memberList, this.lifelinePort, this::boundAddress);
 
 			DroppedPacketLog droppedPacketLog = new DroppedPacketLog(clusterName, this.encryption::guessClusterName,
 					observer, platform::nanoTime);
@@ -230,8 +235,8 @@ final class RunningNode {
 	void attachMessages(MessageService messages) {
 		this.onDismissed = () -> messages.stop(false);
 		this.tcpTransport.onMessageConnection(messages::accept);
-		messages.start(new NodeMessageNetwork(this.loop, this.addressBook, this.encryption, this::boundAddress),
-				(error) -> this.errors.report("the message thread", error));
+		messages.start(new NodeMessageNetwork(this.loop, this.addressBook, this.addressVerifier, this.encryption,
+				this::boundAddress), (error) -> this.errors.report("the message thread", error));
 	}
 
 	/** Starts the protocol thread. */

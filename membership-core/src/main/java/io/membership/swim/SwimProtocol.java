@@ -126,6 +126,16 @@ public final class SwimProtocol {
 	}
 
 	/**
+	 * Pings an address once. Unlike {@link #probe}, this method keeps the traffic limit
+	 * for addresses that have never answered.
+	 * @param uri the address to ping
+	 * @param callback called exactly once with the result
+	 */
+	public void ping(MemberUri uri, Consumer<ProbeResult> callback) {
+		this.wiring.pinger().ping(uri, callback);
+	}
+
+	/**
 	 * Leaves the cluster gracefully: notifies the other members and then stops. This
 	 * instance cannot be used afterward.
 	 */

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -65,6 +66,9 @@ public final class LifelineHandshake {
 
 	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
+	/** Pings a member if it may have moved, which can change its address. */
+	private final Consumer<MemberUri> verifyAddress;
+
 	private final ReadableMemberList memberList;
 
 	private final LifelinePort port;
@@ -84,11 +88,12 @@ public final class LifelineHandshake {
 	private int lastAddressChanges;
 
 	public LifelineHandshake(ProtocolScheduler scheduler, BiConsumer<MemberUri, Message> sender,
-			Function<MemberUri, @Nullable InetSocketAddress> addressOf, ReadableMemberList memberList,
-			LifelinePort port, Supplier<InetSocketAddress> boundAddress) {
+			Function<MemberUri, @Nullable InetSocketAddress> addressOf, Consumer<MemberUri> verifyAddress,
+			ReadableMemberList memberList, LifelinePort port, Supplier<InetSocketAddress> boundAddress) {
 		this.scheduler = scheduler;
 		this.sender = sender;
 		this.addressOf = addressOf;
+		this.verifyAddress = verifyAddress;
 		this.memberList = memberList;
 		this.port = port;
 		this.boundAddress = boundAddress;
@@ -283,6 +288,8 @@ public final class LifelineHandshake {
 						() -> LifelineHandshake.this.port.connect(LifelineHandshake.this.boundAddress.get(),
 								new InetSocketAddress(address.getAddress(), reply.port()), reply.token(), this));
 				this.retryTimer.cancel();
+				// If the address changes, refresh() replaces this attempt
+				LifelineHandshake.this.verifyAddress.accept(this.member);
 			}
 		}
 

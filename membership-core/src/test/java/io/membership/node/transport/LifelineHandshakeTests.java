@@ -205,7 +205,8 @@ class LifelineHandshakeTests {
 		ProtocolScheduler scheduler = new ProtocolScheduler(() -> this.nanos, (delay, task) -> () -> {
 		});
 		return new LifelineHandshake(scheduler, (to, message) -> this.sent.add((Message.Lifeline) message),
-				(member) -> this.peerAddress, this.view, lifelinePort, () -> new InetSocketAddress(1));
+				(member) -> this.peerAddress, (member) -> {
+				}, this.view, lifelinePort, () -> new InetSocketAddress(1));
 	}
 
 	private static final class RecordingPort implements LifelinePort {
