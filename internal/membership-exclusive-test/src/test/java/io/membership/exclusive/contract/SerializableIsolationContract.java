@@ -19,6 +19,9 @@ abstract class SerializableIsolationContract extends DatabaseContract {
 	SerializableIsolationContract(TestDatabaseFactory databases) {
 		super(databases);
 		this.instance.pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+		// The jobs wait for each other and need every connection. A pool that grows on
+		// demand sometimes opens one too few if several threads ask at the same time.
+		this.instance.pool.setMinimumIdle(this.instance.pool.getMaximumPoolSize());
 	}
 
 	@Test
