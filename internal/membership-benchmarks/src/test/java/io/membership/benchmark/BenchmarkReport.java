@@ -44,8 +44,8 @@ final class BenchmarkReport {
 
 			N is the number of nodes. Each value is a median (the lower one for an even number of runs). *Never* means that the result did not
 			occur within the time limit, and – means not measured. A *refusal* is an ICMP port unreachable message, which reveals a closed port.
-			[benchmarks.tsv](benchmarks.tsv) has the ranges, more cluster sizes, and `membership` with other options: `membership-gcm` uses
-			encryption, and `membership-reference` has no extensions.
+			[benchmarks.tsv](benchmarks.tsv) has the range and the number of runs for each value, and further measurements. Its engine
+			`membership-gcm` is `membership` with encryption.
 
 			Each table names the build of `membership` that it shows: the last commit that changed the engine. The row *release* is the
 			jar of the latest release, run with the same driver. [engines.tsv](benchmarks/engines.tsv) has the versions of the other
