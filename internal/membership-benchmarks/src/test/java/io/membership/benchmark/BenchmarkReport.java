@@ -55,6 +55,7 @@ final class BenchmarkReport {
 			One node runs in its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second process, and the
 			rest run in as few processes as possible. When the benchmark runs as root on Linux, each of these three groups has its own network
 			namespace, so refusals are rate-limited as they are between real hosts. Times are taken from the events of the surviving nodes.
+			If the command has the setting `batch`, the nodes join in groups of that size, and their start is not measured.
 			For Apache Pekko, a member counts as dead as soon as it is *unreachable*, which is before it is removed.
 			The time limit for *never* is the setting `patience` (40 s unless the command says otherwise), and three times that for slow engines.""";
 
