@@ -7,6 +7,9 @@ package io.membership;
  */
 final class DecimalDigitWriter {
 
+	/** The two digits of each number from 00 to 99. */
+	private static final byte[] DIGIT_PAIRS = buildDigitPairs();
+
 	private DecimalDigitWriter() {
 	}
 
@@ -29,12 +32,35 @@ final class DecimalDigitWriter {
 	 */
 	static int write(int number, byte[] target, int begin) {
 		int end = begin + count(number);
+		if (number >= 1000) {
+			// Nearly all ports have four or five digits, and a loop is slow for so few
+			int hundreds = number / 100;
+			// With four digits, the first pair overwrites this leading zero
+			target[begin] = (byte) ('0' + hundreds / 100);
+			writePair(hundreds % 100, target, end - 4);
+			writePair(number % 100, target, end - 2);
+			return end;
+		}
 		int rest = number;
 		for (int position = end - 1; position >= begin; position--) {
 			target[position] = (byte) ('0' + rest % 10);
 			rest /= 10;
 		}
 		return end;
+	}
+
+	private static void writePair(int number, byte[] target, int begin) {
+		target[begin] = DIGIT_PAIRS[2 * number];
+		target[begin + 1] = DIGIT_PAIRS[2 * number + 1];
+	}
+
+	private static byte[] buildDigitPairs() {
+		byte[] pairs = new byte[200];
+		for (int number = 0; number < 100; number++) {
+			pairs[2 * number] = (byte) ('0' + number / 10);
+			pairs[2 * number + 1] = (byte) ('0' + number % 10);
+		}
+		return pairs;
 	}
 
 }

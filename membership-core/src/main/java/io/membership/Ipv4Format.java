@@ -96,6 +96,32 @@ final class Ipv4Format {
 		return position + (text >>> DIGIT_COUNT_SHIFT);
 	}
 
+	/**
+	 * Returns whether an array contains the formatted address at an index. The array must
+	 * have {@link #PADDING} more bytes after the address.
+	 */
+	static boolean isWritten(int address, byte[] ascii, int begin) {
+		int position = begin;
+		int mismatch = 0;
+		for (int octet = 0; octet < OCTETS - 1; octet++) {
+			int text = OCTET_DIGITS[octet(address, octet)];
+			mismatch |= differingBits(text, (int) INT.get(ascii, position));
+			position += text >>> DIGIT_COUNT_SHIFT;
+			mismatch |= ascii[position++] ^ '.';
+		}
+		// Read from the preceding dot, so that the four bytes end within the padding
+		int lastDigits = (int) INT.get(ascii, position - 1) >>> Byte.SIZE;
+		return (mismatch | differingBits(OCTET_DIGITS[octet(address, OCTETS - 1)], lastDigits)) == 0;
+	}
+
+	/**
+	 * Compares the digits of an entry of {@link #OCTET_DIGITS} with the low bytes of a
+	 * number.
+	 */
+	private static int differingBits(int text, int bytes) {
+		return (text ^ bytes) << (Integer.SIZE - Byte.SIZE * (text >>> DIGIT_COUNT_SHIFT));
+	}
+
 	/** Returns one octet of an address, where index 0 is the most significant octet. */
 	static int octet(int address, int octet) {
 		return (address >>> ((OCTETS - 1 - octet) * Byte.SIZE)) & MAX_OCTET;

@@ -295,13 +295,13 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 * URI
 	 */
 	public boolean isWritten(byte[] ascii, int begin, int end) {
+		if (end - begin != this.length) {
+			return false;
+		}
 		if (this.text == null) {
 			int colon = end - DecimalDigitWriter.count(this.port) - 1;
-			return colon >= begin && ascii[colon] == ':' && port(ascii, colon + 1, end) == this.port
-					&& Ipv4Format.parse(ascii, begin, colon) == Integer.toUnsignedLong(this.ipv4);
-		}
-		if (end - begin != this.text.length()) {
-			return false;
+			return ascii[colon] == ':' && port(ascii, colon + 1, end) == this.port
+					&& Ipv4Format.isWritten(this.ipv4, ascii, begin);
 		}
 		for (int i = 0; i < this.text.length(); i++) {
 			if (this.text.charAt(i) != ascii[begin + i]) {

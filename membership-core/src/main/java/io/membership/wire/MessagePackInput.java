@@ -38,6 +38,9 @@ final class MessagePackInput {
 
 	private static final int FIX_LENGTH_MASK = 0x1f;
 
+	/** Each signed byte from this value on is a fixint, which encodes itself. */
+	private static final int MIN_FIXINT = -32;
+
 	private final byte[] encoded;
 
 	private int position;
@@ -52,7 +55,9 @@ final class MessagePackInput {
 	}
 
 	private byte nextByte() {
-		require(1);
+		if (this.position >= this.encoded.length) {
+			throw new MessageInsufficientBufferException();
+		}
 		return this.encoded[this.position];
 	}
 
@@ -100,29 +105,48 @@ final class MessagePackInput {
 
 	/** Skips a number of values. A negative number skips nothing. */
 	void skip(int values) {
-		for (long remaining = values; remaining > 0; remaining--) {
-			if (!skipIfShortScalar()) {
-				remaining += skipToElements();
-			}
+		long remaining = skipShortScalars(values);
+		while (remaining > 0) {
+			remaining = skipShortScalars(remaining - 1 + skipToElements());
 		}
 	}
 
 	/**
-	 * Skips the next value if it is a fixint, a fixstr or nil, and returns whether it
-	 * did. Most values in a packet have one of these formats, whose first byte gives
-	 * their length.
+	 * Skips values as long as they are a fixint, a fixstr or nil. Most values in a packet
+	 * have one of these formats, whose first byte gives their length.
+	 * @param values the maximum number of values to skip
+	 * @return how many of these values remain
 	 */
-	boolean skipIfShortScalar() {
-		byte first = nextByte();
-		if (Code.isFixInt(first) || first == Code.NIL) {
-			this.position++;
-			return true;
+	long skipShortScalars(long values) {
+		byte[] bytes = this.encoded;
+		int next = this.position;
+		long remaining = values;
+		while (remaining > 0 && next < bytes.length) {
+			byte first = bytes[next];
+			if (first >= MIN_FIXINT || first == Code.NIL) {
+				next++;
+			}
+			else if (Code.isFixStr(first)) {
+				next += 1 + (first & FIX_LENGTH_MASK);
+			}
+			else {
+				break;
+			}
+			remaining--;
 		}
-		if (Code.isFixStr(first)) {
-			consume(1 + (first & FIX_LENGTH_MASK));
-			return true;
-		}
-		return false;
+		consume(next - this.position);
+		return remaining;
+	}
+
+	/** Skips the next value if it is nil, and returns whether it did. */
+	boolean skipIfNil() {
+		boolean isNil = nextByte() == Code.NIL;
+		this.position += isNil ? 1 : 0;
+		return isNil;
+	}
+
+	boolean nextIsArray() {
+		return Code.isFixedArray(nextByte()) || nextType() == ValueType.ARRAY;
 	}
 
 	/**
@@ -149,7 +173,7 @@ final class MessagePackInput {
 
 	/** Returns whether the next value is an integer that takes a single byte. */
 	boolean nextIsFixInt() {
-		return Code.isFixInt(nextByte());
+		return nextByte() >= MIN_FIXINT;
 	}
 
 	/** Reads an integer for which {@link #nextIsFixInt} has returned {@code true}. */
@@ -217,8 +241,10 @@ final class MessagePackInput {
 	}
 
 	int arrayHeader() {
+		if (Code.isFixedArray(nextByte())) {
+			return int8() & FIX_COUNT_MASK;
+		}
 		return switch (readFormat()) {
-			case FIXARRAY -> this.encoded[this.position - 1] & FIX_COUNT_MASK;
 			case ARRAY16 -> Short.toUnsignedInt(int16());
 			case ARRAY32 -> readSize32();
 			default -> throw unexpected();
@@ -236,14 +262,15 @@ final class MessagePackInput {
 
 	/** Returns whether the next value is a str or a bin. */
 	boolean nextIsString() {
-		ValueType type = nextType();
-		return type == ValueType.STRING || type == ValueType.BINARY;
+		return Code.isFixStr(nextByte()) || nextType() == ValueType.STRING || nextType() == ValueType.BINARY;
 	}
 
 	/** Reads the header of a str or a bin, and returns its length in bytes. */
 	int stringHeader() {
+		if (Code.isFixStr(nextByte())) {
+			return int8() & FIX_LENGTH_MASK;
+		}
 		return switch (readFormat()) {
-			case FIXSTR -> this.encoded[this.position - 1] & FIX_LENGTH_MASK;
 			case STR8, BIN8 -> Byte.toUnsignedInt(int8());
 			case STR16, BIN16 -> Short.toUnsignedInt(int16());
 			case STR32, BIN32 -> readSize32();
@@ -289,15 +316,19 @@ final class MessagePackInput {
 	/** Returns a hash of the bytes consumed since a position, which reads 8 at a time. */
 	long hashSince(int start) {
 		long hash = 0;
-		int next = start;
-		for (; next + Long.BYTES <= this.position; next += Long.BYTES) {
+		int lastBlock = this.position - Long.BYTES;
+		if (lastBlock < start) {
+			for (int next = start; next < this.position; next++) {
+				hash = (hash << Byte.SIZE) + this.encoded[next];
+			}
+			return Hash64.mix(hash);
+		}
+		hash = Hash64.mix((long) LONG.get(this.encoded, start));
+		for (int next = start + Long.BYTES; next < lastBlock; next += Long.BYTES) {
 			hash = Hash64.fold(hash, (long) LONG.get(this.encoded, next));
 		}
-		long rest = 0;
-		for (; next < this.position; next++) {
-			rest = (rest << Byte.SIZE) + this.encoded[next];
-		}
-		return Hash64.fold(hash, rest);
+		// The last block may overlap the one before it
+		return Hash64.fold(hash, (long) LONG.get(this.encoded, lastBlock));
 	}
 
 	/** Returns whether the bytes consumed since a position equal a URI. */

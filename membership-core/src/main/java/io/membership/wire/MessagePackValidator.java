@@ -1,6 +1,7 @@
 package io.membership.wire;
 
 import org.msgpack.core.MessagePackException;
+import org.msgpack.value.ValueType;
 
 /**
  * Checks that untrusted bytes start with one complete MessagePack value of limited depth.
@@ -53,14 +54,14 @@ final class MessagePackValidator {
 	}
 
 	private boolean value(int level) {
-		return switch (this.in.nextType()) {
-			case ARRAY -> recordAndCheckDepth(level) && values(this.in.arrayHeader(), level + 1);
-			case MAP -> recordAndCheckDepth(level) && values(2L * this.in.mapHeader(), level + 1);
-			default -> {
-				this.in.skip();
-				yield true;
-			}
-		};
+		if (this.in.nextIsArray()) {
+			return recordAndCheckDepth(level) && values(this.in.arrayHeader(), level + 1);
+		}
+		if (this.in.nextType() == ValueType.MAP) {
+			return recordAndCheckDepth(level) && values(2L * this.in.mapHeader(), level + 1);
+		}
+		this.in.skip();
+		return true;
 	}
 
 	private boolean recordAndCheckDepth(int level) {
@@ -69,8 +70,8 @@ final class MessagePackValidator {
 	}
 
 	private boolean values(long count, int level) {
-		for (long i = 0; i < count; i++) {
-			if (!this.in.skipIfShortScalar() && !value(level)) {
+		for (long left = this.in.skipShortScalars(count); left > 0; left = this.in.skipShortScalars(left - 1)) {
+			if (!value(level)) {
 				return false;
 			}
 		}

@@ -133,7 +133,10 @@ final class MessageWriter {
 	}
 
 	private void timeToLive(double timeToLive) {
-		if (LuaNumbers.isLong(timeToLive)) {
+		if (timeToLive == 0) {
+			this.out.integer(0);
+		}
+		else if (LuaNumbers.isLong(timeToLive)) {
 			this.out.integer((long) timeToLive);
 		}
 		else {

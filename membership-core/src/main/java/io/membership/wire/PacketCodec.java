@@ -245,9 +245,7 @@ public final class PacketCodec implements WireFormat {
 
 	@Override
 	public int sizeOfArrayHeader(int elements) {
-		this.sizeCounter.clear();
-		this.sizeCounter.arrayHeader(elements);
-		return this.sizeCounter.size();
+		return SizeCountingOutput.container(elements);
 	}
 
 	@Override

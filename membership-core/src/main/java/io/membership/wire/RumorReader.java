@@ -61,7 +61,9 @@ final class RumorReader {
 		double timeToLive = number(length > 4, 0);
 		RumorExtensionFields supplement = (length > 5) ? RumorExtensionFieldsCodec.read(this.in, this.uris)
 				: RumorExtensionFields.NONE;
-		this.in.skip(length - 6);
+		if (length > 6) {
+			this.in.skip(length - 6);
+		}
 		return rumor(uri, status, incarnation, payload, timeToLive, supplement);
 	}
 
@@ -83,7 +85,7 @@ final class RumorReader {
 	 * array, skips that value and returns 0.
 	 */
 	private int header() {
-		if (this.in.nextType() == ValueType.ARRAY) {
+		if (this.in.nextIsArray()) {
 			return this.in.arrayHeader();
 		}
 		this.in.skip();
@@ -109,7 +111,7 @@ final class RumorReader {
 	 * is missing, has another type, or is nested too deeply.
 	 */
 	private @Nullable EncodedPayload payload(boolean present) {
-		if (!present) {
+		if (!present || this.in.skipIfNil()) {
 			return null;
 		}
 		ValueType type = this.in.nextType();

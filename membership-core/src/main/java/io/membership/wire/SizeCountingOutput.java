@@ -93,7 +93,8 @@ final class SizeCountingOutput implements MessagePackOutput {
 		this.size += value.length;
 	}
 
-	private static int container(int elements) {
+	/** Returns the size of the header of an array or a map. */
+	static int container(int elements) {
 		return (elements <= MAX_FIX_CONTAINER_SIZE) ? 1 : 1 + Math.max(2, bytesFor(elements));
 	}
 
