@@ -78,6 +78,9 @@ public final class FailureDetector implements Probe.Listener {
 
 	private @Nullable Probe periodicProbe;
 
+	/** The probe of a dead member that runs beside this period's regular probe. */
+	private @Nullable Probe deadMemberProbe;
+
 	/**
 	 * Whether a direct probe has failed, and no other member has sent an ACK since then.
 	 */
@@ -153,12 +156,21 @@ public final class FailureDetector implements Probe.Listener {
 		if (this.periodicProbe != null && !this.periodicProbe.isCompleted()) {
 			this.periodicProbe.onPeriodEnd();
 		}
+		if (this.deadMemberProbe != null) {
+			this.deadMemberProbe.onPeriodEnd();
+			this.deadMemberProbe = null;
+		}
 		this.reporter.applyHealthPenalties();
 		List<Suspicion> suspicions = this.table.suspicions();
 		if (!suspicions.isEmpty()) {
 			suspicions.stream().filter(Suspicion::isExpired).toList().forEach(Suspicion::expire);
 		}
 		MemberUri target = this.schedule.next();
+		if (target != null && this.schedule.isAdditional(target)) {
+			this.deadMemberProbe = this.probes.create(Probe.Reason.PERIODIC, target, this);
+			this.deadMemberProbe.start();
+			target = this.schedule.ringTarget();
+		}
 		if (target != null) {
 			Duration grace = this.refutations.hasRefutedRepeatedly(target) ? this.options.get().protocolPeriod()
 					: Duration.ZERO;

@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  * differ by less than a period. With larger differences, the targets are effectively
  * random again.
  * <p>
- * If the reaping of dead members is enabled, no more than one probe in five goes to a
- * dead member. Failure detection therefore stays fast even if many members are dead.
+ * If the reaping of dead members is enabled, a dead member is probed in no more than one
+ * period in five, in addition to the live target. Failure detection therefore stays fast
+ * even if many members are dead.
  */
 public final class ProbeSchedule {
 
-	/** At most one in this many probes goes to a dead member. */
+	/** A dead member is probed in at most one of this many periods. */
 	private static final int PROBES_PER_DEAD_PROBE = 5;
 
 	/**
@@ -87,7 +88,24 @@ public final class ProbeSchedule {
 			return null;
 		}
 		boolean usesRing = !isDead(next) && !this.table.isTarantoolMode();
-		return usesRing ? this.table.ring().targetOf(this.table.selfUri(), periodNumber()) : next.uri();
+		return usesRing ? ringTarget() : next.uri();
+	}
+
+	/**
+	 * Returns the live member that the ring assigns to this node in the current period.
+	 */
+	MemberUri ringTarget() {
+		return this.table.ring().targetOf(this.table.selfUri(), periodNumber());
+	}
+
+	/**
+	 * Returns whether a result of {@link #next} is probed in addition to the
+	 * {@link #ringTarget}. That applies to the rate-limited probes of dead members. If
+	 * they replaced the regular probe, one live member would have no prober in that
+	 * period.
+	 */
+	boolean isAdditional(MemberUri target) {
+		return !this.table.isAliveOrSuspect(target) && areDeadProbesLimited();
 	}
 
 	/** Ends the current round, so that the next probe starts a new one. */
