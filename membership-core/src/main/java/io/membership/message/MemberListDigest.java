@@ -3,7 +3,6 @@ package io.membership.message;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -25,12 +24,16 @@ public final class MemberListDigest {
 	public static final long MAX_HASH = -1L;
 
 	/** The entries, which are sorted by hash on the first range query. */
-	private final Entry[] entries;
+	private Entry[] entries;
 
 	private boolean sorted;
 
-	public MemberListDigest(Stream<Rumor> members) {
-		this.entries = members.map((known) -> new Entry(hash(known.uri()), known)).toArray(Entry[]::new);
+	public MemberListDigest(List<Rumor> members) {
+		this.entries = new Entry[members.size()];
+		for (int i = 0; i < this.entries.length; i++) {
+			Rumor known = members.get(i);
+			this.entries[i] = new Entry(hash(known.uri()), known);
+		}
 	}
 
 	public int size() {
@@ -41,10 +44,13 @@ public final class MemberListDigest {
 	public List<Long> digests(int buckets) {
 		long[] digests = new long[buckets];
 		for (Entry entry : this.entries) {
-			int bucket = (int) (((entry.hash >>> Integer.SIZE) * buckets) >>> Integer.SIZE);
-			digests[bucket] += contribution(entry.hash, entry.known);
+			digests[bucketOf(entry.hash, buckets)] += contribution(entry.hash, entry.known);
 		}
 		return Arrays.stream(digests).boxed().toList();
+	}
+
+	private static int bucketOf(long hash, int buckets) {
+		return (int) (((hash >>> Integer.SIZE) * buckets) >>> Integer.SIZE);
 	}
 
 	/**
@@ -70,12 +76,40 @@ public final class MemberListDigest {
 	/** Returns the entries in a hash range, sorted by hash. */
 	public List<Entry> within(Range range) {
 		if (!this.sorted) {
-			Arrays.sort(this.entries, (one, other) -> Long.compareUnsigned(one.hash, other.hash));
+			sort();
 			this.sorted = true;
 		}
 		int begin = lowerBound(range.from);
 		int end = (range.to == MAX_HASH) ? size() : Math.max(begin, lowerBound(range.to + 1));
 		return Arrays.asList(this.entries).subList(begin, end);
+	}
+
+	/**
+	 * Sorts the entries with a bucket sort, which takes linear time for evenly
+	 * distributed hashes.
+	 */
+	private void sort() {
+		int buckets = size();
+		int[] nextIndex = new int[buckets + 1];
+		for (Entry entry : this.entries) {
+			nextIndex[bucketOf(entry.hash, buckets) + 1]++;
+		}
+		for (int bucket = 1; bucket < buckets; bucket++) {
+			nextIndex[bucket] += nextIndex[bucket - 1];
+		}
+		Entry[] result = new Entry[size()];
+		for (Entry entry : this.entries) {
+			result[nextIndex[bucketOf(entry.hash, buckets)]++] = entry;
+		}
+		int begin = 0;
+		for (int bucket = 0; bucket < buckets; bucket++) {
+			int end = nextIndex[bucket];
+			if (end - begin > 1) {
+				Arrays.sort(result, begin, end, (one, other) -> Long.compareUnsigned(one.hash, other.hash));
+			}
+			begin = end;
+		}
+		this.entries = result;
 	}
 
 	/**

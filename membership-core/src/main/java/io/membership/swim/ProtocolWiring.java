@@ -51,6 +51,7 @@ import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.ProtocolRunState;
 import io.membership.swim.state.Suspicion;
 import io.membership.swim.sync.AntiEntropyScheduler;
+import io.membership.swim.sync.ExchangePeerSelector;
 import io.membership.swim.sync.MemberListDivergenceTracker;
 import io.membership.swim.sync.PauseRecovery;
 import io.membership.swim.sync.PushPullExchange;
@@ -201,6 +202,7 @@ final class ProtocolWiring {
 				this.capabilities, this.pushPull);
 		this.antiEntropy = new AntiEntropyScheduler(environment, environment, environment, options, this.clock,
 				this.health, this.table, this.capabilities, this.disseminator, this.pushPull, this.divergence,
+				new ExchangePeerSelector(options, this.table, this.capabilities, this.joiner::aliveSeeds),
 				this.gossip::receive);
 		this.pauseRecovery = new PauseRecovery(environment, options, this.clock, this.health, this.table,
 				this.disseminator, this.antiEntropy, this::contact);

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.membership.Evidence;
 import io.membership.MemberUri;
@@ -38,6 +39,7 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.Suspicion;
 import io.membership.swim.sync.AntiEntropyScheduler;
+import io.membership.swim.sync.ExchangePeerSelector;
 import io.membership.swim.sync.MemberListDivergenceTracker;
 import io.membership.swim.sync.PushPullExchange;
 
@@ -192,7 +194,7 @@ public final class ProtocolFixture {
 		PushPullExchange exchange = newPushPullExchange();
 		return new AntiEntropyScheduler(this.environment, this.environment, this.environment, this.options, this.clock,
 				this.health, this.table, this.capabilities, dissemination, exchange, newDivergenceTracker(exchange),
-				onRumor);
+				new ExchangePeerSelector(this.options, this.table, this.capabilities, Stream::empty), onRumor);
 	}
 
 	public Suspicion newSuspicion(MemberUri suspect) {

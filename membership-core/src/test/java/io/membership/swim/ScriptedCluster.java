@@ -62,6 +62,11 @@ public final class ScriptedCluster {
 		this.lifelines.get(peer.uri()).opened();
 	}
 
+	/** Returns whether the node has asked its transport for a lifeline to the peer. */
+	boolean wantsLifeline(FakePeer peer) {
+		return this.lifelines.containsKey(peer.uri());
+	}
+
 	public void breakLifeline(FakePeer peer) {
 		this.lifelines.get(peer.uri()).over(true);
 	}

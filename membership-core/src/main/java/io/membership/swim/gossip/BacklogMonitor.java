@@ -1,6 +1,7 @@
 package io.membership.swim.gossip;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.membership.MembershipExtension;
@@ -39,6 +40,8 @@ final class BacklogMonitor {
 
 	private final Supplier<MembershipOptions> options;
 
+	private final Consumer<Duration> onSample;
+
 	private final Runnable onCleared;
 
 	private final PauseAwareClock.Timer timer;
@@ -50,12 +53,14 @@ final class BacklogMonitor {
 
 	/**
 	 * Creates the monitor of one node.
+	 * @param onSample receives each sample of the lag
 	 * @param onCleared runs when a backlog has ended
 	 */
 	BacklogMonitor(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			Runnable onCleared) {
+			Consumer<Duration> onSample, Runnable onCleared) {
 		this.scheduler = scheduler;
 		this.options = options;
+		this.onSample = onSample;
 		this.onCleared = onCleared;
 		this.timer = clock.timer();
 	}
@@ -72,6 +77,7 @@ final class BacklogMonitor {
 	}
 
 	private void record(long lagNanos) {
+		this.onSample.accept(Duration.ofNanos(lagNanos));
 		boolean isLong = lagNanos > MAX_LAG.toNanos();
 		boolean wasBacklogged = this.backlogged;
 		if (isLong) {

@@ -89,7 +89,9 @@ public final class GossipHandler {
 		else if (!this.clusterFilter.rejectIfUnverified(rumor, evidence.reporter())
 				&& !isOutdatedSuspicion(rumor, evidence.reporter())) {
 			this.table.clearStale(rumor.uri());
-			applyIfVerified(rumor, evidence);
+			if (!this.table.isRedundant(rumor)) {
+				applyIfVerified(rumor, evidence);
+			}
 		}
 	}
 
@@ -140,6 +142,9 @@ public final class GossipHandler {
 			if (refutes) {
 				boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
 				this.disseminator.addRefutation(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);
+			}
+			else if (before == null && rumor.isAlive() && !this.table.isSelf(rumor.uri())) {
+				this.disseminator.addJoin(rumor);
 			}
 			else {
 				this.disseminator.add(rumor);

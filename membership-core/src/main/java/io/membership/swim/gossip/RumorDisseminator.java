@@ -23,6 +23,7 @@ import io.membership.message.Rumor;
 import io.membership.message.RumorExtensionFields;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
+import io.membership.swim.state.MassJoinDetector;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.ProtocolOutput;
@@ -137,6 +138,9 @@ public final class RumorDisseminator {
 	 */
 	private boolean needsRounds;
 
+	/** Whether the queue may hold a rumor that announces a new member. */
+	private boolean mayHaveJoins;
+
 	public RumorDisseminator(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
 			CapabilityNegotiator capabilities, AmplificationLimiter limiter) {
@@ -147,7 +151,7 @@ public final class RumorDisseminator {
 		this.table = table;
 		this.capabilities = capabilities;
 		this.limiter = limiter;
-		this.backlog = new BacklogMonitor(scheduler, options, clock, this::onBacklogCleared);
+		this.backlog = new BacklogMonitor(scheduler, options, clock, table.massJoin()::onLag, this::onBacklogCleared);
 		this.broadcaster = new RumorBroadcaster(scheduler, options, clock, health, table, capabilities, this,
 				new BroadcastBudget(scheduler, transport, options, health), this.backlog);
 		this.rounds = new GossipRoundScheduler(scheduler, options, clock, health, this.backlog, this::isOverloaded,
@@ -188,6 +192,39 @@ public final class RumorDisseminator {
 	 */
 	void addRefutation(Rumor rumor) {
 		enqueue(rumor, tryBroadcast(rumor, true));
+	}
+
+	/**
+	 * Starts disseminating an ALIVE rumor about a new member. During a
+	 * {@linkplain MassJoinDetector mass join}, this method instead leaves the join to
+	 * push-pull.
+	 */
+	void addJoin(Rumor rumor) {
+		if (leavesJoinsToPushPull()) {
+			remove(queuedRumorAbout(rumor.uri()));
+			return;
+		}
+		add(rumor);
+		markAsJoin(queuedRumorAbout(rumor.uri()));
+	}
+
+	private void markAsJoin(@Nullable QueuedRumor queued) {
+		if (queued != null) {
+			queued.isJoin = true;
+			this.mayHaveJoins = true;
+		}
+	}
+
+	private boolean leavesJoinsToPushPull() {
+		return this.table.massJoin().isActive() && this.capabilities.has(Capability.VIEW_DIGEST);
+	}
+
+	/** Removes the joins that were queued before the current mass join was detected. */
+	private void removeJoinsDuringMassJoin() {
+		if (this.mayHaveJoins && leavesJoinsToPushPull()) {
+			this.queue.stream().filter((queued) -> queued.isJoin).toList().forEach(this::remove);
+			this.mayHaveJoins = false;
+		}
 	}
 
 	private boolean tryBroadcast(Rumor rumor, boolean despiteOverload) {
@@ -256,6 +293,11 @@ public final class RumorDisseminator {
 				gossipEnabled && rumor.timeToLive() <= 0, gossipEnabled ? -this.sequence : this.sequence);
 		queued.isBroadcast = isBroadcast;
 		this.needsRounds |= !isBroadcast;
+		if (this.table.size() == 1 && rumor.isAlive()) {
+			// The state that this node announces before it knows any member is its own
+			// join
+			markAsJoin(queued);
+		}
 		this.bySubject.put(rumor.uri(), queued);
 		this.queue.add(queued);
 		this.sizeInBytes += queued.sizeInBytes;
@@ -541,6 +583,7 @@ public final class RumorDisseminator {
 	 * postponed.
 	 */
 	List<QueuedRumor> addQueuedRumors(OutgoingPacket packet) {
+		removeJoinsDuringMassJoin();
 		if (size() == 0 || isLoopback(packet)) {
 			return List.of();
 		}
@@ -652,6 +695,9 @@ public final class RumorDisseminator {
 
 		/** Whether the rumor is broadcast to members that all forward it. */
 		private boolean isBroadcast;
+
+		/** Whether the rumor announces a new member. */
+		private boolean isJoin;
 
 		private int transmissions;
 

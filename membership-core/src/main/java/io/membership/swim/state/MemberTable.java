@@ -1,6 +1,7 @@
 package io.membership.swim.state;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -104,6 +105,8 @@ public final class MemberTable {
 
 	private final CrashWitnessQuorum witnessQuorum;
 
+	private final MassJoinDetector massJoin;
+
 	private final Listener listener;
 
 	/**
@@ -124,6 +127,7 @@ public final class MemberTable {
 				suspicionListener);
 		this.departed = new DepartedMembers(scheduler::nanoTime);
 		this.witnessQuorum = new CrashWitnessQuorum(resolver, this);
+		this.massJoin = new MassJoinDetector(scheduler::nanoTime, options);
 		this.listener = listener;
 		this.storage = storage;
 		this.self = self;
@@ -227,6 +231,10 @@ public final class MemberTable {
 
 	public @Nullable Suspicion suspicionOf(MemberUri uri) {
 		return this.suspicions.get(uri);
+	}
+
+	public MassJoinDetector massJoin() {
+		return this.massJoin;
 	}
 
 	public CrashWitnessQuorum witnessQuorum() {
@@ -353,7 +361,14 @@ public final class MemberTable {
 
 	/** Returns a snapshot of the states that this node may gossip, for anti-entropy. */
 	public MemberListDigest gossipSnapshot() {
-		return new MemberListDigest(all().filter((known) -> mayGossipAbout(known.uri())).map(this::forGossip));
+		List<Rumor> states = new ArrayList<>(size());
+		for (int slot = 0; slot < size(); slot++) {
+			Rumor known = this.storage.at(slot);
+			if (mayGossipAbout(known.uri())) {
+				states.add(forGossip(known));
+			}
+		}
+		return new MemberListDigest(states);
 	}
 
 	/**
@@ -385,6 +400,24 @@ public final class MemberTable {
 		int extraBytes = CompactMemberStorage.excessPayloadBytesOf(rumor)
 				- CompactMemberStorage.excessPayloadBytesOf(get(rumor.uri()));
 		return extraBytes <= 0 || this.storage.excessPayloadBytes() + extraBytes <= MAX_EXCESS_PAYLOAD_BYTES;
+	}
+
+	/**
+	 * Returns whether an ALIVE rumor only repeats what the table already has, as most
+	 * received rumors do.
+	 */
+	public boolean isRedundant(Rumor rumor) {
+		Rumor known = rumor.isAlive() ? get(rumor.uri()) : null;
+		return known != null && known.incarnation() == rumor.incarnation()
+				&& (isTarantoolMode() || !(addsPayload(rumor) || addsBootId(known, rumor)));
+	}
+
+	private boolean addsPayload(Rumor rumor) {
+		return rumor.payload() != null && flags(rumor.uri()).isPayloadOutdated();
+	}
+
+	private boolean addsBootId(Rumor known, Rumor rumor) {
+		return hasBootId(rumor) && (!hasBootId(known) || flags(rumor.uri()).isBootIdOutdated());
 	}
 
 	/**
@@ -420,6 +453,9 @@ public final class MemberTable {
 		if (before != null && rumor.incarnation() > before.incarnation()) {
 			preferAnnouncedCapabilities(slot, rumor, before);
 		}
+		if (before == null && known.isAlive()) {
+			this.massJoin.onJoin();
+		}
 		recordFlags(rumor, before, fullEvidence);
 		this.listener.onRumorApplied(known);
 		if (known.status() == MemberStatus.SUSPECT) {
@@ -441,9 +477,8 @@ public final class MemberTable {
 	 * @return whether the rumor should be gossiped
 	 */
 	private boolean fillMissingFields(Rumor before, Rumor rumor, Evidence evidence) {
-		MemberFlags flags = flags(before.uri());
-		boolean addsPayload = rumor.payload() != null && flags.isPayloadOutdated();
-		boolean addsBootId = hasBootId(rumor) && (!hasBootId(before) || flags.isBootIdOutdated());
+		boolean addsPayload = addsPayload(rumor);
+		boolean addsBootId = addsBootId(before, rumor);
 		if (!addsPayload && !addsBootId) {
 			return false;
 		}

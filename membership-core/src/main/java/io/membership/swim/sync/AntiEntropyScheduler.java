@@ -74,6 +74,8 @@ public final class AntiEntropyScheduler {
 
 	private final MemberListDivergenceTracker divergence;
 
+	private final ExchangePeerSelector peerSelector;
+
 	private final PauseAwareClock.Timer fullStateTimer;
 
 	private final Backoff fullStateBackoff;
@@ -117,7 +119,8 @@ public final class AntiEntropyScheduler {
 	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
 			CapabilityNegotiator capabilities, RumorDisseminator disseminator, PushPullExchange pushPull,
-			MemberListDivergenceTracker divergence, BiConsumer<Rumor, Evidence> applyRumor) {
+			MemberListDivergenceTracker divergence, ExchangePeerSelector peerSelector,
+			BiConsumer<Rumor, Evidence> applyRumor) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.output = output;
@@ -129,6 +132,7 @@ public final class AntiEntropyScheduler {
 		this.applyRumor = applyRumor;
 		this.pushPull = pushPull;
 		this.divergence = divergence;
+		this.peerSelector = peerSelector;
 		this.fullStateTimer = clock.timer();
 		this.fullStateBackoff = newBackoff();
 		this.rangeBackoff = newBackoff();
@@ -165,21 +169,19 @@ public final class AntiEntropyScheduler {
 		return this.options.get().protocolPeriod();
 	}
 
-	/**
-	 * Applies a member state received from a peer, and returns whether the member list
-	 * changed. The received state may be outdated.
-	 */
-	private boolean apply(@Nullable MemberUri sender, Rumor entry) {
-		Rumor before = this.table.get(entry.uri());
+	/** Applies a member state received from a peer. The state may be outdated. */
+	private void apply(@Nullable MemberUri sender, Rumor entry) {
 		this.applyRumor.accept(entry.withTimeToLive(this.disseminator.timeToLiveOfFullState()),
 				Evidence.reported(Evidence.Cause.SYNC, sender));
-		return !Objects.equals(before, this.table.get(entry.uri()));
 	}
 
+	/** Applies member states, and returns whether the member list changed. */
 	private boolean apply(@Nullable MemberUri sender, List<Rumor> entries) {
 		boolean changed = false;
 		for (Rumor entry : entries) {
-			changed |= apply(sender, entry);
+			Rumor before = this.table.get(entry.uri());
+			apply(sender, entry);
+			changed |= !Objects.equals(before, this.table.get(entry.uri()));
 		}
 		return changed;
 	}
@@ -287,15 +289,30 @@ public final class AntiEntropyScheduler {
 			this.neverCompared = false;
 			this.differingSinceNanos = null;
 			this.disseminator.onMatchingDigest();
+			this.table.massJoin().onMatchingDigest();
 			return;
 		}
 		this.differingSinceNanos = Objects.requireNonNullElse(this.differingSinceNanos, now);
-		if (this.rangeExchange == null
-				&& (this.neverCompared || isRangeExchangeDue(now, now - this.differingSinceNanos))) {
-			this.rangeExchange = new RangeExchange(peer, this.table.gossipSnapshot(), now, false, false);
-			this.lastStartNanos = now;
-			this.pushPull.requestRanges(peer, this.rangeExchange.localList);
+		// A peer's digest is expected to differ until it has the states in transit
+		if (this.rangeExchange != null || this.pushPull.isSendingTo(peer)) {
+			return;
 		}
+		if (this.neverCompared) {
+			startRangeExchange(peer, now);
+		}
+		else if (isRangeExchangeDue(now, now - this.differingSinceNanos)) {
+			MemberUri selected = this.peerSelector.select(peer,
+					(this.lastStartNanos != null) ? now - this.lastStartNanos : Long.MAX_VALUE);
+			if (selected != null) {
+				startRangeExchange(selected, now);
+			}
+		}
+	}
+
+	private void startRangeExchange(MemberUri peer, long now) {
+		this.rangeExchange = new RangeExchange(peer, this.table.gossipSnapshot(), now, false, false);
+		this.lastStartNanos = now;
+		this.pushPull.requestRanges(peer, this.rangeExchange.localList);
 	}
 
 	/**
@@ -361,10 +378,18 @@ public final class AntiEntropyScheduler {
 		RangeExchange exchange = this.rangeExchange;
 		if (exchange != null && exchange.peer.equals(range.sender())) {
 			boolean corrected = range.complete()
-					&& this.pushPull.pushNewerStates(exchange.peer, range, exchange.localList);
-			boolean useful = corrected || this.table.digest() != before;
+					? this.pushPull.pushNewerStates(exchange.peer, range, exchange.localList)
+					: this.pushPull.pushDepartures(exchange.peer, range);
+			boolean changed = this.table.digest() != before;
+			boolean useful = corrected || changed;
 			if (useful) {
 				this.divergence.clearMismatch(exchange.peer);
+			}
+			if (changed) {
+				this.peerSelector.onStatesReceived();
+			}
+			if (corrected) {
+				this.peerSelector.onStatesPushed();
 			}
 			this.rangeExchange = new RangeExchange(exchange.peer, exchange.localList, this.scheduler.nanoTime(), true,
 					exchange.useful || useful);

@@ -200,7 +200,7 @@ public final class MemberListDivergenceTracker {
 	 */
 	void receive(Message.SyncRange range) {
 		PendingComparison comparison = this.comparisons.get(range.sender());
-		if (comparison != null && range.complete()) {
+		if (comparison != null) {
 			comparison.compare(range);
 			comparison.restartIdleTimer();
 		}
@@ -262,7 +262,10 @@ public final class MemberListDivergenceTracker {
 			theirs.values().removeIf((entry) -> !MemberListDigest.isIncluded(entry.status()));
 			for (MemberListDigest.Entry entry : this.localList
 				.within(new MemberListDigest.Range(range.from(), range.to()))) {
-				if (MemberListDigest.isIncluded(entry.known().status())) {
+				// A range that is not complete says nothing about the members that it
+				// omits
+				boolean isCovered = range.complete() || theirs.containsKey(entry.known().uri());
+				if (isCovered && MemberListDigest.isIncluded(entry.known().status())) {
 					compare(entry.known(), theirs.remove(entry.known().uri()));
 				}
 			}

@@ -14,9 +14,10 @@ import io.membership.swim.state.PauseAwareClock;
 
 /**
  * Sends a series of packets at a limited rate, so that they do not overflow the
- * recipient's receive buffer. Each recipient gets one packet per interval. When the
- * queues are full, new packets are dropped. The member that requested them then retries
- * or asks another member.
+ * recipient's receive buffer. Each recipient gets one packet per interval. If a busy
+ * thread runs the timer late, the packets of the missed intervals are sent together. When
+ * the queues are full, new packets are dropped. The member that requested them then
+ * retries or asks another member.
  * <p>
  * Queued packets contain member states that quickly become stale. The packets are
  * therefore discarded if this process or its machine was paused.
@@ -50,6 +51,9 @@ public final class PacedSender {
 	 */
 	static final Duration STALE_AFTER = Duration.ofSeconds(1);
 
+	/** The maximum number of packets that a recipient gets at once after a late timer. */
+	static final int MAX_BURST = 32;
+
 	private final PauseAwareClock clock;
 
 	private final BiConsumer<MemberUri, Message> sender;
@@ -72,6 +76,11 @@ public final class PacedSender {
 		return this.queues.containsKey(recipient);
 	}
 
+	/** Returns whether a series of packets to a further recipient can start. */
+	boolean acceptsRecipients() {
+		return this.queues.size() < MAX_RECIPIENTS;
+	}
+
 	/**
 	 * Queues messages for sending in order. The first is sent immediately unless the
 	 * recipient already has a queue.
@@ -82,7 +91,7 @@ public final class PacedSender {
 			return;
 		}
 		Queue<Message> queue = this.queues.get(recipient);
-		if (queue == null && this.queues.size() < MAX_RECIPIENTS) {
+		if (queue == null && acceptsRecipients()) {
 			this.queues.put(recipient, new ArrayDeque<>(messages.subList(1, messages.size())));
 			scheduleNext();
 			this.sender.accept(recipient, messages.get(0));
@@ -95,21 +104,27 @@ public final class PacedSender {
 	private void scheduleNext() {
 		if (!this.timer.isScheduled() && !this.queues.isEmpty()) {
 			this.lastScheduledNanos = this.clock.nanoTime();
-			this.timer.schedule(INTERVAL, this::sendOneToEach);
+			this.timer.schedule(INTERVAL, this::sendDuePackets);
 		}
 	}
 
 	/**
-	 * Sends the next packet to each recipient. A queue that has become empty is kept for
+	 * Sends the due packets to each recipient. A queue that has become empty is kept for
 	 * one more interval. The first packet to a recipient without a queue is sent
 	 * immediately. If the empty queue were removed at once, a new series could therefore
 	 * start too early and exceed the rate limit.
 	 */
-	private void sendOneToEach() {
+	private void sendDuePackets() {
 		discardIfStale();
 		this.queues.values().removeIf(Queue::isEmpty);
+		long intervals = (this.clock.nanoTime() - this.lastScheduledNanos) / INTERVAL.toNanos();
+		long packets = Math.max(1, Math.min(intervals, MAX_BURST));
 		scheduleNext();
-		this.queues.forEach((recipient, queue) -> this.sender.accept(recipient, queue.remove()));
+		this.queues.forEach((recipient, queue) -> {
+			for (int sent = 0; sent < packets && !queue.isEmpty(); sent++) {
+				this.sender.accept(recipient, queue.remove());
+			}
+		});
 	}
 
 	private void discardIfStale() {

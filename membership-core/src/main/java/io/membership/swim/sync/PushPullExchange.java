@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <li><em>Ranges</em>: the member list is split into ranges by the hash of each member's
  * URI. The request contains one digest (hash) per range. The response contains all
  * members of the ranges whose digests differ. The requester then sends back the states
- * for which it has a newer version.</li>
+ * for which it has a newer version. After a mass join, the response may contain only the
+ * {@link MissingMembers} of a range.</li>
  * </ul>
  * A response is much larger than its request, so each peer gets one response at a time,
  * through {@link PacedSender}.
@@ -261,11 +262,27 @@ public final class PushPullExchange {
 		this.limiter.send(peer, new Message.SyncDigests(self.uri(), localList.digests(ranges), packet.items()));
 	}
 
+	/** Returns whether this node is still sending member states to a peer. */
+	boolean isSendingTo(MemberUri peer) {
+		return this.pacedSender.isBusyWith(peer);
+	}
+
+	/**
+	 * Sends a peer the ranges whose digests differ. After a mass join, the peer lacks one
+	 * or two members in most ranges. If the digest of a range reveals these members, only
+	 * they are sent.
+	 */
 	void respond(MemberUri peer, Message.SyncDigests request) {
-		if (!this.pacedSender.isBusyWith(peer)) {
+		if (!isSendingTo(peer) && this.pacedSender.acceptsRecipients()) {
 			MemberListDigest localList = this.table.gossipSnapshot();
+			MissingMembers missing = this.table.massJoin().isRecent()
+					? MissingMembers.find(localList, request.digests())
+					: new MissingMembers(List.of(), request.digests());
 			List<Message> responses = new ArrayList<>();
-			for (Range range : localList.differences(request.digests())) {
+			if (!missing.entries().isEmpty()) {
+				responses.addAll(pack(peer, new Range(0, MemberListDigest.MAX_HASH), false, missing.entries()));
+			}
+			for (Range range : localList.differences(missing.digestsAfterwards())) {
 				responses.addAll(pack(peer, range, true, localList.within(range)));
 			}
 			this.pacedSender.send(peer, responses);
@@ -285,7 +302,7 @@ public final class PushPullExchange {
 		if (!tryAcquireScan(requested.size())) {
 			return false;
 		}
-		Map<MemberUri, Rumor> theirs = byMember(response.entries());
+		Map<MemberUri, Rumor> theirs = requested.isEmpty() ? Map.of() : byMember(response.entries());
 		List<Entry> newer = new ArrayList<>();
 		for (Entry entry : requested) {
 			Rumor mine = this.table.get(entry.known().uri());
@@ -297,6 +314,25 @@ public final class PushPullExchange {
 			this.pacedSender.send(peer, pack(peer, range, false, newer));
 		}
 		return !newer.isEmpty();
+	}
+
+	/**
+	 * Tells a peer which of the members that it has sent are dead or have left. Digests
+	 * omit departed members, so the peer mistakes them for {@link MissingMembers}.
+	 * @return whether there were any such members
+	 */
+	boolean pushDepartures(MemberUri peer, Message.SyncRange response) {
+		List<Entry> departed = new ArrayList<>();
+		for (Rumor theirs : response.entries()) {
+			Rumor mine = this.table.get(theirs.uri());
+			if (mine != null && mine.isGone() && mine.supersedes(theirs) && this.table.mayGossipAbout(mine.uri())) {
+				departed.add(new Entry(MemberListDigest.hash(mine.uri()), this.table.forGossip(mine)));
+			}
+		}
+		if (!departed.isEmpty()) {
+			this.pacedSender.send(peer, pack(peer, new Range(response.from(), response.to()), false, departed));
+		}
+		return !departed.isEmpty();
 	}
 
 	/**

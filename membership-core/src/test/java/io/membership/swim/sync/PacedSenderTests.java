@@ -69,6 +69,17 @@ class PacedSenderTests {
 	}
 
 	@Test
+	void lateTimerSendsThePacketsOfTheMissedIntervals() {
+		this.sender.send(uri(2), messages(100));
+		this.time.freeze(PacedSender.INTERVAL.multipliedBy(5));
+		advance(0);
+		assertThat(this.sent).hasSize(1 + 5);
+		this.time.freeze(PacedSender.INTERVAL.multipliedBy(90));
+		advance(0);
+		assertThat(this.sent).hasSize(1 + 5 + PacedSender.MAX_BURST);
+	}
+
+	@Test
 	void laterMessagesQueueBehindEarlierOnes() {
 		this.sender.send(uri(2), messages(2));
 		this.sender.send(uri(2), messages(1));
