@@ -85,8 +85,7 @@ class MassJoinTests {
 	void peerIsToldThatAMemberItTookForMissingHasLeft() {
 		receive(rumor(uri(9), MemberStatus.LEFT, 1));
 		this.parts.antiEntropy().syncIfDifferent(this.peer.uri(), 0);
-		this.peer.send(this.cluster.node.uri(), new Message.SyncRange(this.peer.uri(), 0, MemberListDigest.MAX_HASH,
-				false, List.of(alive(8), alive(9)), List.of()));
+		sendRange(this.peer, false, alive(8), alive(9));
 		this.cluster.advance(ScriptedCluster.MOMENT);
 		assertThat(this.peer.last(Message.SyncRange.class).entries())
 			.containsExactly(rumor(uri(9), MemberStatus.LEFT, 1).withTimeToLive(0));
@@ -100,6 +99,36 @@ class MassJoinTests {
 		receive(rumor(uri(3), MemberStatus.LEFT, 2));
 		this.cluster.advance(Duration.ofSeconds(1));
 		assertThat(this.cluster.wantsLifeline(this.peer)).isTrue();
+	}
+
+	@Test
+	void nodeKeepsAskingTheSeedUntilTheSeedLacksAState() {
+		FakePeer seed = this.cluster.add(uri(3)).announcing(CAPABILITIES);
+		this.parts.table().updateMeasurements(seed.uri(), CAPABILITIES);
+		this.parts.limiter().markValidated(seed.uri());
+		this.cluster.node.protocol().join(List.of(seed.uri()), 0);
+		this.parts.antiEntropy().syncIfDifferent(this.peer.uri(), this.parts.table().digest());
+		join(250);
+		this.parts.antiEntropy().syncIfDifferent(this.peer.uri(), 0);
+		exchangeAfterThreePeriods();
+		sendRange(seed, false, alive(8));
+		exchangeAfterThreePeriods();
+		assertThat(seed.received(Message.SyncDigests.class)).hasSize(2);
+		assertThat(this.peer.received(Message.SyncDigests.class)).isEmpty();
+		sendRange(seed, true, alive(9));
+		exchangeAfterThreePeriods();
+		assertThat(this.peer.received(Message.SyncDigests.class)).hasSize(1);
+	}
+
+	@Test
+	void lagAfterAGossipRoundStartsAMassJoin() {
+		this.parts.table().massJoin().onLag(Duration.ZERO);
+		join(200);
+		this.parts.disseminator().start();
+		this.parts.clock().runAfter(Duration.ZERO, () -> this.cluster.network.time().freeze(Duration.ofMillis(10)));
+		assertThat(this.parts.table().massJoin().isActive()).isFalse();
+		this.cluster.advance(Duration.ofMillis(20));
+		assertThat(this.parts.table().massJoin().isActive()).isTrue();
 	}
 
 	@Test
@@ -118,8 +147,7 @@ class MassJoinTests {
 	void comparisonReportsOnlyTheEntriesOfAnIncompleteRange() {
 		List<ViewDifference> differences = new ArrayList<>();
 		this.cluster.node.protocol().compareWith(this.peer.uri(), (result) -> result.ifPresent(differences::addAll));
-		this.peer.send(this.cluster.node.uri(), new Message.SyncRange(this.peer.uri(), 0, MemberListDigest.MAX_HASH,
-				false, List.of(alive(9)), List.of()));
+		sendRange(this.peer, false, alive(9));
 		this.cluster.advance(Duration.ofSeconds(1));
 		assertThat(differences).map(ViewDifference::uri).containsExactly(uri(9));
 	}
@@ -145,6 +173,17 @@ class MassJoinTests {
 		}
 		assertThat(this.parts.table().massJoin().isActive()).isTrue();
 		assertThat(this.cluster.wantsLifeline(this.peer)).isTrue();
+	}
+
+	private void exchangeAfterThreePeriods() {
+		this.cluster.advance(Duration.ofSeconds(3));
+		this.parts.antiEntropy().syncIfDifferent(this.peer.uri(), 0);
+		this.cluster.advance(ScriptedCluster.MOMENT);
+	}
+
+	private void sendRange(FakePeer sender, boolean complete, Rumor... entries) {
+		sender.send(this.cluster.node.uri(), new Message.SyncRange(sender.uri(), 0, MemberListDigest.MAX_HASH, complete,
+				List.of(entries), List.of()));
 	}
 
 	private void offerLifeline() {
