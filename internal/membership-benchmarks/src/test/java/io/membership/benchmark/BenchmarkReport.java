@@ -109,7 +109,7 @@ final class BenchmarkReport {
 			event("A tenth of the members are killed at once", BenchmarkScenarios.TENTH)
 				.withPlotName("one-in-ten-is-killed-together"),
 			new Table("Half of the members pause", "seconds until all are alive again",
-					"Half of the nodes are stopped for 5 s. Seconds from SIGCONT until every node sees all others as alive, and continues to do so.",
+					"Half of the nodes are stopped for 5 s. Seconds from SIGCONT until every node sees all others as alive, and continues to do so. All pauses hit the same cluster. The first recovery is much slower than the median, and shortly after formation it can be slower than the release's.",
 					BenchmarkScenarios.HALF_RECOVERY),
 			new Table("False deaths when half of the members pause", "false deaths per member",
 					"The number of times that an average member declares another dead during that pause and the recovery. Deaths of the paused members are included.",
