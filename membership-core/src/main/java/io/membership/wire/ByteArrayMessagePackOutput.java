@@ -15,8 +15,6 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 
 	private static final int INITIAL_CAPACITY = 256;
 
-	private static final int MIN_FIXINT = -32;
-
 	private byte[] bytes = new byte[INITIAL_CAPACITY];
 
 	private int size;

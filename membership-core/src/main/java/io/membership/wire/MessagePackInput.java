@@ -38,9 +38,6 @@ final class MessagePackInput {
 
 	private static final int FIX_LENGTH_MASK = 0x1f;
 
-	/** Each signed byte from this value on is a fixint, which encodes itself. */
-	private static final int MIN_FIXINT = -32;
-
 	private final byte[] encoded;
 
 	private int position;
@@ -123,7 +120,7 @@ final class MessagePackInput {
 		long remaining = values;
 		while (remaining > 0 && next < bytes.length) {
 			byte first = bytes[next];
-			if (first >= MIN_FIXINT || first == Code.NIL) {
+			if (first >= MessagePackOutput.MIN_FIXINT || first == Code.NIL) {
 				next++;
 			}
 			else if (Code.isFixStr(first)) {
@@ -173,7 +170,7 @@ final class MessagePackInput {
 
 	/** Returns whether the next value is an integer that takes a single byte. */
 	boolean nextIsFixInt() {
-		return nextByte() >= MIN_FIXINT;
+		return nextByte() >= MessagePackOutput.MIN_FIXINT;
 	}
 
 	/** Reads an integer for which {@link #nextIsFixInt} has returned {@code true}. */

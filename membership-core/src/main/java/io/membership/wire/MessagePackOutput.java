@@ -14,6 +14,9 @@ interface MessagePackOutput {
 	/** The maximum length in bytes of a string with a one-byte header. */
 	int MAX_FIXSTR_BYTES = 31;
 
+	/** Each signed byte from this value on is a fixint, which encodes itself. */
+	int MIN_FIXINT = -32;
+
 	void nil();
 
 	void bool(boolean value);

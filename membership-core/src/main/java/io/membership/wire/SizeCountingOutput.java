@@ -34,7 +34,7 @@ final class SizeCountingOutput implements MessagePackOutput {
 			this.size += (value < 1 << 7) ? 1 : 1 + bytesFor(value);
 		}
 		else {
-			this.size += (value >= -(1 << 5)) ? 1 : 1 + bytesForNegative(value);
+			this.size += (value >= MIN_FIXINT) ? 1 : 1 + bytesForNegative(value);
 		}
 	}
 
