@@ -281,11 +281,6 @@ final class BenchmarkReport {
 				: BigDecimal.valueOf(value).round(new MathContext(5)).stripTrailingZeros().toPlainString();
 	}
 
-	/** Formats a table cell, keeping millisecond precision for values below 1. */
-	private static String cell(double median) {
-		return ReportNumberFormat.count((Math.abs(median) < 1) ? Math.rint(median * 1000) / 1000 : median);
-	}
-
 	/** Writes the table of results under a CPU limit, with one row per engine. */
 	private static void writeCpuLimitTable(SavedResults saved, MarkdownPageBuilder section) {
 		Map<String, String> columns = new LinkedHashMap<>();
@@ -314,7 +309,8 @@ final class BenchmarkReport {
 		List<List<String>> rows = new ArrayList<>();
 		starved.forEach((id, measured) -> {
 			List<String> row = new ArrayList<>(List.of(BenchmarkedEngines.of(id).product()));
-			columns.keySet().forEach((metric) -> row.add(cell(measured.sample(group, metric).median())));
+			columns.keySet()
+				.forEach((metric) -> row.add(ReportNumberFormat.count(measured.sample(group, metric).median())));
 			rows.add(row);
 		});
 		section.heading(2, "Under a CPU limit")
@@ -390,7 +386,8 @@ final class BenchmarkReport {
 		}
 
 		private String text(SampleDistribution sample) {
-			return (this.showsTotals && !sample.isEmpty()) ? PerformanceGoals.total(sample) : cell(sample.median());
+			return (this.showsTotals && !sample.isEmpty()) ? PerformanceGoals.total(sample)
+					: ReportNumberFormat.count(sample.median());
 		}
 
 	}

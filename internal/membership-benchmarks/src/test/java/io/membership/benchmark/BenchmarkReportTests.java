@@ -174,6 +174,13 @@ class BenchmarkReportTests {
 	}
 
 	@Test
+	void mediansAreRoundedOnlyOnce() throws IOException {
+		save("membership", 100, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 0.0748);
+		write();
+		assertThat(this.report).contains("| membership | 0.25 | 0.07 | 0.50 |");
+	}
+
+	@Test
 	void omitsEmptyTables() {
 		assertThat(this.report).contains("## A member is killed").doesNotContain("## A member leaves");
 	}
