@@ -189,12 +189,12 @@ final class BenchmarkScenarios {
 	private void idle() throws IOException, InterruptedException, TimeoutException {
 		List<Long> pids = this.cluster.pids();
 		ProcFiles.Traffic before = ProcFiles.sent(this.cluster.pidsOfHosts());
-		double cpuBefore = ProcFiles.cpuSeconds(pids);
+		ProcessCpuTime cpuBefore = ProcessCpuTime.of(pids);
 		long begin = System.nanoTime();
 		// Sleep through the measurement interval
 		Thread.sleep(Duration.ofSeconds(this.settings.number("idle")).toMillis());
 		double memberSeconds = (System.nanoTime() - begin) / NANOS * this.cluster.ports().size();
-		double cpu = ProcFiles.cpuSeconds(pids) - cpuBefore;
+		double cpu = ProcessCpuTime.of(pids).secondsSince(cpuBefore);
 		ProcFiles.Traffic after = ProcFiles.sent(this.cluster.pidsOfHosts());
 		add(CPU, cpu * 1000 / memberSeconds);
 		if (!this.cluster.pidsOfHosts().isEmpty()) {
@@ -216,13 +216,13 @@ final class BenchmarkScenarios {
 	private void watch() throws IOException, InterruptedException {
 		List<Integer> all = this.cluster.ports();
 		this.cluster.events().clearHistory();
-		double cpuBefore = ProcFiles.cpuSeconds(this.cluster.pids());
+		ProcessCpuTime cpuBefore = ProcessCpuTime.of(this.cluster.pids());
 		long begin = System.nanoTime();
 		// Observe for a fixed time, because no event is expected
 		Thread.sleep(Duration.ofSeconds(this.settings.number("watch")).toMillis());
 		double seconds = (System.nanoTime() - begin) / NANOS;
 		add(WATCHED, seconds);
-		add(WATCHED_CPU, (ProcFiles.cpuSeconds(this.cluster.pids()) - cpuBefore) / seconds);
+		add(WATCHED_CPU, ProcessCpuTime.of(this.cluster.pids()).secondsSince(cpuBefore) / seconds);
 		add(WATCHED_FALSE, (double) this.cluster.events().countDownEvents(all, all, begin));
 	}
 

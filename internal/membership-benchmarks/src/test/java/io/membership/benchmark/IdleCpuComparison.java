@@ -66,25 +66,25 @@ final class IdleCpuComparison implements AutoCloseable {
 	}
 
 	private void measure() throws IOException, InterruptedException {
-		Map<BenchmarkCluster, Double> before = cpuSeconds();
+		Map<BenchmarkCluster, ProcessCpuTime> before = cpuTimes();
 		long begin = System.nanoTime();
 		// Sleep through the measurement interval
 		TimeUnit.NANOSECONDS.sleep(seconds("idle").toNanos());
-		Map<BenchmarkCluster, Double> after = cpuSeconds();
+		Map<BenchmarkCluster, ProcessCpuTime> after = cpuTimes();
 		double memberSeconds = (System.nanoTime() - begin) / 1e9 * this.nodes;
 		this.clusters.forEach((cluster, results) -> {
-			double millis = (after.get(cluster) - before.get(cluster)) * 1000 / memberSeconds;
+			double millis = after.get(cluster).secondsSince(before.get(cluster)) * 1000 / memberSeconds;
 			System.out.printf("%d nodes side by side: %s %.3f CPU ms%n", this.nodes, cluster.engine().id(), millis);
 			results.add(this.nodes + " nodes", CPU, millis);
 		});
 	}
 
-	private Map<BenchmarkCluster, Double> cpuSeconds() throws IOException {
-		Map<BenchmarkCluster, Double> seconds = new LinkedHashMap<>();
+	private Map<BenchmarkCluster, ProcessCpuTime> cpuTimes() throws IOException {
+		Map<BenchmarkCluster, ProcessCpuTime> times = new LinkedHashMap<>();
 		for (BenchmarkCluster cluster : this.clusters.keySet()) {
-			seconds.put(cluster, ProcFiles.cpuSeconds(cluster.pids()));
+			times.put(cluster, ProcessCpuTime.of(cluster.pids()));
 		}
-		return seconds;
+		return times;
 	}
 
 	/** Records a failure in the results of all engines. */

@@ -188,12 +188,12 @@ final class NodeFootprintScenario {
 	private void measureCpuAtRate(ChildProcess node, SimulatedPeers peers, int rate, Duration time, String metric,
 			String rateMetric) throws IOException, InterruptedException {
 		List<Long> pid = List.of(node.pid());
-		double cpu = ProcFiles.cpuSeconds(pid);
+		ProcessCpuTime cpu = ProcessCpuTime.of(pid);
 		long answers = peers.acks();
 		long begin = System.nanoTime();
 		peers.ping(peers.uris().size(), rate, time, false);
 		double seconds = (System.nanoTime() - begin) / NANOS;
-		add(metric, (ProcFiles.cpuSeconds(pid) - cpu) * 1000 / seconds);
+		add(metric, ProcessCpuTime.of(pid).secondsSince(cpu) * 1000 / seconds);
 		add(rateMetric, (peers.acks() - answers) / seconds);
 	}
 

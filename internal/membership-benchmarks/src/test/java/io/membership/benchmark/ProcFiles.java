@@ -11,13 +11,6 @@ import java.util.List;
  */
 final class ProcFiles {
 
-	/** Clock ticks per second ({@code USER_HZ}). */
-	private static final double TICKS = 100;
-
-	private static final int USER_TIME = 11;
-
-	private static final int SYSTEM_TIME = 12;
-
 	/** The column indexes of idle time and I/O wait, which both count as idle. */
 	private static final int IDLE_TIME = 3;
 
@@ -35,19 +28,6 @@ final class ProcFiles {
 	/** Returns the machine's CPU time since boot. */
 	static CpuTimes cpuTimes() throws IOException {
 		return CpuTimes.of(Files.readString(Path.of("/proc/stat")));
-	}
-
-	/** Returns the total CPU time of the processes in seconds. */
-	static double cpuSeconds(List<Long> pids) throws IOException {
-		double seconds = 0;
-		for (long pid : pids) {
-			String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-			// Split after the command name, which is in parentheses and may contain
-			// spaces
-			String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-			seconds += (Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[SYSTEM_TIME])) / TICKS;
-		}
-		return seconds;
 	}
 
 	/** Returns the outgoing IPv4 traffic of the processes' network namespaces. */
