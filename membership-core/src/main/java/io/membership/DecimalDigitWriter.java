@@ -1,5 +1,9 @@
 package io.membership;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * Writes small numbers as ASCII decimal digits directly into a byte array. Every gossiped
  * member state contains an address and a port, so encoding them must not allocate
@@ -7,8 +11,10 @@ package io.membership;
  */
 final class DecimalDigitWriter {
 
-	/** The two digits of each number from 00 to 99. */
-	private static final byte[] DIGIT_PAIRS = buildDigitPairs();
+	private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+	/** The two digits of each number from 00 to 99, with the first in the high byte. */
+	private static final char[] DIGIT_PAIRS = buildDigitPairs();
 
 	private DecimalDigitWriter() {
 	}
@@ -34,11 +40,9 @@ final class DecimalDigitWriter {
 		int end = begin + count(number);
 		if (number >= 1000) {
 			// Nearly all ports have four or five digits, and a loop is slow for so few
-			int hundreds = number / 100;
-			// With four digits, the first pair overwrites this leading zero
-			target[begin] = (byte) ('0' + hundreds / 100);
-			writePair(hundreds % 100, target, end - 4);
-			writePair(number % 100, target, end - 2);
+			// With four digits, the next write replaces this leading zero
+			target[begin] = (byte) ('0' + number / 10_000);
+			INT.set(target, end - Integer.BYTES, lastFourDigits(number));
 			return end;
 		}
 		int rest = number;
@@ -49,16 +53,22 @@ final class DecimalDigitWriter {
 		return end;
 	}
 
-	private static void writePair(int number, byte[] target, int begin) {
-		target[begin] = DIGIT_PAIRS[2 * number];
-		target[begin + 1] = DIGIT_PAIRS[2 * number + 1];
+	/** Returns whether the bytes before an index are a number from 1000 to 65535. */
+	static boolean isWrittenBefore(int number, byte[] ascii, int end) {
+		return (int) INT.get(ascii, end - Integer.BYTES) == lastFourDigits(number)
+				&& (number < 10_000 || ascii[end - Integer.BYTES - 1] == '0' + number / 10_000);
 	}
 
-	private static byte[] buildDigitPairs() {
-		byte[] pairs = new byte[200];
-		for (int number = 0; number < 100; number++) {
-			pairs[2 * number] = (byte) ('0' + number / 10);
-			pairs[2 * number + 1] = (byte) ('0' + number % 10);
+	private static int lastFourDigits(int number) {
+		int hundreds = number / 100;
+		return (DIGIT_PAIRS[hundreds - 100 * (number / 10_000)] << Character.SIZE)
+				| DIGIT_PAIRS[number - 100 * hundreds];
+	}
+
+	private static char[] buildDigitPairs() {
+		char[] pairs = new char[100];
+		for (int number = 0; number < pairs.length; number++) {
+			pairs[number] = (char) ((('0' + number / 10) << Byte.SIZE) | ('0' + number % 10));
 		}
 		return pairs;
 	}

@@ -300,8 +300,9 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		}
 		if (this.text == null) {
 			int colon = end - DecimalDigitWriter.count(this.port) - 1;
-			return ascii[colon] == ':' && port(ascii, colon + 1, end) == this.port
-					&& Ipv4Format.isWritten(this.ipv4, ascii, begin);
+			boolean hasPort = (this.port >= 1000) ? DecimalDigitWriter.isWrittenBefore(this.port, ascii, end)
+					: port(ascii, colon + 1, end) == this.port;
+			return hasPort && ascii[colon] == ':' && Ipv4Format.isWritten(this.ipv4, ascii, begin);
 		}
 		for (int i = 0; i < this.text.length(); i++) {
 			if (this.text.charAt(i) != ascii[begin + i]) {

@@ -110,6 +110,25 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 		this.size = value.writeTo(this.bytes, this.size);
 	}
 
+	@Override
+	public void startMemberState(int elements, MemberUri uri, byte status) {
+		int length = uri.length();
+		if (length > MAX_FIXSTR_BYTES) {
+			arrayHeader(elements);
+			uri(uri);
+			put(status);
+			return;
+		}
+		ensureCapacity(length + 3);
+		byte[] target = this.bytes;
+		int start = this.size;
+		target[start] = (byte) (Code.FIXARRAY_PREFIX | elements);
+		target[start + 1] = (byte) (Code.FIXSTR_PREFIX | length);
+		uri.writeTo(target, start + 2);
+		target[start + 2 + length] = status;
+		this.size = start + length + 3;
+	}
+
 	private void textHeader(int length) {
 		if (length <= MAX_FIXSTR_BYTES) {
 			put((byte) (Code.FIXSTR_PREFIX | length));

@@ -39,6 +39,13 @@ interface MessagePackOutput {
 	/** Writes a URI as a string. */
 	void uri(MemberUri value);
 
+	/**
+	 * Starts an array with a URI and a fixint. Each member state starts this way, and one
+	 * call is faster than three.
+	 * @param elements the length of the array, at most {@link #MAX_FIX_CONTAINER_SIZE}
+	 */
+	void startMemberState(int elements, MemberUri uri, byte status);
+
 	void binary(byte[] value);
 
 	void extension(byte type, byte[] body);

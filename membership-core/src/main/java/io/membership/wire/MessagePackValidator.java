@@ -46,32 +46,25 @@ final class MessagePackValidator {
 	static int depth(byte[] encoded) {
 		MessagePackValidator validator = new MessagePackValidator(encoded);
 		try {
-			return validator.value(1) ? validator.maxDepth : INVALID;
+			return validator.values(1, 1) ? validator.maxDepth : INVALID;
 		}
 		catch (MessagePackException ex) {
 			return INVALID;
 		}
 	}
 
-	private boolean value(int level) {
-		if (this.in.nextIsArray()) {
-			return recordAndCheckDepth(level) && values(this.in.arrayHeader(), level + 1);
-		}
-		if (this.in.nextType() == ValueType.MAP) {
-			return recordAndCheckDepth(level) && values(2L * this.in.mapHeader(), level + 1);
-		}
-		this.in.skip();
-		return true;
-	}
-
-	private boolean recordAndCheckDepth(int level) {
-		this.maxDepth = Math.max(this.maxDepth, level);
-		return level <= MAX_DEPTH;
-	}
-
+	/** Validates a number of consecutive values that have the same nesting level. */
 	private boolean values(long count, int level) {
-		for (long left = this.in.skipShortScalars(count); left > 0; left = this.in.skipShortScalars(left - 1)) {
-			if (!value(level)) {
+		for (long left = count; left > 0; left--) {
+			boolean isArray = this.in.nextIsArray();
+			if (!isArray && this.in.nextType() != ValueType.MAP) {
+				this.in.skip();
+				continue;
+			}
+			this.maxDepth = Math.max(this.maxDepth, level);
+			// Most rumors hold only short scalars, and need no recursive call
+			long rest = this.in.skipShortScalars(isArray ? this.in.arrayHeader() : 2L * this.in.mapHeader());
+			if (level > MAX_DEPTH || (rest > 0 && !values(rest, level + 1))) {
 				return false;
 			}
 		}

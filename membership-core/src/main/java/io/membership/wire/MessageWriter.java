@@ -28,8 +28,6 @@ final class MessageWriter {
 
 	private final MessagePackOutput out;
 
-	private final Consumer<Rumor> rumors = this::rumor;
-
 	MessageWriter(MessagePackOutput out) {
 		this.out = out;
 	}
@@ -44,7 +42,11 @@ final class MessageWriter {
 		MessageTypeCodec<?> codec = MessageTypeCodec.of(message);
 		this.out.text(codec.name());
 		codec.writeData(message, this);
-		array(message.rumors(), this.rumors);
+		List<Rumor> rumors = message.rumors();
+		tuple(rumors.size());
+		for (int i = 0; i < rumors.size(); i++) {
+			rumor(rumors.get(i));
+		}
 	}
 
 	/** Writes the header of an array with the given length. */
@@ -98,22 +100,29 @@ final class MessageWriter {
 
 	void rumor(Rumor rumor) {
 		boolean supplemented = !rumor.hasExtensionFields(RumorExtensionFields.NONE);
-		this.out.arrayHeader(supplemented ? 6 : 5);
-		memberState(rumor);
+		memberState(supplemented ? 6 : 5, rumor);
 		timeToLive(rumor.timeToLive());
 		if (supplemented) {
 			RumorExtensionFieldsCodec.write(rumor, this.out);
 		}
 	}
 
-	void entry(Rumor rumor) {
-		this.out.arrayHeader(4);
-		memberState(rumor);
+	/**
+	 * Returns whether a rumor has a TTL of 0, no extension fields, and only one-byte
+	 * numbers and headers.
+	 */
+	static boolean isShort(Rumor rumor) {
+		return rumor.timeToLive() == 0 && rumor.incarnation() >= 0 && rumor.incarnation() <= Byte.MAX_VALUE
+				&& rumor.uri().length() <= MessagePackOutput.MAX_FIXSTR_BYTES
+				&& rumor.hasExtensionFields(RumorExtensionFields.NONE);
 	}
 
-	private void memberState(Rumor rumor) {
-		this.out.uri(rumor.uri());
-		this.out.integer(rumor.status().code());
+	void entry(Rumor rumor) {
+		memberState(4, rumor);
+	}
+
+	private void memberState(int elements, Rumor rumor) {
+		this.out.startMemberState(elements, rumor.uri(), (byte) rumor.status().code());
 		this.out.integer(rumor.incarnation());
 		Payload payload = rumor.payload();
 		if (payload == null) {

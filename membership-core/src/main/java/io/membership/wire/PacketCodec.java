@@ -231,6 +231,11 @@ public final class PacketCodec implements WireFormat {
 
 	@Override
 	public int sizeOfRumor(Rumor rumor) {
+		if (MessageWriter.isShort(rumor)) {
+			// Two headers, the status, the incarnation and the TTL take one byte each
+			Payload payload = rumor.payload();
+			return 5 + rumor.uri().length() + ((payload != null) ? payload.bytes() : 1);
+		}
 		this.sizeCounter.clear();
 		this.sizeWriter.rumor(rumor);
 		return this.sizeCounter.size();

@@ -5,6 +5,7 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.message.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
+import org.msgpack.core.MessagePack.Code;
 import org.msgpack.value.ValueType;
 
 /**
@@ -55,6 +56,29 @@ final class RumorReader {
 	@Nullable Rumor rumor() {
 		int length = header();
 		MemberUri uri = (length > 0) ? this.uris.read(this.in) : null;
+		Rumor common = (length == 5 && uri != null) ? tryReadOneByteFields(uri) : null;
+		return (common != null) ? common : readFields(uri, length);
+	}
+
+	/**
+	 * Reads the rest of a rumor that has three small valid numbers and no payload. For
+	 * any other rumor, consumes nothing and returns {@code null}. The four bytes exist,
+	 * because the input has been validated.
+	 */
+	private @Nullable Rumor tryReadOneByteFields(MemberUri uri) {
+		int start = this.in.position();
+		byte status = this.in.byteAt(start);
+		byte incarnation = this.in.byteAt(start + 1);
+		byte payload = this.in.byteAt(start + 2);
+		byte timeToLive = this.in.byteAt(start + 3);
+		if (status < 1 || status > STATUSES.length || incarnation < 1 || payload != Code.NIL || timeToLive < 0) {
+			return null;
+		}
+		this.in.consume(4);
+		return new Rumor(uri, STATUSES[status - 1], incarnation, null, timeToLive);
+	}
+
+	private @Nullable Rumor readFields(@Nullable MemberUri uri, int length) {
 		double status = number(length > 1, DEFAULT_STATUS);
 		double incarnation = number(length > 2, DEFAULT_INCARNATION);
 		EncodedPayload payload = payload(length > 3);

@@ -63,6 +63,12 @@ final class SizeCountingOutput implements MessagePackOutput {
 		text(value.length());
 	}
 
+	@Override
+	public void startMemberState(int elements, MemberUri uri, byte status) {
+		text(uri.length());
+		this.size += 2;
+	}
+
 	private void text(int length) {
 		this.size += ((length <= MAX_FIXSTR_BYTES) ? 1 : 1 + bytesFor(length)) + length;
 	}

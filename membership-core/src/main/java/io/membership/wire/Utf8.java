@@ -16,7 +16,8 @@ final class Utf8 {
 	/** Decodes bytes, or returns {@code null} if they are not valid UTF-8. */
 	static @Nullable String decode(byte[] bytes) {
 		String text = new String(bytes, StandardCharsets.UTF_8);
-		return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? text : null;
+		// Malformed bytes become U+FFFD, but valid text can contain that character too
+		return (text.indexOf(0xFFFD) < 0 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) ? text : null;
 	}
 
 	/**
