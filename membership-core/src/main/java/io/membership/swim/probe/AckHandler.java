@@ -186,6 +186,7 @@ public final class AckHandler {
 		MemberUri target = probe.target();
 		Duration elapsed = probe.elapsed();
 		if (probe.reason().suspectsOnFailure() && !this.table.isSelf(target)) {
+			this.routing.recordResponseTime(elapsed);
 			// Only the first PING of a probe is a short one
 			this.lateAcks.onAck(probe, isShortAck, this.table.measurements(target).roundTripTime());
 		}

@@ -344,8 +344,7 @@ public final class Probe {
 	 */
 	private void onAckLate(Duration timeout, Duration remaining) {
 		this.resolver.recheckAddress(this.target);
-		if (!probeRefusal(remaining.plus(
-				ProbeRouting.refusalProbeExtension(timeout, this.health.scale(this.options.get().protocolPeriod()))))) {
+		if (!probeRefusal(remaining.plus(this.routing.timeoutExtension(this.target, timeout)))) {
 			startIndirectProbe();
 		}
 	}

@@ -147,6 +147,31 @@ class AckTimeoutTests {
 		assertThat(this.routing.refusalProbeDelay(uri(3))).isEqualTo(Duration.ofMillis(200));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "7, 100, 100", "8, 100, 0", "8, 101, 100" })
+	void unmeasuredMemberGetsNoExtensionOnAFastNetwork(int acks, int lastMillis, int expectedMillis) {
+		withSecondPing();
+		recordQuickAcks(acks - 1);
+		this.routing.recordResponseTime(Duration.ofMillis(lastMillis));
+		assertThat(extensionFor(2)).hasMillis(expectedMillis);
+	}
+
+	@Test
+	void tarantoolMemberAndMemberThatAnsweredIndirectlyKeepTheExtension() {
+		withSecondPing();
+		recordQuickAcks(8);
+		this.table.recordAck(uri(2), Duration.ZERO, null);
+		assertThat(List.of(extensionFor(2), extensionFor(3))).containsOnly(Duration.ofMillis(100));
+	}
+
+	@Test
+	void nodeWithPoorLocalHealthKeepsTheExtension() {
+		withSecondPing();
+		recordQuickAcks(8);
+		this.health.degrade();
+		assertThat(extensionFor(2)).hasMillis(200);
+	}
+
 	@Test
 	void poorLocalHealthDelaysTheSecondPing() {
 		withSecondPing();
@@ -203,6 +228,16 @@ class AckTimeoutTests {
 
 	private static MembershipOptions options(MembershipExtension... extensions) {
 		return MembershipOptions.REFERENCE.toBuilder().extensions(List.of(extensions)).build();
+	}
+
+	private void recordQuickAcks(int count) {
+		for (int i = 0; i < count; i++) {
+			this.routing.recordResponseTime(Duration.ofMillis(1));
+		}
+	}
+
+	private Duration extensionFor(int member) {
+		return this.routing.timeoutExtension(uri(member), this.routing.timeout(uri(member)));
 	}
 
 	private void withSecondPing() {
