@@ -20,6 +20,9 @@ final class GossipRoundScheduler {
 	/** The factor by which an overload of this node lengthens the gossip period. */
 	static final int OVERLOAD_SLOWDOWN = 25;
 
+	/** The local health multiplier beyond which the period grows quadratically. */
+	private static final int MAX_PROPORTIONAL_MULTIPLIER = 3;
+
 	private final Scheduler scheduler;
 
 	private final Supplier<MembershipOptions> options;
@@ -118,8 +121,18 @@ final class GossipRoundScheduler {
 		}
 	}
 
+	/**
+	 * Returns the factor by which a local health multiplier lengthens the period. A high
+	 * multiplier counts more than proportionally: 4 gives 5, 6 gives 12, and 9 gives 25.
+	 * A round sends up to three full packets, so proportional gossip could keep a slow
+	 * link congested.
+	 */
+	private static int slowdownOf(int multiplier) {
+		return Math.min(Math.max(multiplier, multiplier * multiplier / MAX_PROPORTIONAL_MULTIPLIER), OVERLOAD_SLOWDOWN);
+	}
+
 	private void startPeriod() {
-		int slowdown = this.isOverloaded.getAsBoolean() ? OVERLOAD_SLOWDOWN : this.health.multiplier();
+		int slowdown = this.isOverloaded.getAsBoolean() ? OVERLOAD_SLOWDOWN : slowdownOf(this.health.multiplier());
 		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos() * slowdown;
 	}
 
