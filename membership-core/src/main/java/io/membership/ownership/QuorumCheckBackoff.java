@@ -1,94 +1,118 @@
 package io.membership.ownership;
 
 import java.time.Duration;
+import java.util.random.RandomGenerator;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suspends the quorum checks while they meet congestion. A check costs many times the
- * idle traffic, so continuous checks can sustain an overload after its cause has ended.
- * The node has no quorum during a suspension, and therefore owns no keys.
+ * Decides when a node that has lost a quorum may check it again. A check costs many times
+ * the idle traffic, so continuous checks would sustain an overload after its cause has
+ * ended. Waiting is safe, because the node owns no keys of the job in the meantime.
  * <p>
- * The main sign of congestion is an ack that is much slower than the member's usual round
- * trip. A missing ack alone does not indicate congestion, because the member may be down
- * or cut off. A node in a network partition therefore keeps checking.
- * <p>
- * On a full uplink, however, no ack arrives before its ping has timed out. Many missing
- * acks therefore count as congestion if other members keep suspecting this node. Only the
- * protocol thread may use this class.
+ * The node sends one <em>trial ping</em> at a time, and waits until enough of them were
+ * answered promptly. That number is random and grows with the quorum, so that the checks
+ * of all members do not hit the network together. Only the protocol thread may use this
+ * class.
  */
 final class QuorumCheckBackoff {
 
-	/** The length of the first suspension, in protocol periods. */
-	static final int MIN_SUSPENSION_PERIODS = 16;
+	/** The number of prompt acks that a node with poor local health needs at least. */
+	private static final int MIN_PROMPT_ACKS = 4;
 
-	/** The length up to which repeated suspensions double, in protocol periods. */
-	static final int MAX_SUSPENSION_PERIODS = 64;
-
-	/** An ack is delayed if it takes this fraction of a period longer than usual. */
-	private static final int DELAYS_PER_PERIOD = 4;
+	/** The number of prompt acks that one delayed or missing ack cancels. */
+	private static final int PENALTY = 2;
 
 	/**
-	 * The number of delayed acks that a congested check has at least. A pause of this
-	 * process delays only the few acks that are in flight, and a check of fewer members
-	 * costs too little to cause an overload.
+	 * The time limit of a wait, in protocol periods, which a random factor from 1 to 2
+	 * lengthens. Trial pings are direct, so they may keep failing although the quorum is
+	 * reachable indirectly. With a limit of 16 periods, the checks would sustain an
+	 * overload.
 	 */
-	static final int MIN_DELAYED_ACKS = 3;
+	private static final int LIMIT_PERIODS = 64;
+
+	/** The time limit for a node whose own probes show no overload. */
+	private static final int HEALTHY_LIMIT_PERIODS = 4;
+
+	/** An ack is delayed if it takes a quarter of a period longer than usual. */
+	private static final int DELAY_DIVISOR = 4;
+
+	private final RandomGenerator random;
+
+	/** The number of prompt acks that end the wait, or 0 if the node is not waiting. */
+	private int requiredPromptAcks;
+
+	private int promptAcks;
+
+	private boolean isTrialUnanswered;
+
+	private long trialNanos;
+
+	private long healthyDeadlineNanos;
+
+	private long deadlineNanos;
+
+	QuorumCheckBackoff(RandomGenerator random) {
+		this.random = random;
+	}
 
 	/**
-	 * The minimum number of unanswered members that indicates a full uplink. A check of
-	 * fewer members costs too little to cause an overload.
-	 */
-	static final int MIN_UNANSWERED_MEMBERS = 8;
-
-	private int acks;
-
-	private int delayedAcks;
-
-	/** The length of the latest suspension, or 0 if there has been none recently. */
-	private int suspensionPeriods;
-
-	private long suspensionEndNanos;
-
-	/**
-	 * Records an ack of the current check.
+	 * Returns whether an ack was so much slower than usual that it indicates congestion.
 	 * @param usualRoundTrip the member's smoothed round-trip time, or {@code null} if it
 	 * is unknown
 	 */
-	void onAck(long roundTripNanos, @Nullable Duration usualRoundTrip, long periodNanos) {
-		this.acks++;
-		if (usualRoundTrip != null && roundTripNanos - usualRoundTrip.toNanos() > periodNanos / DELAYS_PER_PERIOD) {
-			this.delayedAcks++;
-		}
+	static boolean isDelayed(long roundTripNanos, @Nullable Duration usualRoundTrip, long periodNanos) {
+		return usualRoundTrip != null && roundTripNanos - usualRoundTrip.toNanos() > periodNanos / DELAY_DIVISOR;
 	}
 
 	/**
-	 * Ends a check. A suspension starts if several acks were delayed, and either the
-	 * check has failed or most of its acks were delayed. It also starts if the check has
-	 * failed, many members did not answer, and this node answers too late.
-	 * @param unansweredMembers the number of pinged members that did not respond
-	 * @param isAnsweringTooLate whether this node has refuted repeatedly and has poor
-	 * local health
+	 * Starts a wait.
+	 * @param checkSize the number of acks that the next check needs
 	 */
-	void endCheck(boolean hasFailed, int unansweredMembers, boolean isAnsweringTooLate, long now, long periodNanos) {
-		boolean hasDelayedAcks = this.delayedAcks >= MIN_DELAYED_ACKS;
-		boolean isUplinkFull = isAnsweringTooLate && unansweredMembers >= MIN_UNANSWERED_MEMBERS;
-		boolean isCongested = hasFailed ? hasDelayedAcks || isUplinkFull
-				: hasDelayedAcks && 2 * this.delayedAcks > this.acks;
-		this.acks = 0;
-		this.delayedAcks = 0;
-		if (isCongested) {
-			boolean isRepeated = this.suspensionPeriods > 0
-					&& now - this.suspensionEndNanos < MAX_SUSPENSION_PERIODS * periodNanos;
-			this.suspensionPeriods = isRepeated ? Math.min(2 * this.suspensionPeriods, MAX_SUSPENSION_PERIODS)
-					: MIN_SUSPENSION_PERIODS;
-			this.suspensionEndNanos = now + this.suspensionPeriods * periodNanos;
-		}
+	void start(int checkSize, long now, long periodNanos) {
+		this.requiredPromptAcks = MIN_PROMPT_ACKS + this.random.nextInt(checkSize / 2 + 1);
+		this.promptAcks = 0;
+		this.isTrialUnanswered = false;
+		this.healthyDeadlineNanos = now + HEALTHY_LIMIT_PERIODS * periodNanos;
+		this.deadlineNanos = now + this.random.nextInt(LIMIT_PERIODS, 2 * LIMIT_PERIODS) * periodNanos;
 	}
 
-	/** Returns whether the latest suspension is still running. */
-	boolean isSuspended(long now) {
-		return this.suspensionPeriods > 0 && now - this.suspensionEndNanos < 0;
+	/**
+	 * Ends the wait if the network has recovered.
+	 * @param isHealthy whether this node's own probes show no overload, in which case one
+	 * prompt ack is enough
+	 * @return whether the node may check its lost quorums
+	 */
+	boolean tryResume(boolean isHealthy, long now) {
+		if (this.promptAcks >= (isHealthy ? 1 : this.requiredPromptAcks)
+				|| now - (isHealthy ? this.healthyDeadlineNanos : this.deadlineNanos) >= 0) {
+			this.requiredPromptAcks = 0;
+		}
+		return this.requiredPromptAcks == 0;
+	}
+
+	/**
+	 * Returns whether a trial ping is due, and if so records it as sent.
+	 * @param retryNanos the time between a failed trial ping and the next one
+	 */
+	boolean tryStartTrial(long now, long retryNanos) {
+		if (this.isTrialUnanswered) {
+			if (now - this.trialNanos < retryNanos) {
+				return false;
+			}
+			this.promptAcks = Math.max(0, this.promptAcks - PENALTY);
+		}
+		this.isTrialUnanswered = true;
+		this.trialNanos = now;
+		return true;
+	}
+
+	/** Records the ack of a trial ping. A delayed ack counts as a missing one. */
+	void onTrialAck(long roundTripNanos, Duration usualRoundTrip, long periodNanos) {
+		if (!isDelayed(roundTripNanos, usualRoundTrip, periodNanos)) {
+			this.isTrialUnanswered = false;
+			this.promptAcks++;
+		}
 	}
 
 }

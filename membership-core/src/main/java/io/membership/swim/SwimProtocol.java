@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -472,11 +473,11 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns whether this node's answers keep reaching the other members too late.
-	 * @return whether the node shows the signs of its own overload
+	 * Returns the round-trip time to a member without queuing delays.
+	 * @return the estimate, which is zero if the samples are too few or vary widely
 	 */
-	public boolean isAnsweringTooLate() {
-		return this.wiring.health().isAnsweringTooLate();
+	public Duration steadyRoundTrip(MemberUri member) {
+		return this.wiring.table().measurements(member).steadyRoundTrip();
 	}
 
 	/** Returns the protocol's components, for tests. */

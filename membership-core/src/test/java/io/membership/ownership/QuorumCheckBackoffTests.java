@@ -3,6 +3,7 @@ package io.membership.ownership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,48 +16,64 @@ class QuorumCheckBackoffTests {
 
 	private static final long PERIOD = Duration.ofSeconds(1).toNanos();
 
+	private static final long RETRY = 5 * PERIOD;
+
 	private static final Duration USUAL = Duration.ofMillis(400);
 
-	private final QuorumCheckBackoff backoff = new QuorumCheckBackoff();
+	private final QuorumCheckBackoff backoff = new QuorumCheckBackoff(new SplittableRandom(1));
 
 	private long now;
 
-	@ParameterizedTest
-	@CsvSource({ "0, 0, true, false", "0, 2, true, false", "9, 3, true, true", "3, 3, false, false",
-			"2, 3, false, true" })
-	void onlySeveralDelayedAcksStartASuspension(int prompt, int delayed, boolean hasFailed, boolean isSuspended) {
-		check(prompt, delayed, hasFailed);
-		assertThat(this.backoff.isSuspended(this.now)).isEqualTo(isSuspended);
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "true, 8, true, true", "false, 8, true, false", "true, 7, true, false", "true, 100, false, false" })
-	void manyMissingAcksStartASuspensionOnlyIfTheCheckFailsAndTheNodeAnswersTooLate(boolean hasFailed,
-			int unansweredMembers, boolean isAnsweringTooLate, boolean isSuspended) {
-		this.backoff.endCheck(hasFailed, unansweredMembers, isAnsweringTooLate, this.now, PERIOD);
-		assertThat(this.backoff.isSuspended(this.now)).isEqualTo(isSuspended);
+	@Test
+	void nodeDoesNotWaitBeforeItsFirstFailure() {
+		assertThat(promptAcksUntilResumed(false)).isZero();
 	}
 
 	@Test
-	void repeatedSuspensionsDoubleUpToALimitAndStartAgainAfterAQuietTime() {
-		List<Integer> lengths = new ArrayList<>();
-		for (int quietPeriods : List.of(0, 2, 2, 2, QuorumCheckBackoff.MAX_SUSPENSION_PERIODS)) {
-			this.now += quietPeriods * PERIOD;
-			check(0, 3, true);
-			int periods = 0;
-			for (; this.backoff.isSuspended(this.now); this.now += PERIOD) {
-				periods++;
-			}
-			lengths.add(periods);
-		}
-		assertThat(lengths).containsExactly(16, 32, 64, 64, 16);
+	void healthyNodeNeedsOnePromptAck() {
+		this.backoff.start(100, this.now, PERIOD);
+		assertThat(promptAcksUntilResumed(true)).isOne();
+		assertThat(this.backoff.tryResume(false, this.now)).isTrue();
 	}
 
-	private void check(int prompt, int delayed, boolean hasFailed) {
-		for (int i = 0; i < prompt + delayed; i++) {
-			this.backoff.onAck(USUAL.plusMillis((i < prompt) ? 200 : 300).toNanos(), USUAL, PERIOD);
+	@Test
+	void unhealthyNodeNeedsARandomNumberOfAcksThatGrowsWithTheQuorum() {
+		List<Integer> counts = new ArrayList<>();
+		for (int i = 0; i < 100; i++) {
+			this.backoff.start(8, this.now, PERIOD);
+			counts.add(promptAcksUntilResumed(false));
 		}
-		this.backoff.endCheck(hasFailed, 0, false, this.now, PERIOD);
+		assertThat(counts).containsOnly(4, 5, 6, 7, 8);
+	}
+
+	@Test
+	void delayedAckPostponesTheNextTrialAndCancelsTwoPromptAcks() {
+		this.backoff.start(0, this.now, PERIOD);
+		List.of(0, 0, 250, 251).forEach(this::trial);
+		assertThat(this.backoff.tryStartTrial(RETRY - 1, RETRY)).isFalse();
+		this.now = RETRY;
+		assertThat(promptAcksUntilResumed(false)).isEqualTo(3);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 63, 128", "true, 3, 4" })
+	void waitEndsEvenIfNoTrialSucceeds(boolean isHealthy, int waitingPeriods, int resumedPeriods) {
+		this.backoff.start(8, this.now, PERIOD);
+		assertThat(this.backoff.tryResume(isHealthy, waitingPeriods * PERIOD)).isFalse();
+		assertThat(this.backoff.tryResume(isHealthy, resumedPeriods * PERIOD)).isTrue();
+	}
+
+	private int promptAcksUntilResumed(boolean isHealthy) {
+		int acks = 0;
+		for (; !this.backoff.tryResume(isHealthy, this.now); acks++) {
+			trial(0);
+		}
+		return acks;
+	}
+
+	private void trial(int extraMillis) {
+		assertThat(this.backoff.tryStartTrial(this.now, RETRY)).isTrue();
+		this.backoff.onTrialAck(USUAL.plusMillis(extraMillis).toNanos(), USUAL, PERIOD);
 	}
 
 }

@@ -29,15 +29,15 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <ul>
  * <li>{@code seeds=3}: the number of runs of each scenario
  * <li>{@code first-seed=1}
- * <li>{@code scenario=host,link}
+ * <li>{@code scenario=host,link,quorum}
  * <li>{@code limit=300}: the virtual seconds after which a run counts as not recovered
  * </ul>
  */
 @EnabledIfSystemProperty(named = "membership.overload", matches = ".*")
 class OverloadMeasurement {
 
-	private static final Map<String, String> DEFAULTS = Map.of("seeds", "3", "first-seed", "1", "scenario", "host,link",
-			"limit", "300");
+	private static final Map<String, String> DEFAULTS = Map.of("seeds", "3", "first-seed", "1", "scenario",
+			"host,link,quorum", "limit", "300");
 
 	private final Map<String, String> settings = parse(System.getProperty("membership.overload", ""));
 

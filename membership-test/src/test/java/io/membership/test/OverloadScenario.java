@@ -5,10 +5,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipObserver;
+import io.membership.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,19 +51,39 @@ enum OverloadScenario {
 
 		@Override
 		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
-			double idleDemand = MEMBERS * IDLE_BYTES_PER_SECOND;
-			VirtualUplink uplink = network.uplink(10 * idleDemand, Duration.ofSeconds(1));
-			hosts.forEach((host) -> host.sendThrough(uplink));
-			return () -> {
-				uplink.setRate(0.5 * idleDemand);
-				network.run(Duration.ofSeconds(10));
-				uplink.setRate(10 * idleDemand);
-			};
+			return limitUplink(network, hosts, 10);
+		}
+
+	},
+
+	/**
+	 * All members participate in a job that requires a majority. 70 of them share an
+	 * uplink with a headroom of 13, which falls to 0.5 for 10 s. Recovery includes that
+	 * every member has its quorum again.
+	 */
+	QUORUM {
+
+		@Override
+		void configure(Membership node) {
+			node.ownership(JOB).setMinimumMembers(MEMBERS / 2 + 1);
+			node.ownership(JOB).takePart();
+		}
+
+		@Override
+		boolean hasRecovered(Membership node) {
+			return node.owner(JOB, Ownership.WHOLE).isPresent();
+		}
+
+		@Override
+		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
+			return limitUplink(network, hosts.subList(30, MEMBERS), 13);
 		}
 
 	};
 
 	static final int MEMBERS = 100;
+
+	private static final String JOB = "work";
 
 	private static final int IDLE_BYTES_PER_SECOND = 131;
 
@@ -75,6 +97,26 @@ enum OverloadScenario {
 	 * @return the trigger, which advances virtual time until the disturbance has ended
 	 */
 	abstract Runnable limit(VirtualNetwork network, List<VirtualHost> hosts);
+
+	/** Prepares a node that has just started. */
+	void configure(Membership node) {
+	}
+
+	/** Returns whether a node has recovered, apart from its member list. */
+	boolean hasRecovered(Membership node) {
+		return true;
+	}
+
+	private static Runnable limitUplink(VirtualNetwork network, List<VirtualHost> hosts, double headroom) {
+		double idleDemand = hosts.size() * (double) IDLE_BYTES_PER_SECOND;
+		VirtualUplink uplink = network.uplink(headroom * idleDemand, Duration.ofSeconds(1));
+		hosts.forEach((host) -> host.sendThrough(uplink));
+		return () -> {
+			uplink.setRate(0.5 * idleDemand);
+			network.run(Duration.ofSeconds(10));
+			uplink.setRate(headroom * idleDemand);
+		};
+	}
 
 	/**
 	 * Runs this scenario.
@@ -94,6 +136,7 @@ enum OverloadScenario {
 				host.useDeterministicListeners();
 				hosts.add(host);
 				nodes.add(Membership.builder().platform(host).seeds("10.0.0.1:3301").observer(counters).start());
+				configure(nodes.get(i));
 				// The members start within about one protocol period, at random phases
 				network.run(Duration.ofNanos(random.nextLong(2_000_000_000L / MEMBERS)));
 			}
@@ -106,7 +149,8 @@ enum OverloadScenario {
 			}
 			counters.bytes = 0;
 			trigger.run();
-			double seconds = awaitRecovery(network, counters, limit);
+			double seconds = awaitRecovery(network,
+					() -> counters.allSeeAllAlive() && nodes.stream().allMatch(this::hasRecovered), limit);
 			return new Result(seconds, (double) counters.deaths / MEMBERS, counters.bytes);
 		}
 		finally {
@@ -114,7 +158,7 @@ enum OverloadScenario {
 		}
 	}
 
-	private static double awaitRecovery(VirtualNetwork network, Counters counters, Duration limit) {
+	private static double awaitRecovery(VirtualNetwork network, BooleanSupplier isRecovered, Duration limit) {
 		Duration elapsed = Duration.ZERO;
 		Duration correctFrom = CHECK_INTERVAL;
 		while (elapsed.minus(correctFrom).compareTo(STABLE_TIME) < 0) {
@@ -123,7 +167,7 @@ enum OverloadScenario {
 			}
 			network.run(CHECK_INTERVAL);
 			elapsed = elapsed.plus(CHECK_INTERVAL);
-			if (!counters.allSeeAllAlive()) {
+			if (!isRecovered.getAsBoolean()) {
 				correctFrom = elapsed.plus(CHECK_INTERVAL);
 			}
 		}
