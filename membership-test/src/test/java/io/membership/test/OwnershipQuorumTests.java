@@ -75,6 +75,15 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	void samplesRevealAPartitionToALargeDegradedMinority() {
+		startWithMinimum(41);
+		degradeAllMembers();
+		assertEachKeyHasOneOwner();
+		this.network.isolate(this.hosts.subList(0, 20));
+		assertMinorityOwnsNothing(20);
+	}
+
+	@Test
 	void gracePeriodOfAProbeDoesNotDelayDetectingAPartition() {
 		startWithMinimum(5);
 		// Make each other member refute repeatedly
@@ -101,6 +110,16 @@ class OwnershipQuorumTests {
 		startWithMinimum(15);
 		this.network.isolate(this.hosts.subList(0, 1));
 		assertMinorityOwnsNothing(1);
+	}
+
+	@Test
+	void degradedMemberKeepsALargeQuorumThatNeedsManyIndirectAcks() {
+		startWithMinimum(40);
+		pauseRepeatedly(this.hosts.subList(0, 1));
+		assertThat(this.network.runUntil(() -> KEYS.stream().anyMatch(job(0)::isMine), Duration.ofSeconds(15)))
+			.isTrue();
+		this.hosts.subList(10, 40).forEach((other) -> this.network.cut(this.hosts.get(0), other));
+		during(Duration.ofSeconds(6), () -> assertThat(KEYS).anyMatch((key) -> job(0).owner(key).isPresent()));
 	}
 
 	@Test
@@ -144,6 +163,42 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	void degradedMembersSampleALargeQuorumInsteadOfCheckingIt() {
+		int size = 40;
+		startWithMinimum(size);
+		degradeAllMembers();
+		this.packets = 0;
+		during(Duration.ofSeconds(2), this::assertEachKeyHasOneOwner);
+		assertThat(this.packets / size / 2).as("packets per member and period").isBetween(4, 10);
+	}
+
+	@Test
+	void distantMemberThatReachesMostMembersOnlyIndirectlyRegainsItsQuorum() {
+		startWithMinimum(24);
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(150))));
+		this.network.run(Duration.ofMinutes(3));
+		this.network.isolate(this.hosts.subList(0, 1));
+		assertMinorityOwnsNothing(1);
+		this.network.heal();
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(150))));
+		this.hosts.subList(7, 24).forEach((other) -> this.network.cut(this.hosts.get(0), other));
+		assertThat(this.network.runUntil(() -> KEYS.stream().anyMatch(job(0)::isMine), Duration.ofMinutes(5))).isTrue();
+	}
+
+	@Test
+	void jobWithASmallQuorumContinuesWhileAnotherJobWaitsForItsQuorum() {
+		startWithMinimum(24);
+		List<Ownership> small = this.nodes.subList(0, 3).stream().map((node) -> node.ownership("small")).toList();
+		small.forEach((job) -> job.setMinimumMembers(2));
+		small.forEach(Ownership::takePart);
+		pauseRepeatedly(this.hosts.subList(0, 3));
+		this.network.run(Duration.ofSeconds(3));
+		this.network.isolate(this.hosts.subList(0, 3));
+		during(Duration.ofSeconds(15), () -> assertThat(KEYS).anyMatch(small.get(0)::isMine));
+		assertThat(KEYS).noneMatch(job(0)::isMine);
+	}
+
+	@Test
 	void membersWithoutQuorumDoNotFloodACongestedNetwork() {
 		int size = 30;
 		startWithMinimum(size);
@@ -161,7 +216,8 @@ class OwnershipQuorumTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "nodes/900891/10/owners/slow_link:87788+4122", "nodes/902148/20/owners/slow_link:67039+0",
-			"nodes/901944/29/owners/slow_link:92736+7426", "nodes/5013/20/owners/slow_link:92+0" })
+			"nodes/901944/29/owners/slow_link:92736+7426", "nodes/5013/20/owners/slow_link:92+0",
+			"nodes/1/105/owners/slow_link:14541+0" })
 	void quorumChecksDoNotSustainAnOverload(String scenario) {
 		Swarm swarm = new Swarm(System.out);
 		swarm.replay(FaultScenario.parse(scenario));
@@ -243,6 +299,19 @@ class OwnershipQuorumTests {
 		}
 		assertThat(this.nodes.get(0).state().period()).as("period extended by local health")
 			.isGreaterThan(this.options.protocolPeriod());
+	}
+
+	/**
+	 * Raises the local health multipliers with late acks, and waits for the quorums,
+	 * which recover sooner than the multipliers.
+	 */
+	private void degradeAllMembers() {
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(2000))));
+		this.network.run(Duration.ofSeconds(8));
+		this.network.links(Link.LAN);
+		this.network.run(Duration.ofSeconds(26));
+		assertThat(this.nodes).extracting((node) -> node.state().period())
+			.allMatch((period) -> period.compareTo(this.options.protocolPeriod()) > 0);
 	}
 
 	private void assertMinorityOwnsNothing(int minority) {
