@@ -306,7 +306,7 @@ class OwnershipQuorumTests {
 	 * which recover sooner than the multipliers.
 	 */
 	private void degradeAllMembers() {
-		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(2000))));
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofSeconds(2))));
 		this.network.run(Duration.ofSeconds(8));
 		this.network.links(Link.LAN);
 		this.network.run(Duration.ofSeconds(26));
