@@ -1,0 +1,192 @@
+package io.membership.ownership;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipOptions;
+import io.membership.Ownership;
+import io.membership.message.Hash64;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.swim.FakePeer;
+import io.membership.swim.VirtualNode;
+import io.membership.swim.VirtualSwimCluster;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests how many pings a {@link QuorumCheck} sends, and when it reports congestion or a
+ * costly failure. The random seed is 3.
+ */
+class QuorumCheckTests {
+
+	private static final String JOB = "job";
+
+	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE;
+
+	private static final Duration USUAL_ROUND_TRIP = Duration.ofMillis(100);
+
+	/** Less than a quarter of a protocol period above the usual round trip. */
+	private static final Duration PROMPT = Duration.ofMillis(340);
+
+	private static final Duration DELAYED = Duration.ofMillis(360);
+
+	private static final Duration STEP = Duration.ofMillis(1);
+
+	private final VirtualSwimCluster cluster = new VirtualSwimCluster(3);
+
+	private final VirtualNode node = this.cluster.node(1, OPTIONS).begin();
+
+	private final OwnershipRegistry registry = new OwnershipRegistry(membership(), this.node.environment()::nanoTime,
+			() -> true);
+
+	private final RendezvousOwnership job = (RendezvousOwnership) this.registry.get(JOB);
+
+	/**
+	 * The participants that will answer their next ping, with the time that they take.
+	 */
+	private final Map<FakePeer, Duration> answerDelays = new LinkedHashMap<>();
+
+	private final List<FakePeer> silentParticipants = new ArrayList<>();
+
+	private int participants;
+
+	@ParameterizedTest
+	@CsvSource({
+	// @formatter:off
+			// Columns: prompt acks, delayed acks, silent participants, expected result
+			"0, 2, 1, false",
+			"0, 2, 0, false",
+			"9, 3, 1, true",
+			"3, 3, 0, false",
+			"2, 3, 0, true",
+			"0, 0, 9, false"
+			// @formatter:on
+	})
+	void threeDelayedAcksShowCongestionIfTheCheckFailsOrTheyAreTheMajority(int prompt, int delayed, int silent,
+			boolean isCongested) {
+		addAnswering(prompt, PROMPT);
+		addAnswering(delayed, DELAYED);
+		addSilent(silent);
+		QuorumCheck check = runCheck(this.participants);
+		assertThat(this.job.isQuorumLost()).isEqualTo(silent > 0);
+		assertThat(check.wasCongested()).isEqualTo(isCongested);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "7, false", "8, true" })
+	void failureIsCostlyFromEightSilentParticipants(int silent, boolean isCostly) {
+		addSilent(silent);
+		assertThat(runCheck(silent).hasFailedAfterManyPings()).isEqualTo(isCostly);
+	}
+
+	@Test
+	void successfulCheckIsNotACostlyFailure() {
+		addAnswering(4, PROMPT);
+		addSilent(20);
+		QuorumCheck check = runCheck(4);
+		assertThat(this.silentParticipants).filteredOn((peer) -> !peer.received().isEmpty())
+			.hasSizeGreaterThanOrEqualTo(8);
+		assertThat(check.hasFailedAfterManyPings()).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 20", "true, 8" })
+	void retriesAreLimitedOnlyIfTheQuorumIsAlreadyLost(boolean isLost, int pingsPerRetry) {
+		addSilent(20);
+		if (isLost) {
+			this.job.quorumLost();
+		}
+		int requiredAcks = 10;
+		runCheck(requiredAcks);
+		// Without acks, the first round continues during the second
+		assertThat(this.silentParticipants).flatMap((peer) -> peer.received(Message.Ping.class))
+			.hasSize(requiredAcks + 2 * pingsPerRetry);
+	}
+
+	private QuorumCheck runCheck(int requiredAcks) {
+		this.job.setMinimumMembers(requiredAcks + 1);
+		this.job.takePart();
+		QuorumCheck check = new QuorumCheck(this.registry, this.node.environment(), this.node.protocol(),
+				List.of(this.job), new PingHistory());
+		long stepsPerRound = OPTIONS.protocolPeriod().dividedBy(QuorumCheck.ROUNDS_PER_PERIOD).dividedBy(STEP);
+		while (check.advance()) {
+			for (long step = 0; step < stepsPerRound; step++) {
+				this.cluster.advance(STEP);
+				this.answerDelays.entrySet().removeIf((entry) -> tryAnswer(entry.getKey(), entry.getValue()));
+			}
+		}
+		return check;
+	}
+
+	/** Schedules the ack of a participant's first ping, if that ping has arrived. */
+	private boolean tryAnswer(FakePeer participant, Duration delay) {
+		List<Message.Ping> pings = participant.received(Message.Ping.class);
+		if (pings.isEmpty()) {
+			return false;
+		}
+		ProbeData data = pings.get(0).data();
+		this.cluster.time().schedule(delay, () -> participant.ack(this.node.uri(), data));
+		return true;
+	}
+
+	private void addAnswering(int count, Duration delay) {
+		for (int i = 0; i < count; i++) {
+			this.answerDelays.put(addParticipant(), delay);
+		}
+	}
+
+	private void addSilent(int count) {
+		for (int i = 0; i < count; i++) {
+			this.silentParticipants.add(addParticipant());
+		}
+	}
+
+	/**
+	 * Adds a participant to the registry only, so that the failure detector does not ping
+	 * a silent one.
+	 */
+	private FakePeer addParticipant() {
+		this.participants++;
+		FakePeer peer = this.cluster.peer(1 + this.participants);
+		this.registry.onMembershipEvent(
+				new MemberStatusChangedEvent(participant(peer.uri()), null, Evidence.own(Evidence.Cause.SYNC)));
+		return peer;
+	}
+
+	private static Member participant(MemberUri uri) {
+		Map<String, @Nullable Object> payload = new HashMap<>();
+		payload.put(Ownership.PAYLOAD_KEY, JobWeights.toPayload(Map.of(JobWeights.jobId(Hash64.of(JOB)), 1)));
+		return new Member(uri, MemberStatus.ALIVE, 1, payload, Instant.EPOCH, null, USUAL_ROUND_TRIP, null);
+	}
+
+	/** Returns the few operations of a node that the registry uses during a check. */
+	private Membership membership() {
+		return (Membership) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Membership.class },
+				(proxy, method, arguments) -> switch (method.getName()) {
+					case "myself" -> participant(this.node.uri());
+					case "member" -> Optional.of(participant((MemberUri) arguments[0]));
+					case "options" -> OPTIONS;
+					case "setPayload" -> null;
+					default -> throw new UnsupportedOperationException(method.getName());
+				});
+	}
+
+}
