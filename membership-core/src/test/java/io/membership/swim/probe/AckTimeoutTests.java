@@ -205,6 +205,25 @@ class AckTimeoutTests {
 		assertThat(cluster.time().micros() - request.data().sentAt()).isEqualTo(100_200);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "3, 300", "20, 200" })
+	void indirectProbeOfAnUnmeasuredMemberStartsEarlierAfterManyQuickAcks(int periods, int expectedMillis) {
+		VirtualSwimCluster cluster = new VirtualSwimCluster(43);
+		VirtualNode node = cluster.node(1,
+				options(MembershipExtension.ADAPTIVE_TIMEOUT, MembershipExtension.REFUSAL_PROBE));
+		FakePeer prober = cluster.peer(2).answering();
+		node.begin(prober);
+		cluster.advance(node.protocol().options().protocolPeriod().multipliedBy(periods));
+		FakePeer target = cluster.peer(3);
+		prober.gossip(node.uri(), target.announcing(Capability.GOSSIP.bit()).alive(1));
+		// The PING's timestamp is randomized, because the target has never answered
+		cluster.until("the target is probed", Duration.ofSeconds(5),
+				() -> !target.received(Message.Ping.class).isEmpty());
+		Duration waited = cluster.until("an indirect probe is requested", Duration.ofSeconds(1),
+				() -> hasIndirectProbeRequest(target, prober));
+		assertThat(waited).hasMillis(expectedMillis);
+	}
+
 	/** A probe that the application requests always uses the configured timeout. */
 	@Test
 	void requestedProbeGetsTheFullTimeout() {
@@ -220,7 +239,7 @@ class AckTimeoutTests {
 		assertThat(waited).isEqualTo(Duration.ofMillis(200));
 	}
 
-	private static boolean hasIndirectProbeRequest(VirtualNode target, FakePeer prober) {
+	private static boolean hasIndirectProbeRequest(VirtualSwimCluster.Endpoint target, FakePeer prober) {
 		return prober.received(Message.Ping.class)
 			.stream()
 			.anyMatch((ping) -> target.uri().equals(ping.data().target()));
