@@ -39,7 +39,8 @@ final class BenchmarkReport {
 			This page compares `membership` with other cluster membership libraries, called *engines* below. It covers failure detection
 			time, traffic, CPU time and memory, measured with real processes.
 
-			Each engine ran with its defaults for a local network. All nodes shared %d processors (Java %s, %s), so
+			Each engine ran with its defaults for a local network. All nodes shared %d processors
+			(%s, Java %s, %s), so
 			**compare the rows of a table with each other** rather than with your own hardware.
 
 			N is the number of nodes. Each value is a median (the lower one for an even number of runs). *Never* means that the result did not
@@ -185,9 +186,9 @@ final class BenchmarkReport {
 		System.out.println("The report is " + output.resolve(PAGE + ".md").toAbsolutePath().normalize());
 	}
 
-	private static String introduction() {
-		return INTRODUCTION.formatted(Runtime.getRuntime().availableProcessors(), Runtime.version(),
-				System.getProperty("os.name"));
+	private static String introduction() throws IOException {
+		return INTRODUCTION.formatted(Runtime.getRuntime().availableProcessors(), ProcFiles.cpuModel(),
+				Runtime.version(), System.getProperty("os.name"));
 	}
 
 	/** Lists the runs that failed, which explain missing figures. */

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads CPU and network counters from Linux's {@code /proc}.
+ * Reads the CPU model, and CPU and network counters, from Linux's {@code /proc}.
  */
 final class ProcFiles {
 
@@ -23,6 +23,20 @@ final class ProcFiles {
 	private static final int TIMES = 8;
 
 	private ProcFiles() {
+	}
+
+	/** Returns the name of the machine's CPU model, or a note that it is unknown. */
+	static String cpuModel() throws IOException {
+		Path file = Path.of("/proc/cpuinfo");
+		return cpuModel(Files.exists(file) ? Files.readString(file) : "");
+	}
+
+	static String cpuModel(String cpuInfo) {
+		return cpuInfo.lines()
+			.filter((line) -> line.startsWith("model name"))
+			.map((line) -> line.substring(line.indexOf(':') + 1).strip())
+			.findFirst()
+			.orElse("unknown CPU model");
 	}
 
 	/** Returns the machine's CPU time since boot. */

@@ -18,4 +18,11 @@ class ProcFilesTests {
 		assertThat(after.idleSince(after)).isZero();
 	}
 
+	@Test
+	void cpuModelIsTheFirstModelNameOrUnknown() {
+		assertThat(ProcFiles.cpuModel("model\t\t: 1\nmodel name\t: AMD EPYC\nmodel name\t: other\n"))
+			.isEqualTo("AMD EPYC");
+		assertThat(ProcFiles.cpuModel("processor\t: 0\n")).isEqualTo("unknown CPU model");
+	}
+
 }
