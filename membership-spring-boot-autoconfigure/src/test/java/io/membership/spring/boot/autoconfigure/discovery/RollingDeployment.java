@@ -63,7 +63,11 @@ final class RollingDeployment implements AutoCloseable {
 
 	final LongAdder calls = new LongAdder();
 
-	/** The number of failed calls, by exception. */
+	/**
+	 * The number of failed calls, by exception and duration in whole seconds. On an
+	 * overloaded machine, a call can take longer than the drain delay to reach its
+	 * server.
+	 */
 	final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
 	private final Server server;
@@ -121,11 +125,13 @@ final class RollingDeployment implements AutoCloseable {
 
 	private void count(Runnable call) {
 		this.calls.increment();
+		long start = System.nanoTime();
 		try {
 			call.run();
 		}
 		catch (RuntimeException ex) {
-			this.failures.merge(ex.getClass().getSimpleName(), 1, Integer::sum);
+			long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+			this.failures.merge(ex.getClass().getSimpleName() + " after " + seconds + " s", 1, Integer::sum);
 		}
 	}
 
