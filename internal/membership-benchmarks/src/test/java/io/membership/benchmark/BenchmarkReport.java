@@ -39,9 +39,7 @@ final class BenchmarkReport {
 			This page compares `membership` with other cluster membership libraries, called *engines* below. It covers failure detection
 			time, traffic, CPU time and memory, measured with real processes.
 
-			Each engine ran with its defaults for a local network. All nodes shared %d processors
-			(%s, Java %s, %s), so
-			**compare the rows of a table with each other** rather than with your own hardware.
+			Each engine ran with its defaults for a local network. %s
 
 			N is the number of nodes. Each value is a median (the lower one for an even number of runs). *Never* means that the result did not
 			occur within the time limit, and – means not measured. A *refusal* is an ICMP port unreachable message, which reveals a closed port.
@@ -162,7 +160,10 @@ final class BenchmarkReport {
 		ExperimentResults remote = ExperimentResults.load(this.directory.resolve(NodeFootprintScenario.FILE));
 		ExperimentResults remoteRelease = ExperimentResults
 			.load(this.directory.resolve(NodeFootprintScenario.RELEASE_FILE));
-		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE).paragraph(introduction());
+		Set<String> machines = new TreeSet<>(saved.machines());
+		Stream.of(single, remote, remoteRelease).map(ExperimentResults::machines).forEach(machines::addAll);
+		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE)
+			.paragraph(INTRODUCTION.formatted(describeMachines(machines)));
 		new PerformanceGoals(results, single, remote, remoteRelease).write(this.explanations, section);
 		Set<String> builds = new TreeSet<>(saved.currentBuilds());
 		Stream.of(single, remote).filter((other) -> !other.isEmpty()).map(SavedResults::buildOf).forEach(builds::add);
@@ -186,9 +187,13 @@ final class BenchmarkReport {
 		System.out.println("The report is " + output.resolve(PAGE + ".md").toAbsolutePath().normalize());
 	}
 
-	private static String introduction() throws IOException {
-		return INTRODUCTION.formatted(Runtime.getRuntime().availableProcessors(), ProcFiles.cpuModel(),
-				Runtime.version(), System.getProperty("os.name"));
+	private static String describeMachines(Set<String> machines) {
+		if (machines.size() > 1) {
+			return "**The figures come from different machines, so the rows of a table may not be comparable:** "
+					+ String.join("; ", machines) + ".";
+		}
+		return "All nodes shared " + machines.stream().findFirst().orElse("one machine")
+				+ ", so **compare the rows of a table with each other** rather than with your own hardware.";
 	}
 
 	/** Lists the runs that failed, which explain missing figures. */

@@ -44,6 +44,7 @@ class BenchmarkReportTests {
 			throws IOException {
 		ExperimentResults results = new ExperimentResults();
 		results.addCommand("full nodes=" + nodes + " build=" + build);
+		results.addMachine("96 processors (Model A)");
 		for (double value : values) {
 			results.add(nodes + " nodes", metric, value);
 		}
@@ -160,6 +161,23 @@ class BenchmarkReportTests {
 		write();
 		assertThat(this.report).contains("| engine | false positives at 3 % |", "| membership | 0 |");
 		assertThat(table("engines")).contains("busy before it ran 50 nodes (75 % idle)");
+	}
+
+	@Test
+	void namesTheMachineOfTheSavedResults() {
+		assertThat(this.report).containsIgnoringWhitespaces("All nodes shared 96 processors (Model A), so");
+	}
+
+	@Test
+	void warnsIfTheResultsComeFromDifferentMachines() throws IOException {
+		ExperimentResults other = new ExperimentResults();
+		other.add("20 nodes", IdleCpuComparison.CPU, 4);
+		other.addMachine("48 processors (Model B)");
+		other.save(this.directory.resolve(IdleCpuComparison.file("membership", 20)));
+		write();
+		assertThat(this.report)
+			.containsIgnoringWhitespaces("may not be comparable:** 48 processors (Model B); 96 processors (Model A).")
+			.doesNotContain("All nodes shared");
 	}
 
 	@Test

@@ -1,6 +1,7 @@
 package io.membership.benchmark;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -277,13 +278,24 @@ public final class ClusterBenchmark {
 				idle * 100);
 	}
 
-	/** Returns empty results that record the benchmark's command line. */
+	/** Returns empty results that record the benchmark's command line and machine. */
 	private ExperimentResults results() {
 		ExperimentResults results = new ExperimentResults();
 		// Keep local paths out of the published report
 		results.addCommand(this.command.replaceAll(" (output|results|release)=\\S*", "")
 			.replaceAll("reference=\\S*", "reference=…"));
+		results.addMachine(describeMachine());
 		return results;
+	}
+
+	private static String describeMachine() {
+		try {
+			return "%d processors (%s, Java %s, %s)".formatted(Runtime.getRuntime().availableProcessors(),
+					ProcFiles.cpuModel(), Runtime.version(), System.getProperty("os.name"));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 }

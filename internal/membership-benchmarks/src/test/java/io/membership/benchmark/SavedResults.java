@@ -72,6 +72,16 @@ final class SavedResults {
 		return this.byEngine;
 	}
 
+	/** Returns the descriptions of the machines on which the results were measured. */
+	List<String> machines() {
+		return this.byEngine.values()
+			.stream()
+			.flatMap((sizes) -> sizes.values().stream())
+			.flatMap((results) -> results.machines().stream())
+			.distinct()
+			.toList();
+	}
+
 	/** Returns this project's commit for a figure, or the version of another product. */
 	String build(String engine, int nodes, String metric) {
 		if (engine.equals(PerformanceGoals.RELEASE)) {

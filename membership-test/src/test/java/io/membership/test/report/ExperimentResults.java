@@ -24,6 +24,8 @@ public final class ExperimentResults {
 
 	private static final String COMMAND = "#command";
 
+	private static final String MACHINE = "#machine";
+
 	private final List<Row> rows = new ArrayList<>();
 
 	private final Map<String, List<Double>> byKey = new LinkedHashMap<>();
@@ -31,6 +33,8 @@ public final class ExperimentResults {
 	private final List<String> failures = new ArrayList<>();
 
 	private final Set<String> commands = new LinkedHashSet<>();
+
+	private final Set<String> machines = new LinkedHashSet<>();
 
 	private double wallSeconds;
 
@@ -49,6 +53,11 @@ public final class ExperimentResults {
 	/** Records a command that reproduces these results. */
 	public void addCommand(String command) {
 		this.commands.add(command);
+	}
+
+	/** Records a description of a machine on which these results were measured. */
+	public void addMachine(String description) {
+		this.machines.add(description);
 	}
 
 	public void addTime(double wall, double cpu) {
@@ -92,6 +101,11 @@ public final class ExperimentResults {
 		return this.commands;
 	}
 
+	/** Returns the descriptions of the machines on which these results were measured. */
+	public Set<String> machines() {
+		return this.machines;
+	}
+
 	/** Returns the sum of the wall-clock times of all jobs. */
 	public double wallSeconds() {
 		return this.wallSeconds;
@@ -105,6 +119,7 @@ public final class ExperimentResults {
 		others.rows.forEach((row) -> add(row.group, row.metric, row.value));
 		this.failures.addAll(others.failures);
 		this.commands.addAll(others.commands);
+		this.machines.addAll(others.machines);
 		addTime(others.wallSeconds, others.cpuSeconds);
 	}
 
@@ -112,9 +127,11 @@ public final class ExperimentResults {
 		Files.createDirectories(file.toAbsolutePath().getParent());
 		Stream<String> time = Stream.of(TIME + "\t" + this.wallSeconds + "\t" + this.cpuSeconds);
 		Stream<String> commandLines = this.commands.stream().map((command) -> COMMAND + "\t" + command);
+		Stream<String> machineLines = this.machines.stream().map((machine) -> MACHINE + "\t" + machine);
 		Stream<String> failed = this.failures.stream().map((failure) -> FAILURE + "\t" + failure);
 		Stream<String> figures = this.rows.stream().map((row) -> row.group + "\t" + row.metric + "\t" + row.value);
-		Files.write(file, Stream.of(time, commandLines, failed, figures).flatMap((lines) -> lines).toList());
+		Files.write(file,
+				Stream.of(time, commandLines, machineLines, failed, figures).flatMap((lines) -> lines).toList());
 	}
 
 	public static ExperimentResults load(Path file) throws IOException {
@@ -125,6 +142,7 @@ public final class ExperimentResults {
 				switch (fields[0]) {
 					case TIME -> results.addTime(Double.parseDouble(fields[1]), Double.parseDouble(fields[2]));
 					case COMMAND -> results.addCommand(fields[1]);
+					case MACHINE -> results.addMachine(fields[1]);
 					case FAILURE -> results.addFailure(fields[1]);
 					default -> results.add(fields[0], fields[1], Double.parseDouble(fields[2]));
 				}
