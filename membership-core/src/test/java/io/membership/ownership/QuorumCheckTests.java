@@ -46,6 +46,7 @@ class QuorumCheckTests {
 	/** Less than a quarter of a protocol period above the usual round trip. */
 	private static final Duration PROMPT = Duration.ofMillis(340);
 
+	/** More than a quarter of a protocol period above the usual round trip. */
 	private static final Duration DELAYED = Duration.ofMillis(360);
 
 	private static final Duration STEP = Duration.ofMillis(1);
@@ -116,7 +117,7 @@ class QuorumCheckTests {
 		}
 		int requiredAcks = 10;
 		runCheck(requiredAcks);
-		// Without acks, the first round continues during the second
+		// No ack arrives, so round 1 lasts through round 2. Only rounds 3 and 4 retry.
 		assertThat(this.silentParticipants).flatMap((peer) -> peer.received(Message.Ping.class))
 			.hasSize(requiredAcks + 2 * pingsPerRetry);
 	}

@@ -205,7 +205,12 @@ class AckTimeoutTests {
 		assertThat(cluster.time().micros() - request.data().sentAt()).isEqualTo(100_200);
 	}
 
-	@ParameterizedTest
+	/**
+	 * The ack timeout of 200 ms is normally extended by half for the second ping. The
+	 * node omits this extension after eight quick ACKs, and it receives at most one ACK
+	 * per period here.
+	 */
+	@ParameterizedTest(name = "after {0} periods: {1} ms")
 	@CsvSource({ "3, 300", "20, 200" })
 	void indirectProbeOfAnUnmeasuredMemberStartsEarlierAfterManyQuickAcks(int periods, int expectedMillis) {
 		VirtualSwimCluster cluster = new VirtualSwimCluster(43);
@@ -216,7 +221,8 @@ class AckTimeoutTests {
 		cluster.advance(node.protocol().options().protocolPeriod().multipliedBy(periods));
 		FakePeer target = cluster.peer(3);
 		prober.gossip(node.uri(), target.announcing(Capability.GOSSIP.bit()).alive(1));
-		// The PING's timestamp is randomized, because the target has never answered
+		// Measure the wait with the cluster's clock, because the timestamp of a PING is
+		// randomized if the target has never answered
 		cluster.until("the target is probed", Duration.ofSeconds(5),
 				() -> !target.received(Message.Ping.class).isEmpty());
 		Duration waited = cluster.until("an indirect probe is requested", Duration.ofSeconds(1),
