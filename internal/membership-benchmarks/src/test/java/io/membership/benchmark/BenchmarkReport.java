@@ -108,7 +108,7 @@ final class BenchmarkReport {
 			event("A tenth of the members are killed at once", BenchmarkScenarios.TENTH)
 				.withPlotName("one-in-ten-is-killed-together"),
 			new Table("Half of the members pause", "seconds until all are alive again",
-					"Half of the nodes are stopped for 5 s. Seconds from SIGCONT until every node sees all others as alive, and continues to do so. All pauses hit the same cluster. The first recovery is much slower than the median, and shortly after formation it can be slower than the release's.",
+					"Half of the nodes are stopped for 5 s. Seconds from SIGCONT until every node sees all others as alive, and continues to do so. All pauses hit the same cluster. The first recovery is much slower than the median. Shortly after formation it can be slower than the release's, although it was not in these runs.",
 					BenchmarkScenarios.HALF_RECOVERY),
 			new Table("False deaths when half of the members pause", "false deaths per member",
 					"The number of times that an average member declares another dead during that pause and the recovery. Deaths of the paused members are included.",
@@ -161,7 +161,7 @@ final class BenchmarkReport {
 		ExperimentResults remoteRelease = ExperimentResults
 			.load(this.directory.resolve(NodeFootprintScenario.RELEASE_FILE));
 		Set<String> machines = new TreeSet<>(saved.machines());
-		Stream.of(single, remote, remoteRelease).map(ExperimentResults::machines).forEach(machines::addAll);
+		Stream.of(single, remote, remoteRelease).map(SavedResults::machinesOf).forEach(machines::addAll);
 		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE)
 			.paragraph(INTRODUCTION.formatted(describeMachines(machines)));
 		new PerformanceGoals(results, single, remote, remoteRelease).write(this.explanations, section);
@@ -189,7 +189,7 @@ final class BenchmarkReport {
 
 	private static String describeMachines(Set<String> machines) {
 		if (machines.size() > 1) {
-			return "**The figures come from different machines, so the rows of a table may not be comparable:** "
+			return "**The figures come from different machines or Java versions, so the rows of a table may not be comparable:** "
 					+ String.join("; ", machines) + ".";
 		}
 		return "All nodes shared " + machines.stream().findFirst().orElse("one machine")

@@ -181,6 +181,15 @@ class BenchmarkReportTests {
 	}
 
 	@Test
+	void resultsWithoutAMachineAreNotAttributedToAnotherOne() throws IOException {
+		ExperimentResults other = new ExperimentResults();
+		other.add("20 nodes", IdleCpuComparison.CPU, 4);
+		other.save(this.directory.resolve(IdleCpuComparison.file("membership", 20)));
+		write();
+		assertThat(this.report).containsIgnoringWhitespaces("96 processors (Model A); an unknown machine.");
+	}
+
+	@Test
 	void includesSideBySideResults() throws IOException {
 		ExperimentResults beside = new ExperimentResults();
 		beside.add("20 nodes", IdleCpuComparison.CPU, 4);

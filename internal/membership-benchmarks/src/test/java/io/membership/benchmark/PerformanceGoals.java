@@ -108,7 +108,8 @@ final class PerformanceGoals {
 	}
 
 	private void addIdleGoals() {
-		largest("packets", "idle: packets per member and second", SUBJECT, BenchmarkScenarios.PACKETS, 2, 0.1, "");
+		largest("packets", "idle: packets per member and second, judged to one decimal", SUBJECT,
+				BenchmarkScenarios.PACKETS, 2, 0.1, "");
 		largest("bytes", "idle: bytes per member and second", SUBJECT, BenchmarkScenarios.BYTES, 131, 1, "bytes");
 		largest("bytes-gcm", "idle, AES-GCM: bytes per member and second", ENCRYPTED, BenchmarkScenarios.BYTES, 280, 1,
 				"bytes");

@@ -33,6 +33,8 @@ final class SavedResults {
 
 	private final Map<Figure, String> builds = new HashMap<>();
 
+	private final Set<String> machines = new TreeSet<>();
+
 	SavedResults(Path directory) throws IOException {
 		BenchmarkedEngines.all().forEach((engine) -> this.byEngine.put(engine.id(), new TreeMap<>()));
 		try (Stream<Path> files = Files.list(directory)) {
@@ -47,6 +49,7 @@ final class SavedResults {
 
 	private void add(String engine, int nodes, ExperimentResults results) {
 		this.byEngine.get(engine).computeIfAbsent(nodes, (size) -> new ExperimentResults()).addAll(results);
+		this.machines.addAll(machinesOf(results));
 		String build = buildOf(results);
 		results.metrics(nodes + " nodes")
 			.forEach((metric) -> this.builds.put(new Figure(engine, nodes, metric), build));
@@ -67,19 +70,22 @@ final class SavedResults {
 			.orElse("unknown");
 	}
 
+	/**
+	 * Returns the machines of one result file. Figures without a recorded machine must
+	 * not be attributed to the machine of the other files.
+	 */
+	static Set<String> machinesOf(ExperimentResults results) {
+		return (results.machines().isEmpty() && !results.isEmpty()) ? Set.of("an unknown machine") : results.machines();
+	}
+
 	/** Returns the results by engine and cluster size. */
 	Map<String, Map<Integer, ExperimentResults>> byEngine() {
 		return this.byEngine;
 	}
 
 	/** Returns the descriptions of the machines on which the results were measured. */
-	List<String> machines() {
-		return this.byEngine.values()
-			.stream()
-			.flatMap((sizes) -> sizes.values().stream())
-			.flatMap((results) -> results.machines().stream())
-			.distinct()
-			.toList();
+	Set<String> machines() {
+		return this.machines;
 	}
 
 	/** Returns this project's commit for a figure, or the version of another product. */
