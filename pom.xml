@@ -73,8 +73,10 @@
 		<tests.processes>1</tests.processes>
 		<!-- Disables the optimizing JIT compiler, because most code runs too briefly in tests to benefit -->
 		<tests.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</tests.compiler>
-		<!-- The JUnit tag that the "slow" profile selects -->
-		<tests.slow>slow</tests.slow>
+		<!-- The JUnit tags that the "slow" profile selects -->
+		<tests.slow>slow | sweep</tests.slow>
+		<!-- Whether tests with the tag "sweep" try all of their seeds instead of a few -->
+		<tests.all-seeds>false</tests.all-seeds>
 	</properties>
 
 	<dependencyManagement>
@@ -303,6 +305,12 @@
 							<include>**/*Test.java</include>
 						</includes>
 						<trimStackTrace>false</trimStackTrace>
+						<!-- The console shows only failures and totals. Logs go to target/surefire-reports. -->
+						<printSummary>false</printSummary>
+						<redirectTestOutputToFile>true</redirectTestOutputToFile>
+						<systemPropertyVariables>
+							<tests.all-seeds>${tests.all-seeds}</tests.all-seeds>
+						</systemPropertyVariables>
 					</configuration>
 				</plugin>
 				<plugin>
@@ -369,17 +377,6 @@
 								<requireUpperBoundDeps/>
 							</rules>
 						</configuration>
-					</execution>
-				</executions>
-			</plugin>
-			<plugin>
-				<groupId>io.spring.javaformat</groupId>
-				<artifactId>spring-javaformat-maven-plugin</artifactId>
-				<executions>
-					<execution>
-						<goals>
-							<goal>validate</goal>
-						</goals>
 					</execution>
 				</executions>
 			</plugin>
@@ -471,17 +468,31 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- Runs only the tests that the default build excludes -->
+			<!-- Runs the tests that the default build excludes, and the sweeps with all seeds -->
 			<id>slow</id>
 			<properties>
 				<groups>${tests.slow}</groups>
 				<excludedGroups/>
+				<tests.all-seeds>true</tests.all-seeds>
 			</properties>
 		</profile>
 		<profile>
-			<!-- Runs Error Prone and NullAway, which adds about two minutes -->
+			<!-- Runs the format check, Error Prone and NullAway, which adds about two minutes -->
 			<id>lint</id>
 			<build>
+				<plugins>
+					<plugin>
+						<groupId>io.spring.javaformat</groupId>
+						<artifactId>spring-javaformat-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<goals>
+									<goal>validate</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
 				<pluginManagement>
 					<plugins>
 						<plugin>

@@ -114,6 +114,12 @@
 										<include>**/VirtualTime.java</include>
 									</includes>
 								</resource>
+								<resource>
+									<directory>../membership-test/src/test/java</directory>
+									<includes>
+										<include>**/TestSeeds.java</include>
+									</includes>
+								</resource>
 							</resources>
 						</configuration>
 					</execution>
@@ -218,6 +224,7 @@
 								<configuration>
 									<excludes>
 										<exclude>io/membership/test/**</exclude>
+										<exclude>META-INF/services/**</exclude>
 										<exclude>junit-platform.properties</exclude>
 										<exclude>logback-test.xml</exclude>
 									</excludes>

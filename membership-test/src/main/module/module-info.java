@@ -6,6 +6,10 @@ module io.membership.test {
 
 	requires transitive io.membership.core;
 
+	requires java.management;
+
+	requires org.slf4j;
+
 	exports io.membership.test;
 
 }

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ class EncryptionKeyTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void passphraseOf32BytesIsNotPadded() {
 		assertThat(text(EncryptionKey.of("0123456789abcdef0123456789ABCDEF")))
 			.isEqualTo("0123456789abcdef0123456789ABCDEF");
@@ -110,6 +112,7 @@ class EncryptionKeyTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void passphraseOf32CharactersIsNotARawKey() {
 		String text = "x".repeat(32);
 		EncryptionKey bytes = EncryptionKey.ofBytes(text.getBytes(StandardCharsets.UTF_8));

@@ -2,9 +2,9 @@ package io.membership.messaging;
 
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class Handshake {
 
 	private final byte[] ownRandom = new byte[RANDOM_BYTES];
 
-	Handshake(boolean isClient, SecureRandom random, long clusterTag, Set<Long> acceptedClusterTags) {
+	Handshake(boolean isClient, RandomGenerator random, long clusterTag, Set<Long> acceptedClusterTags) {
 		this.isClient = isClient;
 		this.clusterTag = clusterTag;
 		this.acceptedClusterTags = acceptedClusterTags;

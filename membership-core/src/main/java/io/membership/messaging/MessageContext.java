@@ -1,8 +1,8 @@
 package io.membership.messaging;
 
-import java.security.SecureRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * The parts that all connections of one run of a node share.
@@ -16,11 +16,11 @@ import java.util.function.Supplier;
  * @param incomingBudget the memory for received ones
  * @param counters the statistics
  * @param nanoTime the monotonic clock
- * @param random the source of handshake numbers and ids
+ * @param random the secure source of handshake numbers and ids
  */
 record MessageContext(MessageThread thread, MessageNetwork network, ReadableMembers members,
 		ReceiverDirectory directory, Supplier<ConnectionKeys> keys, ByteBudget outgoingBudget,
-		ByteBudget incomingBudget, MessageCounters counters, LongSupplier nanoTime, Supplier<SecureRandom> random) {
+		ByteBudget incomingBudget, MessageCounters counters, LongSupplier nanoTime, Supplier<RandomGenerator> random) {
 
 	FrameConnection createConnection(boolean isClient, FrameConnection.Endpoint endpoint) {
 		return new FrameConnection(this.thread, new Handshake(isClient, this.random.get(), this.network.clusterTag(),

@@ -1,8 +1,8 @@
 package io.membership.messaging;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 import io.membership.AskResult;
@@ -89,7 +90,7 @@ public final class MessageService implements Messages {
 
 	private volatile @Nullable ConnectionKeys keys;
 
-	private volatile @Nullable SecureRandom random;
+	private volatile @Nullable RandomGenerator random;
 
 	private final AtomicReference<@Nullable MessageRouter> router = new AtomicReference<>();
 
@@ -214,10 +215,10 @@ public final class MessageService implements Messages {
 		return current;
 	}
 
-	private SecureRandom random() {
-		SecureRandom current = this.random;
+	private RandomGenerator random() {
+		RandomGenerator current = this.random;
 		if (current == null) {
-			current = new SecureRandom();
+			current = this.platform.createSecureRandom();
 			this.random = current;
 		}
 		return current;
@@ -396,7 +397,7 @@ public final class MessageService implements Messages {
 			.stream()
 			.filter((member) -> ReceiverDirectory.mayContain(member.getValue(), bits))
 			.map(Map.Entry::getKey)
-			.collect(Collectors.toUnmodifiableSet());
+			.collect(Collectors.collectingAndThen(Collectors.toSet(), Collections::unmodifiableSet));
 	}
 
 	@Override

@@ -24,7 +24,7 @@ public final class PacketSourceFilter {
 
 	private final Predicate<InetSocketAddress> isOwn;
 
-	private final PacketSourceRateLimiter rateLimiter = new PacketSourceRateLimiter();
+	private final PacketSourceRateLimiter rateLimiter;
 
 	private List<CidrBlock> networks = List.of();
 
@@ -34,8 +34,11 @@ public final class PacketSourceFilter {
 	 * @param maxPerSource the maximum number of packets per second from one source, or 0
 	 * for no limit
 	 * @param isOwn tests whether an address is a source address of this node
+	 * @param hashSeed a secret random number for hashing the sources
 	 */
-	public PacketSourceFilter(LongSupplier nanoTime, IntSupplier maxPerSource, Predicate<InetSocketAddress> isOwn) {
+	public PacketSourceFilter(LongSupplier nanoTime, IntSupplier maxPerSource, Predicate<InetSocketAddress> isOwn,
+			long hashSeed) {
+		this.rateLimiter = new PacketSourceRateLimiter(hashSeed);
 		this.nanoTime = nanoTime;
 		this.maxPerSource = maxPerSource;
 		this.isOwn = isOwn;

@@ -43,7 +43,7 @@ final class PacketSourceRateLimiter {
 	static final int UNKNOWN_SOURCES_FACTOR = 2;
 
 	/** The rate limit state of each known source. */
-	private final SourceTimestampTable sources = new SourceTimestampTable(MAX_SOURCES);
+	private final SourceTimestampTable sources;
 
 	private int perSecond = 1;
 
@@ -58,6 +58,10 @@ final class PacketSourceRateLimiter {
 	private long @Nullable [] usageByAddress;
 
 	private long unknownSourcesUsage;
+
+	PacketSourceRateLimiter(long hashSeed) {
+		this.sources = new SourceTimestampTable(MAX_SOURCES, hashSeed);
+	}
 
 	/** Sets the maximum number of packets per second from one source, at least 1. */
 	void setLimit(int perSecond) {

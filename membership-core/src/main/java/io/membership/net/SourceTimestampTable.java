@@ -3,7 +3,6 @@ package io.membership.net;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 
 import io.membership.message.Hash64;
 
@@ -34,7 +33,7 @@ final class SourceTimestampTable {
 	 * The random seed of the hash function, so that an attacker cannot choose sources
 	 * that collide.
 	 */
-	private final long seed = new SecureRandom().nextLong();
+	private final long seed;
 
 	/** The hashes of the sources; 0 marks an empty slot. */
 	private int[] keys = new int[INITIAL_CAPACITY];
@@ -47,7 +46,8 @@ final class SourceTimestampTable {
 	 * Creates an empty table.
 	 * @param maxSources the maximum number of sources, a power of two and at least 64
 	 */
-	SourceTimestampTable(int maxSources) {
+	SourceTimestampTable(int maxSources, long seed) {
+		this.seed = seed;
 		this.maxSources = maxSources;
 	}
 

@@ -1,6 +1,8 @@
 package io.membership.node;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +82,11 @@ public final class MembershipFacade implements Membership {
 
 	private static final ProbeResult NOT_PROBED = new ProbeResult.NotSent("an unexpected error occurred; see the log");
 
-	private final ReentrantLock lock = new ReentrantLock();
+	/**
+	 * The lock is fair, so that a listener and the application cannot overtake each other
+	 * by chance. A simulation would otherwise not be repeatable.
+	 */
+	private final ReentrantLock lock = new ReentrantLock(true);
 
 	private final Platform platform;
 
@@ -144,7 +150,7 @@ public final class MembershipFacade implements Membership {
 		this.acceptedNames = settings.acceptedClusterNames();
 		this.allowedNetworks = settings.allowedNetworks();
 		this.stoppedState = new StoppedNodeState(NodeEncryption.format(this.encryption).emptyPayload(),
-				settings.allowedMembers());
+				settings.allowedMembers(), () -> Instant.EPOCH.plus(this.platform.wallMicros(), ChronoUnit.MICROS));
 		this.memberList = new ReadableMemberList(this.stoppedState.stoppedMember(this.addressManager.expectedUri()),
 				this.platform.createRandom().nextLong());
 		this.snapshotPersister = new SnapshotPersister(settings.snapshotFile(), this.errors);

@@ -1,7 +1,6 @@
 package io.membership.node;
 
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -144,15 +143,16 @@ final class RunningNode {
 		this.platform = platform;
 		this.addressManager = addressManager;
 		RandomGenerator random = platform.createRandom();
+		RandomGenerator secureRandom = platform.createSecureRandom();
 		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0, false);
 		this.memberList = memberList;
 		this.changeLogger = new MemberChangeLogger(platform::nanoTime);
 		this.listeners = listeners;
 		this.errors = errors;
 		this.socket = socket;
-		this.encryption = new NodeEncryption(
-				encryption, new PacketCipherContext(clusterName, acceptedNames, () -> memberList.self().uri(),
-						new SecureRandom(), new SenderReplayCache(), platform::wallMicros, platform::nanoTime),
+		this.encryption = new NodeEncryption(encryption,
+				new PacketCipherContext(clusterName, acceptedNames, () -> memberList.self().uri(), secureRandom,
+						new SenderReplayCache(), platform::wallMicros, platform::nanoTime),
 				memberList);
 		String threadPrefix = "membership-" + self.port();
 		this.loop = platform.createProtocolThread(threadPrefix + "-protocol", this::afterIteration, this::reportError);
@@ -162,7 +162,7 @@ final class RunningNode {
 					seeds.providers(), observer::seedsFailed, errors::report);
 			this.refusalDetector = this.loop.createRefusalDetector();
 			this.sourceFilter = new PacketSourceFilter(platform::nanoTime, () -> options().maxDatagramsPerSource(),
-					this::isOwnSource);
+					this::isOwnSource, secureRandom.nextLong());
 			this.lifelinePort = this.loop.createLifelines(this.sourceFilter::isInAllowedNetwork);
 			this.tcpTransport = this.loop
 				.createStreams((from) -> this.sourceFilter.isInAllowedNetwork(from) || addressManager.isOwn(from));
@@ -182,7 +182,7 @@ final class RunningNode {
 			this.addressVerifier = new PeerAddressVerifier(scheduler, this.addressBook,
 					(member, callback) -> protocol().ping(member, callback));
 			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addressBook::cachedAddress,
-					this.addressVerifier::verify, memberList, this.lifelinePort, this::boundAddress);
+					this.addressVerifier::verify, memberList, this.lifelinePort, this::boundAddress, secureRandom);
 
 			DroppedPacketLog droppedPacketLog = new DroppedPacketLog(clusterName, this.encryption::guessClusterName,
 					observer, platform::nanoTime);
@@ -428,7 +428,7 @@ final class RunningNode {
 		ProtocolState previous = this.state;
 		this.state = this.protocol.state();
 		if (this.state.periodBegunNanos() != previous.periodBegunNanos()) {
-			this.listeners.checkProgress();
+			this.listeners.checkProgress(System.nanoTime());
 			this.lifelines.refreshIfStale(this.addressBook.changeCount());
 			this.changeLogger.logSummaries();
 		}

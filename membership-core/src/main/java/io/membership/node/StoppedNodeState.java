@@ -1,6 +1,6 @@
 package io.membership.node;
 
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -31,11 +31,14 @@ final class StoppedNodeState {
 
 	private Set<MemberUri> allowedMembers;
 
+	private final InstantSource clock;
+
 	private Payload payload;
 
 	private long lastIncarnation;
 
-	StoppedNodeState(Payload payload, Set<MemberUri> allowedMembers) {
+	StoppedNodeState(Payload payload, Set<MemberUri> allowedMembers, InstantSource clock) {
+		this.clock = clock;
 		this.payload = payload;
 		this.allowedMembers = allowedMembers;
 	}
@@ -114,7 +117,7 @@ final class StoppedNodeState {
 	/** Returns the member that represents this node while it is stopped. */
 	Member stoppedMember(MemberUri uri) {
 		return new Member(uri, MemberStatus.LEFT, Math.max(this.lastIncarnation, 1), this.payload.toMap(),
-				Instant.now(), null, null, null);
+				this.clock.instant(), null, null, null);
 	}
 
 }

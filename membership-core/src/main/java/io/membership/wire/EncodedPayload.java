@@ -112,7 +112,9 @@ final class EncodedPayload implements Payload {
 		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
 		MessagePackValueWriter writer = new MessagePackValueWriter(out, ENCLOSING_DEPTH);
 		Map<String, @Nullable Object> encoded = new LinkedHashMap<>();
-		changes.forEach((key, value) -> {
+		StableOrder.entries(changes).forEach((change) -> {
+			String key = change.getKey();
+			Object value = change.getValue();
 			out.clear();
 			if (value != null) {
 				writer.write(value, Entry.name(key));

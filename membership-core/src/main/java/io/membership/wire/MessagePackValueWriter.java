@@ -3,6 +3,7 @@ package io.membership.wire;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -177,7 +178,7 @@ final class MessagePackValueWriter {
 		checkSize(collection.size(), path);
 		// Copy first, so that the header matches even if the collection is modified
 		// concurrently
-		@Nullable Object[] elements = collection.toArray();
+		@Nullable Object[] elements = StableOrder.elements(collection);
 		this.out.arrayHeader(elements.length);
 		for (int i = 0; i < elements.length; i++) {
 			write(elements[i], path.child(i));
@@ -187,10 +188,9 @@ final class MessagePackValueWriter {
 	private void map(Map<?, ?> map, Path path) {
 		path.checkDepth();
 		checkSize(2L * map.size(), path);
-		Object[] entries = map.entrySet().toArray();
-		this.out.mapHeader(entries.length);
-		for (Object element : entries) {
-			Map.Entry<?, ?> entry = (Map.Entry<?, ?>) element;
+		List<? extends Map.Entry<?, ?>> entries = StableOrder.entries(map);
+		this.out.mapHeader(entries.size());
+		for (Map.Entry<?, ?> entry : entries) {
 			Path inside = path.child(entry.getKey());
 			if (isNan(entry.getKey())) {
 				throw inside.invalid("has NaN as a key, which Lua does not support");

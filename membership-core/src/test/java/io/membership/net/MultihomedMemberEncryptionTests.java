@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.membership.DropReason;
+import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
@@ -92,7 +93,7 @@ class MultihomedMemberEncryptionTests {
 			.bindAddress("127.0.0.1")
 			.port(0)
 			.transport(MembershipTransport.UDP)
-			.encryptionKey("a-long-pass-phrase-for-tests");
+			.encryptionKey(EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]));
 	}
 
 	private static DatagramSocket socket(String host, int port) throws IOException {

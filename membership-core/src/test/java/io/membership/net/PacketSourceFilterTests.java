@@ -34,7 +34,7 @@ class PacketSourceFilterTests {
 	private final Set<InetSocketAddress> own = new HashSet<>();
 
 	private final PacketSourceFilter filter = new PacketSourceFilter(() -> this.now, () -> this.limit,
-			this.own::contains);
+			this.own::contains, 1);
 
 	@Nested
 	class Networks {
@@ -188,7 +188,7 @@ class PacketSourceFilterTests {
 
 		@Test
 		void fromVeryManySourcesUseBoundedMemory() {
-			PacketSourceRateLimiter limits = new PacketSourceRateLimiter();
+			PacketSourceRateLimiter limits = new PacketSourceRateLimiter(1);
 			for (int i = 0; i < 3 * PacketSourceRateLimiter.MAX_SOURCES; i++) {
 				limits.markKnown(source(i, 1), PacketSourceFilterTests.this.now);
 			}
@@ -198,7 +198,7 @@ class PacketSourceFilterTests {
 
 		@Test
 		void fromManySourcesDoNotEvictAnActiveSource() {
-			PacketSourceRateLimiter limits = new PacketSourceRateLimiter();
+			PacketSourceRateLimiter limits = new PacketSourceRateLimiter(1);
 			limits.setLimit(LIMIT);
 			limits.markKnown(MEMBER, PacketSourceFilterTests.this.now);
 			for (int i = 0; i < 3 * PacketSourceRateLimiter.MAX_SOURCES; i++) {

@@ -20,7 +20,7 @@ class SourceTimestampTableTests {
 
 	private static final int MAX_SOURCES = 1024;
 
-	private final SourceTimestampTable table = new SourceTimestampTable(MAX_SOURCES);
+	private final SourceTimestampTable table = new SourceTimestampTable(MAX_SOURCES, 1);
 
 	@Test
 	void addedSourceIsFound() {
@@ -74,7 +74,7 @@ class SourceTimestampTableTests {
 
 	@Test
 	void isWellFilledBeforeItGrows() {
-		SourceTimestampTable large = new SourceTimestampTable(16 * MAX_SOURCES);
+		SourceTimestampTable large = new SourceTimestampTable(16 * MAX_SOURCES, 1);
 		for (int i = 0; i < 10_000; i++) {
 			large.add(source("10.0." + i / 100 + "." + i % 100, i), i);
 		}

@@ -54,7 +54,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class MembershipFacadeTests {
 
 	/** Shared by all tests, so that the expensive key derivation runs once. */
-	private static final EncryptionKey KEY = EncryptionKey.of("secret");
+	private static final EncryptionKey KEY = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
 
 	private static final String LOOPBACK = "127.0.0.1";
 

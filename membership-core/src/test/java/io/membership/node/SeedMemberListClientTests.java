@@ -49,6 +49,8 @@ import static org.awaitility.Awaitility.await;
 @SuppressWarnings("AddressSelection") // A literal resolves to exactly one address
 class SeedMemberListClientTests {
 
+	private static final EncryptionKey KEY = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
+
 	private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
 	private final List<Membership> nodes = new ArrayList<>();
@@ -61,10 +63,9 @@ class SeedMemberListClientTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "", "key" })
-	void findsMembersWithoutJoining(String key) {
-		Encryption encryption = key.isEmpty() ? Encryption.NONE
-				: Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of(key));
+	@ValueSource(booleans = { false, true })
+	void findsMembersWithoutJoining(boolean encrypted) {
+		Encryption encryption = encrypted ? Encryption.of(MembershipCipher.AES_256_GCM, KEY) : Encryption.NONE;
 		Membership seed = start(builder().encryption(encryption));
 		Membership other = start(builder().encryption(encryption).seeds(seed.myself().uri()).payload("name", "other"));
 		await().until(() -> alive(seed) == 2);
@@ -102,9 +103,9 @@ class SeedMemberListClientTests {
 	@EnumSource(names = { "AUTO", "TCP" })
 	void findsMembersOfATcpOnlyCluster(MembershipTransport transport) {
 		Membership seed = start(
-				builder().transport(MembershipTransport.TCP).encryptionKey("key").payload("name", "other"));
+				builder().transport(MembershipTransport.TCP).encryptionKey(KEY).payload("name", "other"));
 		assertThat(builder().transport(transport)
-			.encryptionKey("key")
+			.encryptionKey(KEY)
 			.seeds(seed.myself().uri())
 			.find(SeedMemberListClientTests::isWanted, TIMEOUT)).hasSize(1);
 	}

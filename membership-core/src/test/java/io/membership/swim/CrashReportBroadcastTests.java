@@ -63,6 +63,7 @@ class CrashReportBroadcastTests {
 		assertThat(gossipedOf(dead)).containsExactly(dead.get(1));
 	}
 
+	/** Needs a seed with which no ordinary gossip round picks the successor. */
 	@Test
 	void deathOfARefutingRemovedOrStaleMemberIsNotBroadcast() {
 		begin();

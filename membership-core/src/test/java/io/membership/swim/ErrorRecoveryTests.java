@@ -21,6 +21,7 @@ import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.PacedSender;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +48,7 @@ class ErrorRecoveryTests {
 	private final SentMessages sent = new SentMessages();
 
 	private final FaultyEnvironment environment = new FaultyEnvironment(
-			new VirtualEnvironment(this.time, new SplittableRandom(3), this.sent));
+			new VirtualEnvironment(this.time, new SplittableRandom(TestSeeds.vary(3)), this.sent));
 
 	private final SwimProtocol protocol = new SwimProtocol(this.environment,
 			MembershipOptions.builder().forgetAfter(FORGET_AFTER).build(), uri(1), EventBroadcaster::new);

@@ -16,6 +16,7 @@ import io.membership.message.RumorExtensionFields;
 import io.membership.publication.EventBroadcaster;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.wire.PacketCodec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -221,6 +222,7 @@ class EventsAboveMtuTests {
 
 	@ParameterizedTest
 	@ValueSource(doubles = { 0.1, 0.3, 0.5 })
+	@Tag("slow")
 	void randomLossIsNotReported(double loss) {
 		for (int seed = 1; seed <= 20; seed++) {
 			this.cluster = new VirtualSwimCluster(seed);

@@ -118,7 +118,8 @@ class MemberListComparisonTests {
 		});
 		this.node.protocol().removeMember(this.third.uri());
 		compare();
-		assertThat(this.answers).containsExactly(Optional.empty());
+		// The other member's own anti-entropy may reveal the difference meanwhile
+		assertThat(this.answers).singleElement().isNotEqualTo(Optional.of(List.of()));
 	}
 
 	private void compare() {

@@ -175,7 +175,8 @@ class PortUnreachableProbeTests {
 	void withoutTheExtensionThereIsNoSecondPing() {
 		this.node.begin(this.target, this.indirectProber);
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
-		this.cluster.advance(PERIOD.multipliedBy(3).minusMillis(1));
+		this.cluster.until("the target is probed", PERIOD.multipliedBy(4), () -> pings() == 1);
+		this.cluster.advance(PERIOD);
 		assertThat(this.target.received(Message.Ping.class)).isNotEmpty()
 			.extracting((ping) -> ping.data().sentAt())
 			.doesNotHaveDuplicates();

@@ -239,6 +239,7 @@ class RumorBroadcastTests {
 		assertThat(recipientsOf(crash)).contains(successor(0));
 	}
 
+	/** Needs a seed with which the gossip round does not pick the successor. */
 	@Test
 	void repeatedCrashReportsAboutOneMemberFillTheBroadcast() {
 		MemberUri member = successor(5).uri();

@@ -27,6 +27,7 @@ import io.membership.swim.state.MemberSnapshot;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,7 @@ public final class VirtualEnvironment implements ProtocolEnvironment {
 
 	/** Returns an environment that reports every message as sent and delivers none. */
 	public static VirtualEnvironment isolated() {
-		return new VirtualEnvironment(new ManualClock(), new SplittableRandom(1),
+		return new VirtualEnvironment(new ManualClock(), new SplittableRandom(TestSeeds.vary(1)),
 				(to, message, packet) -> SendResult.SENT);
 	}
 

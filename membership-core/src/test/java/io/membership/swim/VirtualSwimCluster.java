@@ -18,6 +18,7 @@ import io.membership.MembershipOptions;
 import io.membership.swim.state.SendResult;
 import io.membership.test.Latency;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import io.membership.test.UriNetworkAdapter;
 
 import static org.assertj.core.api.Assertions.fail;
@@ -59,8 +60,8 @@ public final class VirtualSwimCluster {
 	private int largestPacketSize;
 
 	public VirtualSwimCluster(long seed) {
-		this.seed = seed;
-		this.random = new SplittableRandom(seed);
+		this.seed = TestSeeds.vary(seed);
+		this.random = new SplittableRandom(this.seed);
 		this.network = new UriNetworkAdapter(this.time, this.random);
 	}
 

@@ -189,7 +189,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		int number = this.started.size();
 		String freeAddress = isTaken(address, port) ? nextHost() : address;
 		VirtualHost host = this.network.host(freeAddress);
-		host.useDeterministicListeners();
+		host.callListenersInline();
 		MembershipBuilder builder = Membership.builder()
 			.platform(host)
 			.port(port)
@@ -477,7 +477,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 	void runDuplicateUri(SplittableRandom random) {
 		FaultScenarioNode node = sample(this.running, 1, random).get(0);
 		VirtualHost host = this.network.host(nextHost());
-		host.useDeterministicListeners();
+		host.callListenersInline();
 		Membership duplicate = Membership.builder()
 			.platform(host)
 			.advertisedHost(node.uri().host())

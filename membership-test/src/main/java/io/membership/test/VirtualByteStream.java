@@ -153,6 +153,7 @@ final class VirtualByteStream implements ByteStream {
 		source.get(segment);
 		this.unreadByPeer += segment.length;
 		if (segment.length > 0) {
+			this.network.record(this.local, this.remote, segment);
 			send(() -> {
 				other.received.add(ByteBuffer.wrap(segment));
 				other.notifyIfReady();

@@ -13,13 +13,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -44,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  * <p>
  * The protocol runs on the thread that advances virtual time. Listeners are called on a
- * separate real thread, as in production, so call {@link #awaitListeners} before
- * asserting what they received. This class is thread-safe.
+ * separate real thread, as in production. The simulation waits for a listener for only
+ * two seconds, so call {@link #awaitListeners} before asserting what it received. This
+ * class is thread-safe.
  */
 public final class VirtualHost implements MessagePlatform {
 
@@ -61,11 +57,11 @@ public final class VirtualHost implements MessagePlatform {
 
 	private final List<VirtualProtocolThread> threads = new ArrayList<>();
 
-	private final List<ExecutorService> eventExecutors = new CopyOnWriteArrayList<>();
+	private final List<ListenerThreadExecutor> eventExecutors = new CopyOnWriteArrayList<>();
 
 	private final Set<Thread> eventThreads = ConcurrentHashMap.newKeySet();
 
-	private volatile boolean deterministicListeners;
+	private volatile boolean callsListenersInline;
 
 	private boolean frozen;
 
@@ -240,10 +236,10 @@ public final class VirtualHost implements MessagePlatform {
 
 	/**
 	 * Makes this host call listeners on the thread that advances virtual time, instead of
-	 * on a separate thread; see {@link VirtualListenerExecutor}.
+	 * on a separate thread. This saves threads and time in large simulations.
 	 */
-	void useDeterministicListeners() {
-		this.deterministicListeners = true;
+	void callListenersInline() {
+		this.callsListenersInline = true;
 	}
 
 	boolean isFrozen() {
@@ -266,19 +262,20 @@ public final class VirtualHost implements MessagePlatform {
 			return true;
 		}
 		long deadline = System.nanoTime() + timeout.toNanos();
+		// The caller may be a listener of another host
+		this.network.listeners().yieldTurn();
 		try {
 			// Wait for all executors twice. During the first round, a task on one
 			// executor may submit a new task to an executor that this loop has already
 			// passed. The second round waits for that new task.
 			for (int round = 0; round < 2; round++) {
-				for (ExecutorService executor : this.eventExecutors) {
-					awaitIdle(executor, deadline - System.nanoTime());
+				for (ListenerThreadExecutor executor : this.eventExecutors) {
+					if (!executor.awaitIdle(deadline - System.nanoTime())) {
+						return false;
+					}
 				}
 			}
 			return true;
-		}
-		catch (TimeoutException ex) {
-			return false;
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -286,33 +283,30 @@ public final class VirtualHost implements MessagePlatform {
 		}
 	}
 
-	private static void awaitIdle(ExecutorService executor, long nanos) throws TimeoutException, InterruptedException {
-		try {
-			executor.submit(() -> {
-			}).get(nanos, TimeUnit.NANOSECONDS);
-		}
-		catch (RejectedExecutionException | ExecutionException ex) {
-			// The executor is shut down because the node was closed. Closing the node has
-			// already waited for the listeners
-		}
-	}
-
 	// Platform implementation
 
 	@Override
 	public long wallMicros() {
-		return this.network.locked(() -> this.network.wallMicros() + this.clockOffsetMicros);
+		return this.network.read(() -> this.network.wallMicros() + this.clockOffsetMicros);
 	}
 
 	@Override
 	public long nanoTime() {
-		return this.network
-			.locked(() -> (isSuspended() ? this.suspendedAt : this.network.nanos()) - this.suspendedNanos);
+		return this.network.read(() -> (isSuspended() ? this.suspendedAt : this.network.nanos()) - this.suspendedNanos);
 	}
 
 	@Override
 	public RandomGenerator createRandom() {
 		return this.network.locked(this.random::split);
+	}
+
+	/**
+	 * Returns a generator that the network's seed determines. Its numbers are
+	 * predictable, which does no harm because the packets never leave the simulation.
+	 */
+	@Override
+	public RandomGenerator createSecureRandom() {
+		return this.network.createSecretsRandom();
 	}
 
 	@Override
@@ -336,10 +330,10 @@ public final class VirtualHost implements MessagePlatform {
 
 	@Override
 	public ExecutorService createEventThread(ThreadFactory factory) {
-		if (this.deterministicListeners) {
-			return new VirtualListenerExecutor(this.network);
+		if (this.callsListenersInline) {
+			return new InlineListenerExecutor(this.network);
 		}
-		ExecutorService created = Executors.newSingleThreadExecutor((task) -> {
+		ListenerThreadExecutor created = new ListenerThreadExecutor(this.network, (task) -> {
 			Thread thread = factory.newThread(task);
 			this.eventThreads.removeIf((other) -> other.getState() == Thread.State.TERMINATED);
 			this.eventThreads.add(thread);
@@ -359,7 +353,7 @@ public final class VirtualHost implements MessagePlatform {
 	 */
 	@Override
 	public ExecutorService createMessageHandlerThread(ThreadFactory factory) {
-		return new VirtualListenerExecutor(this.network);
+		return new InlineListenerExecutor(this.network);
 	}
 
 	@Override

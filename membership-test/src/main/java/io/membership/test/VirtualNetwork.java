@@ -10,12 +10,14 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
@@ -40,17 +42,21 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  * <p>
  * Time advances only in {@link #run} and {@link #runUntil}, and while a thread waits for
- * the result of {@link Membership#probeUri}. The wall clock starts at the real time of
- * day. Every host name resolves unless {@link #name} overrides it. Packets to an address
- * that no node has ever bound are lost.
+ * the result of {@link Membership#probeUri}. Every host name resolves unless
+ * {@link #name} overrides it. Packets to an address that no node has ever bound are lost.
  * <p>
  * Prefer this class to a mocked {@link Membership}. A mock produces only the event
  * sequences that its author expects, whereas real nodes also produce unexpected ones.
  * Listeners run on a separate thread, as in production, so they do not see the test's
  * transaction or security context.
  * <p>
- * This class is thread-safe. Calls to a node block while another thread advances the
- * time.
+ * The seed determines the whole simulation, including the wall clock and the salts of
+ * encrypted packets. Listeners run one at a time, and the simulation waits for each of
+ * them. Only a listener that takes more than two seconds of real time, or a call from one
+ * of the application's own threads, can make two runs differ.
+ * <p>
+ * This class is thread-safe. Calls to a node from other threads take effect between two
+ * simulated events.
  */
 public final class VirtualNetwork {
 
@@ -62,7 +68,11 @@ public final class VirtualNetwork {
 
 	private static final int REFUSAL_BURST = 6;
 
+	private static final Instant EARLIEST_START = Instant.parse("2025-01-01T00:00:00Z");
+
 	private final ReentrantLock lock = new ReentrantLock();
+
+	private final ListenerScheduler listeners = new ListenerScheduler(this.lock);
 
 	private final VirtualTime time = new VirtualTime();
 
@@ -97,6 +107,9 @@ public final class VirtualNetwork {
 	 */
 	private final SplittableRandom tcpRandom;
 
+	/** Likewise a separate random source, which replaces {@code SecureRandom}. */
+	private final SplittableRandom secretsRandom;
+
 	private final MiddleboxRules middleboxes = new MiddleboxRules();
 
 	/** The TCP ports that have opened an outgoing connection and are not closed yet. */
@@ -111,6 +124,8 @@ public final class VirtualNetwork {
 	/** The open ends of all connections for messages. */
 	private final Set<VirtualByteStream> byteStreams = new LinkedHashSet<>();
 
+	private final TrafficFingerprint fingerprint = new TrafficFingerprint();
+
 	private int hosts;
 
 	private boolean limitsRefusals;
@@ -120,21 +135,28 @@ public final class VirtualNetwork {
 	private @Nullable VirtualProtocolThread current;
 
 	/**
-	 * Creates a network without hosts.
+	 * Creates a network without hosts. Its wall clock starts at a time in the year 2025
+	 * that the seed determines.
 	 * @param seed the random seed; the same seed and the same calls produce the same
 	 * simulation
 	 */
 	public VirtualNetwork(long seed) {
-		this(seed, Instant.now());
+		// The probe order depends on the wall clock, so each seed gets another start
+		this(seed, EARLIEST_START
+			.plusMillis(new SplittableRandom(seed).split().nextLong(Duration.ofDays(365).toMillis())));
 	}
 
 	/**
-	 * Creates a network whose wall clock starts at a fixed time, which makes timestamps
-	 * reproducible too.
+	 * Creates a network whose wall clock starts at the given time. Pass the current time
+	 * if the code under test compares a node's timestamps with the system clock.
+	 * @param seed the random seed; the same seed, the same start and the same calls
+	 * produce the same simulation
+	 * @param start the time of the wall clock when the simulation begins
 	 */
-	VirtualNetwork(long seed, Instant start) {
+	public VirtualNetwork(long seed, Instant start) {
 		this.random = new SplittableRandom(seed);
 		this.tcpRandom = new SplittableRandom(~seed);
+		this.secretsRandom = new SplittableRandom(~seed).split();
 		this.delivery = new SimulatedPacketDelivery(this.time, this.faults, this.random);
 		this.startMicros = ChronoUnit.MICROS.between(Instant.EPOCH, start);
 	}
@@ -308,7 +330,7 @@ public final class VirtualNetwork {
 	 * @return the elapsed time
 	 */
 	public Duration elapsed() {
-		return locked(this.time::elapsed);
+		return read(this.time::elapsed);
 	}
 
 	/**
@@ -326,12 +348,32 @@ public final class VirtualNetwork {
 	 * @return whether the condition was met within the limit
 	 */
 	public boolean runUntil(BooleanSupplier condition, Duration limit) {
-		return locked(() -> this.time.runUntil(condition, limit));
+		return locked(() -> this.time.runUntil(() -> {
+			if (this.current == null) {
+				this.listeners.yieldTurn();
+			}
+			return condition.getAsBoolean();
+		}, limit));
 	}
 
 	// Support for hosts
 
+	/**
+	 * Runs an action under the network's lock. A call from outside the simulation comes
+	 * after the listeners of earlier events, and waits for those of its own events.
+	 */
 	<T extends @Nullable Object> T locked(Supplier<T> action) {
+		if (this.lock.isHeldByCurrentThread()) {
+			return action.get();
+		}
+		this.listeners.awaitTurn();
+		T result = read(action);
+		this.listeners.yieldTurn();
+		return result;
+	}
+
+	/** Runs an action under the network's lock, without waiting for listeners. */
+	<T extends @Nullable Object> T read(Supplier<T> action) {
 		this.lock.lock();
 		try {
 			return action.get();
@@ -358,7 +400,7 @@ public final class VirtualNetwork {
 	}
 
 	long nanos() {
-		return locked(this.time::nanos);
+		return read(this.time::nanos);
 	}
 
 	long wallMicros() {
@@ -368,6 +410,14 @@ public final class VirtualNetwork {
 	/** Schedules an event. The caller must hold the lock. */
 	void after(long delayNanos, Runnable event) {
 		this.time.at(this.time.nanos() + delayNanos, event);
+	}
+
+	ListenerScheduler listeners() {
+		return this.listeners;
+	}
+
+	RandomGenerator createSecretsRandom() {
+		return locked(() -> new Random(this.secretsRandom.nextLong()));
 	}
 
 	/** Returns the DNS records. The caller must hold the lock while using them. */
@@ -428,12 +478,23 @@ public final class VirtualNetwork {
 		return this.faults;
 	}
 
+	/** Adds a packet of UDP or TCP to the fingerprint. The caller must hold the lock. */
+	void record(InetSocketAddress from, InetSocketAddress to, byte[] packet) {
+		this.fingerprint.add(this.time.nanos(), from.hashCode(), to.hashCode(), packet);
+	}
+
+	/** Returns a hash of all packets that were sent so far. */
+	long fingerprint() {
+		return locked(this.fingerprint::value);
+	}
+
 	/**
 	 * Sends a UDP packet. The caller must hold the lock.
 	 * @param onRefused called later if the destination port is closed or a firewall
 	 * rejects the packet
 	 */
 	void send(InetSocketAddress from, InetSocketAddress to, byte[] packet, Runnable onRefused) {
+		record(from, to, packet);
 		VirtualUdpPort sender = port(from);
 		VirtualUdpPort recipient = port(to);
 		if (sender == null || recipient == null) {

@@ -197,6 +197,7 @@ final class VirtualTcpPort implements StreamPort {
 		}
 
 		private void sendTo(VirtualTcpPort other, byte[] packet) {
+			VirtualTcpPort.this.network.record(this.from, this.to, packet);
 			this.isStalled = this.isStalled
 					|| !VirtualTcpPort.this.network.sendSegment(this.from, this.to, packet.length, () -> {
 						Reader listening = other.reader;

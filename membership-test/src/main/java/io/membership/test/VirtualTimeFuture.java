@@ -42,14 +42,14 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 
 	/**
 	 * Records that the node has produced the result, and then completes this future on
-	 * the given executor. The executor runs in real time, so there is a short delay until
-	 * the future completes. During that delay, {@code get} and {@code join} wait without
+	 * the given executor. The application's callbacks run there, so they take turns like
+	 * listeners. Until the future completes, {@code get} and {@code join} wait without
 	 * advancing virtual time.
 	 */
 	@Override
 	public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
 		this.completing = true;
-		return super.completeAsync(supplier, executor);
+		return super.completeAsync(supplier, (task) -> this.network.listeners().execute(executor, task));
 	}
 
 	@Override

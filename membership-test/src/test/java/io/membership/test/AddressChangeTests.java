@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -40,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(120)
 class AddressChangeTests {
 
-	private final VirtualNetwork network = new VirtualNetwork(3);
+	private final VirtualNetwork network = new VirtualNetwork(vary(3));
 
 	private final List<Membership> nodes = new ArrayList<>();
 
@@ -193,7 +194,7 @@ class AddressChangeTests {
 
 	@Test
 	void withoutExtensionsRepliesGoOnlyToTheResolvedAddress() {
-		VirtualNetwork plain = new VirtualNetwork(1);
+		VirtualNetwork plain = new VirtualNetwork(vary(1));
 		Membership seed = Membership.builder()
 			.platform(plain.host("seed"))
 			.options(MembershipOptions.REFERENCE)

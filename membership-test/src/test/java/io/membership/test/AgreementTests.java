@@ -6,6 +6,7 @@ import java.util.List;
 import io.membership.Membership;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -13,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class AgreementTests {
 
-	private final VirtualNetwork network = new VirtualNetwork(1);
+	private final VirtualNetwork network = new VirtualNetwork(vary(1));
 
 	private final VirtualHost host = this.network.host("a");
 

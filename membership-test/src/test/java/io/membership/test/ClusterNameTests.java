@@ -17,12 +17,14 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -34,7 +36,7 @@ class ClusterNameTests {
 
 	private static final int SIZE = 6;
 
-	private final VirtualNetwork network = new VirtualNetwork(5);
+	private final VirtualNetwork network = new VirtualNetwork(vary(5));
 
 	private final List<Membership> nodes = new ArrayList<>();
 
@@ -93,6 +95,7 @@ class ClusterNameTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void unnamedClusterLearnsWhichMembersBelongToAnotherCluster() {
 		List<Membership> unnamed = start(MembershipBuilder.DEFAULT_CLUSTER_NAME, 4, "default0:3301");
 		start("other", 4, "other0:3301");

@@ -25,6 +25,7 @@ import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.both;
 import static io.membership.test.Conditions.everyoneSees;
 import static io.membership.test.Conditions.viewsAreEqual;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -33,7 +34,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class CommonFailureTests {
 
-	private static final int CRASHES = 40;
+	/** Enough crashes that the sampling error of a median is well below the tolerance. */
+	private static final int CRASHES = 160;
 
 	private static final MembershipOptions TARANTOOL = MembershipOptions.REFERENCE;
 
@@ -52,7 +54,12 @@ class CommonFailureTests {
 	}
 
 	private static Outcome crash(int size, long seed) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(size).seed(seed).options(TARANTOOL).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder()
+			.size(size)
+			.seed(vary(seed))
+			.options(TARANTOOL)
+			.build()
+			.startJoined();
 		cluster.run(Duration.ofMillis(5000 + seed * 97));
 		return cluster.crash(size).runUntil(everyoneSees(size, DEAD)).within(Duration.ofSeconds(60));
 	}
@@ -66,7 +73,7 @@ class CommonFailureTests {
 	@Tag("slow")
 	void noMemberIsSuspectedWithoutFaults(MembershipExtension extension) {
 		MembershipOptions options = TARANTOOL.toBuilder().extensions(Set.of(extension)).build();
-		SimulatedMesh cluster = SimulatedMesh.builder().size(100).seed(1).options(options).build();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(100).seed(vary(1)).options(options).build();
 		List<MembershipEvent> suspicions = new ArrayList<>();
 		cluster.listen((observer, event) -> {
 			if (event.member().status() == SUSPECT) {
@@ -80,7 +87,7 @@ class CommonFailureTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
 	void clusterConvergesAfterAPartitionHeals(long seed) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(16).seed(seed).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(16).seed(vary(seed)).build().startJoined();
 		cluster.network().isolate(range(1, 8));
 		cluster.run(Duration.ofSeconds(60));
 		assertThat(IntStream.rangeClosed(1, 16).map(cluster.views()::alive)).containsOnly(8);
@@ -93,10 +100,11 @@ class CommonFailureTests {
 	 * member.
 	 */
 	@Test
+	@Tag("slow")
 	void unencryptedCorruptionCreatesPhantomMembersButBreaksNoInvariant() {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(10)
-			.seed(15)
+			.seed(vary(15))
 			.network(Link.LAN.withCorruption(0.15))
 			.build()
 			.startJoined();
@@ -109,7 +117,7 @@ class CommonFailureTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
 	void noRunningMemberStaysDeadAfterAMassRestart(long seed) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(30).seed(seed).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(30).seed(vary(seed)).build().startJoined();
 		SplittableRandom random = new SplittableRandom(seed);
 		for (int member = 1; member <= cluster.size(); member++) {
 			int restarting = member;
@@ -125,7 +133,7 @@ class CommonFailureTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2 })
 	void shortPausesCauseNoDeaths(long seed) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(20).seed(seed).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(20).seed(vary(seed)).build().startJoined();
 		SplittableRandom random = new SplittableRandom(seed);
 		for (int second = 5; second < 120; second += 5) {
 			int paused = random.nextInt(1, 21);
@@ -138,7 +146,7 @@ class CommonFailureTests {
 
 	@Test
 	void hundredMembersJoin() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(100).seed(100).build().startAll();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(100).seed(vary(100)).build().startAll();
 		Outcome joined = cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(15));
 		assertThat(joined.traffic().largest()).isBetween(1400, 1472);
 	}
@@ -146,7 +154,7 @@ class CommonFailureTests {
 	@Test
 	@Tag("slow")
 	void thousandMembersConverge() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(1000).seed(1).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(1000).seed(vary(1)).build().startJoined();
 		cluster.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(3));
 		cluster.leave(7).runUntil(allSeeAll()).within(Duration.ofSeconds(5));
 	}

@@ -6,6 +6,7 @@ import io.membership.MemberStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -15,7 +16,7 @@ class ConditionsTests {
 
 	private static final int SUBJECT = 3;
 
-	private final SimulatedMesh cluster = SimulatedMesh.builder().size(5).seed(1).build();
+	private final SimulatedMesh cluster = SimulatedMesh.builder().size(5).seed(vary(1)).build();
 
 	@BeforeEach
 	void join() {

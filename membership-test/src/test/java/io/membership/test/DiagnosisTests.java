@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -24,7 +25,7 @@ class DiagnosisTests {
 
 	@Test
 	void namedMemberIsNotListedAsUnknownSenderOnceKeysMatchOrAfterLeaving() {
-		VirtualNetwork network = new VirtualNetwork(1);
+		VirtualNetwork network = new VirtualNetwork(vary(1));
 		List<Membership> nodes = start(network, 2);
 		nodes.get(1).setEncryption(Encryption.of(MembershipCipher.AES_256_CBC, EncryptionKey.of("another key")));
 		network.run(Duration.ofSeconds(20));
@@ -40,7 +41,7 @@ class DiagnosisTests {
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2 })
 	void evidenceOfAKilledProcessNamesTheRefusalAtEveryMember(long seed) {
-		VirtualNetwork network = new VirtualNetwork(seed);
+		VirtualNetwork network = new VirtualNetwork(vary(seed));
 		List<Membership> nodes = start(network, 12);
 		MemberUri killed = nodes.get(11).myself().uri();
 		nodes.get(11).crash();

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.test.Conditions.allSeeAll;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -129,7 +130,7 @@ class DigestAntiEntropyTests {
 	private static SimulatedMeshBuilder cluster(int size, Extensions extensions) {
 		return SimulatedMesh.builder()
 			.size(size)
-			.seed(4)
+			.seed(vary(4))
 			.options(MembershipOptions.REFERENCE.toBuilder().extensions(extensions.set()).build());
 	}
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -38,7 +39,7 @@ class DnsSeedTests {
 	 */
 	private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(32);
 
-	private final VirtualNetwork network = new VirtualNetwork(7);
+	private final VirtualNetwork network = new VirtualNetwork(vary(7));
 
 	private final List<Membership> nodes = new ArrayList<>();
 

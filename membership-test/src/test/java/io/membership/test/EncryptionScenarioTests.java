@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.both;
 import static io.membership.test.Conditions.viewsAreEqual;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -90,7 +91,7 @@ class EncryptionScenarioTests {
 	private SimulatedMesh twoClusters(Encryption encryption, MembershipOptions options) {
 		SimulatedMeshBuilder builder = SimulatedMesh.builder()
 			.size(SIZE)
-			.seed(6)
+			.seed(vary(6))
 			.encryption(encryption)
 			.options(options);
 		IntStream.rangeClosed(SIZE / 2 + 1, SIZE).forEach((member) -> builder.clusterName(member, "other"));
@@ -103,7 +104,7 @@ class EncryptionScenarioTests {
 
 	/** Returns a cluster whose members change their payloads continuously. */
 	private SimulatedMesh busyCluster(Encryption encryption, long seed) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(seed).encryption(encryption).build();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(vary(seed)).encryption(encryption).build();
 		cluster.startJoined().run(Duration.ofSeconds(5));
 		cluster.listen((observer, event) -> {
 			if (event instanceof MemberStatusChangedEvent) {

@@ -21,6 +21,7 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.SUSPECT;
 import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.everyoneSees;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -90,7 +91,7 @@ class FailureDetectionTimeTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
 	void clusterWithHalfTarantoolNodesDetectsCrashes(long seed) {
-		SimulatedMeshBuilder builder = SimulatedMesh.builder().size(20).seed(seed).options(EXTENDED);
+		SimulatedMeshBuilder builder = SimulatedMesh.builder().size(20).seed(vary(seed)).options(EXTENDED);
 		IntStream.rangeClosed(1, 10).forEach((i) -> builder.options(2 * i, MembershipOptions.REFERENCE));
 		SimulatedMesh cluster = builder.build().startJoined();
 		cluster.run(Duration.ofMillis(20_000 + seed * 97));
@@ -104,7 +105,7 @@ class FailureDetectionTimeTests {
 		List<Duration> times = LongStream.rangeClosed(1, seeds).mapToObj((seed) -> {
 			SimulatedMesh cluster = SimulatedMesh.builder()
 				.size(size)
-				.seed(seed)
+				.seed(vary(seed))
 				.options(options)
 				.build()
 				.startJoined();
@@ -115,7 +116,13 @@ class FailureDetectionTimeTests {
 	}
 
 	private static SimulatedMesh cluster(int size, long seed, Link link) {
-		return SimulatedMesh.builder().size(size).seed(seed).network(link).options(EXTENDED).build().startJoined();
+		return SimulatedMesh.builder()
+			.size(size)
+			.seed(vary(seed))
+			.network(link)
+			.options(EXTENDED)
+			.build()
+			.startJoined();
 	}
 
 }

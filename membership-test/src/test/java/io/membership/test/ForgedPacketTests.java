@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -41,7 +42,11 @@ class ForgedPacketTests {
 
 	private static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM, key(1));
 
-	private final SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(9).encryption(ENCRYPTION).build();
+	private final SimulatedMesh cluster = SimulatedMesh.builder()
+		.size(SIZE)
+		.seed(vary(9))
+		.encryption(ENCRYPTION)
+		.build();
 
 	private final List<MembershipEvent> events = new ArrayList<>();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -118,7 +119,7 @@ class FullMemberListRecoveryTests {
 		this.nodes.forEach(Membership::crash);
 		this.nodes.clear();
 		this.hosts.clear();
-		VirtualNetwork network = new VirtualNetwork(seed);
+		VirtualNetwork network = new VirtualNetwork(vary(seed));
 		for (int number = 0; number < SIZE; number++) {
 			start(extensions, network, number, maxMembers);
 		}

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -31,7 +32,7 @@ class FullMemberListTests {
 	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(SIZE)
 		.newcomers(1)
-		.seed(5)
+		.seed(vary(5))
 		.options(MembershipOptions.DEFAULTS)
 		.options(LIMITED, MembershipOptions.builder().maxMembers(MAX_MEMBERS).build())
 		.build();
@@ -104,7 +105,7 @@ class FullMemberListTests {
 	@ValueSource(longs = { 1, 2, 3, 4 })
 	@Tag("slow")
 	void evictedMembersAreNotResurrected(long seed) {
-		SimulatedMesh crowded = Extensions.ALTERNATELY.builder(2 * SIZE, SIZE - 2).seed(seed).build();
+		SimulatedMesh crowded = Extensions.ALTERNATELY.builder(2 * SIZE, SIZE - 2).seed(vary(seed)).build();
 		IntStream.rangeClosed(1, SIZE).forEach((member) -> crowded.start(member, 1, 2, 3));
 		crowded.run(Duration.ofSeconds(20));
 		for (int member = 4; member <= SIZE; member++) {
@@ -140,7 +141,7 @@ class FullMemberListTests {
 
 		SimulatedMeshBuilder builder(int size, int maxMembers) {
 			MembershipOptions options = MembershipOptions.builder().maxMembers(maxMembers).build();
-			SimulatedMeshBuilder builder = SimulatedMesh.builder().size(size).seed(3).options(options);
+			SimulatedMeshBuilder builder = SimulatedMesh.builder().size(size).seed(vary(3)).options(options);
 			for (int member = 2; this == ALTERNATELY && member <= size; member += 2) {
 				builder.options(member, options.toBuilder().extensions(Set.of()).build());
 			}

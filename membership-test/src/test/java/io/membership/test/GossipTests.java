@@ -19,6 +19,7 @@ import static io.membership.test.Conditions.both;
 import static io.membership.test.Conditions.everyoneSees;
 import static io.membership.test.Conditions.everyoneSeesPayload;
 import static io.membership.test.Conditions.viewsAreEqual;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -51,14 +52,14 @@ class GossipTests {
 
 	@Test
 	void joinReachesAllMembersWithinTwoSeconds() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(13).options(ON).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(vary(13)).options(ON).build().startJoined();
 		cluster.leave(SIZE).run(SECOND.multipliedBy(5));
 		cluster.start(SIZE, 1).runUntil(everyoneSees(SIZE, ALIVE)).within(SECOND.multipliedBy(2));
 	}
 
 	@Test
 	void twoClustersMergeWithinSeconds() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(30).seed(14).options(ON).build();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(30).seed(vary(14)).options(ON).build();
 		IntStream.rangeClosed(1, 15).forEach((member) -> cluster.start(member, 1));
 		IntStream.rangeClosed(16, 30).forEach((member) -> cluster.start(member, 16));
 		cluster.run(SECOND.multipliedBy(20));
@@ -112,7 +113,7 @@ class GossipTests {
 
 	/** Returns a converged, idle cluster. */
 	private static SimulatedMesh joined(long seed) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(seed).options(ON).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(vary(seed)).options(ON).build().startJoined();
 		cluster.run(SECOND.multipliedBy(4));
 		return cluster;
 	}
@@ -124,7 +125,7 @@ class GossipTests {
 	private static SimulatedMesh mixed(long seed) {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(SIZE)
-			.seed(seed)
+			.seed(vary(seed))
 			.options(MembershipOptions.REFERENCE)
 			.build()
 			.startJoined();

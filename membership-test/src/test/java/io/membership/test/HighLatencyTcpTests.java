@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -42,7 +43,7 @@ class HighLatencyTcpTests {
 	 */
 	@Test
 	void openingAConnectionTakesTwoRoundTrips() throws IOException {
-		VirtualNetwork network = new VirtualNetwork(1);
+		VirtualNetwork network = new VirtualNetwork(vary(1));
 		network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(120))));
 		InetSocketAddress from = network.host("a").bind(null, 3301, 1).localAddress();
 		InetSocketAddress to = network.host("b").bind(null, 3301, 1).localAddress();
@@ -82,6 +83,7 @@ class HighLatencyTcpTests {
 	 */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3 })
+	@Tag("slow")
 	void aProbeWaitsForNewConnectionsWhereUdpIsDropped(long seed) {
 		try (VirtualCluster cluster = new VirtualCluster(seed)) {
 			Group near = cluster.addSubnet("10.0.1", MEMBERS_PER_SITE);

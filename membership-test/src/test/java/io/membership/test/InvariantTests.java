@@ -11,6 +11,7 @@ import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -25,7 +26,7 @@ class InvariantTests {
 	 */
 	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(5)
-		.seed(3)
+		.seed(vary(3))
 		.options(MembershipOptions.REFERENCE)
 		.options(1, MembershipOptions.REFERENCE.toBuilder().suspicionEnabled(false).build())
 		.build()
@@ -35,7 +36,7 @@ class InvariantTests {
 	void falseDeathIsReportedImmediately() {
 		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::injectDeathOfThree)
 			.withMessageContaining("NO_FALSE_DEATHS")
-			.withMessageContaining("seed 3");
+			.withMessageContaining("seed " + vary(3));
 	}
 
 	@Test

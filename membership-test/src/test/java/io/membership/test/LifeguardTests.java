@@ -14,6 +14,7 @@ import io.membership.MembershipOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -108,12 +109,12 @@ class LifeguardTests {
 	}
 
 	private static SimulatedMeshBuilder cluster(MembershipOptions options) {
-		return SimulatedMesh.builder().size(SIZE).seed(3).options(options);
+		return SimulatedMesh.builder().size(SIZE).seed(vary(3)).options(options);
 	}
 
 	/** Counts how often a healthy member sees another healthy member dead. */
 	private static int deathsOfHealthy(Supplier<SimulatedMeshBuilder> builder) {
-		return IntStream.rangeClosed(1, RUNS).map((seed) -> deathsOfHealthy(builder.get().seed(seed))).sum();
+		return IntStream.rangeClosed(1, RUNS).map((seed) -> deathsOfHealthy(builder.get().seed(vary(seed)))).sum();
 	}
 
 	private static int deathsOfHealthy(SimulatedMeshBuilder builder) {

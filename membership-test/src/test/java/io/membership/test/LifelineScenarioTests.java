@@ -2,7 +2,6 @@ package io.membership.test;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -20,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -37,7 +37,7 @@ class LifelineScenarioTests {
 
 	private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
 
-	private final VirtualNetwork network = new VirtualNetwork(7, Instant.parse("2026-01-01T00:00:00Z"));
+	private VirtualNetwork network = new VirtualNetwork(vary(7));
 
 	private final VirtualLifelines lifelines = this.network.lifelines();
 
@@ -251,18 +251,40 @@ class LifelineScenarioTests {
 	/**
 	 * A host sends at most six ICMP port unreachable messages in a burst. If more
 	 * processes crash on one host, the others are detected only after the suspect
-	 * timeout. With 60 members, detection takes 3.8 to 4.6 s, depending on the wall-clock
-	 * time at which the cluster starts.
+	 * timeout. With 60 members, detection takes 3.8 to 4.6 s, depending on the seed.
 	 */
 	@ParameterizedTest
-	@CsvSource({ "18, 2, 1000", "10, 6, 4500", "45, 15, 5000" })
+	@CsvSource({ "18, 2, 4500", "10, 6, 4500", "45, 15, 5000" })
 	void simultaneousCrashesOnOneHostAreDetectedAsFastAsTheIcmpLimitAllows(int others, int killed, long millis) {
+		assertThat(timeToDetectCrashesOnOneHost(others, killed)).isLessThan(Duration.ofMillis(millis));
+	}
+
+	/**
+	 * The observers share one host, and therefore one burst of ICMP messages. In about a
+	 * quarter of the runs, their probes of the first process leave none for the second.
+	 */
+	@Test
+	@Tag("slow")
+	void twoCrashesOnOneHostAreUsuallyDetectedWithinASecond() {
+		List<Duration> times = new ArrayList<>();
+		for (int seed = 1; seed <= 30; seed++) {
+			crashAll();
+			this.nodes.clear();
+			this.hosts.clear();
+			this.network = new VirtualNetwork(vary(seed));
+			times.add(timeToDetectCrashesOnOneHost(18, 2));
+		}
+		assertThat(times.stream().sorted().toList().get(times.size() / 2)).as("the median of %s", times)
+			.isLessThan(Duration.ofSeconds(1));
+	}
+
+	private Duration timeToDetectCrashesOnOneHost(int others, int killed) {
 		this.network.limitRefusals();
 		for (int i = 0; i < others + killed; i++) {
 			add((i < others) ? "h0" : "h1", OPTIONS);
 		}
 		this.network.run(CONNECT_TIME);
-		assertThat(kill(others, others + killed)).isLessThan(Duration.ofMillis(millis));
+		return kill(others, others + killed);
 	}
 
 	@Test

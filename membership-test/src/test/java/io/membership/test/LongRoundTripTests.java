@@ -1,30 +1,31 @@
 package io.membership.test;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipObserver;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests that a node with the default options does not mistake distance for overload. The
  * round trips exceed twice the ack timeout. The random seed is 3.
  */
+@Tag("slow")
 class LongRoundTripTests implements MembershipObserver {
 
 	private static final int SIZE = 8;
 
-	private final VirtualNetwork network = new VirtualNetwork(3, Instant.parse("2026-01-01T00:00:00Z"));
+	private final VirtualNetwork network = new VirtualNetwork(vary(3));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.membership.test.Conditions.allSeeAll;
+import static io.membership.test.TestSeeds.vary;
 
 /**
  * Tests the simultaneous loss of most members, as when a zone fails or spot instances are
@@ -37,7 +38,12 @@ class MassFailureTests {
 	}
 
 	private static SimulatedMesh cluster(int size, long seed, MembershipOptions options) {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(size).seed(seed).options(options).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder()
+			.size(size)
+			.seed(vary(seed))
+			.options(options)
+			.build()
+			.startJoined();
 		cluster.run(Duration.ofSeconds(10));
 		return cluster;
 	}

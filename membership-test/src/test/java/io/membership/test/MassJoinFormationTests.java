@@ -1,7 +1,6 @@
 package io.membership.test;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,7 +25,7 @@ class MassJoinFormationTests {
 
 	private static final int MEMBERS = 300;
 
-	private final VirtualNetwork network = new VirtualNetwork(1, Instant.parse("2025-01-01T00:00:00Z"));
+	private final VirtualNetwork network = new VirtualNetwork(vary(1));
 
 	private final List<VirtualProcessor> processors = List.of(this.network.processor(0.3), this.network.processor(0.3));
 
@@ -66,7 +66,7 @@ class MassJoinFormationTests {
 	private void start(IntUnaryOperator seedOf) {
 		for (int member = 0; member < MEMBERS; member++) {
 			VirtualHost host = this.network.host(address(member));
-			host.useDeterministicListeners();
+			host.callListenersInline();
 			host.runOn(this.processors.get(member % 2));
 			StatusCounter counter = new StatusCounter();
 			this.counters.add(counter);

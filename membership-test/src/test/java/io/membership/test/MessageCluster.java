@@ -2,7 +2,6 @@ package io.membership.test;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -22,6 +21,7 @@ import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A cluster on a virtual network, for the tests of {@link Messages}. */
@@ -36,7 +36,7 @@ final class MessageCluster implements AutoCloseable {
 	private final Map<Membership, VirtualHost> hosts = new LinkedHashMap<>();
 
 	MessageCluster(long seed) {
-		this.network = new VirtualNetwork(seed, Instant.parse("2026-01-01T00:00:00Z"));
+		this.network = new VirtualNetwork(vary(seed));
 	}
 
 	static EncryptionKey key(int number) {

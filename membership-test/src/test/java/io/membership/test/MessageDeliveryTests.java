@@ -17,6 +17,7 @@ import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.TopicRegistration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -258,6 +259,7 @@ class MessageDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void fullQueueFailsASendWithoutAGapAndSkipsOnlyThatMemberInAPublish() {
 		Membership third = this.cluster.start();
 		List<String> healthy = this.cluster.record(third, "t");
@@ -273,6 +275,7 @@ class MessageDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void publishedContentCountsOnceTowardTheMemoryLimit() {
 		List<List<String>> all = IntStream.range(0, 20)
 			.mapToObj((i) -> this.cluster.record(this.cluster.start(), "t"))

@@ -12,6 +12,7 @@ import io.membership.net.StreamPort;
 import io.membership.swim.LifelineListener;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -23,7 +24,7 @@ class MiddleboxTests {
 
 	private static final Duration MOMENT = Duration.ofMillis(10);
 
-	private final VirtualNetwork network = new VirtualNetwork(1);
+	private final VirtualNetwork network = new VirtualNetwork(vary(1));
 
 	private final List<String> events = new ArrayList<>();
 

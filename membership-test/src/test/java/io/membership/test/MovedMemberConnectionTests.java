@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -26,7 +27,7 @@ class MovedMemberConnectionTests {
 
 	private static final int LIFELINES_PER_MEMBER = 4;
 
-	private final VirtualNetwork network = new VirtualNetwork(3);
+	private final VirtualNetwork network = new VirtualNetwork(vary(3));
 
 	private final List<Membership> others = new ArrayList<>();
 

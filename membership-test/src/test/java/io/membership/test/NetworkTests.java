@@ -16,6 +16,7 @@ import static io.membership.MemberStatus.ALIVE;
 import static io.membership.MemberStatus.DEAD;
 import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.everyoneSees;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
@@ -29,7 +30,7 @@ class NetworkTests {
 
 	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(10)
-		.seed(42)
+		.seed(vary(42))
 		.options(MembershipOptions.REFERENCE)
 		.build()
 		.startJoined();

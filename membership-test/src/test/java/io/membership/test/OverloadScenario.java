@@ -13,6 +13,8 @@ import io.membership.MembershipObserver;
 import io.membership.Ownership;
 import org.jspecify.annotations.Nullable;
 
+import static io.membership.test.TestSeeds.vary;
+
 /**
  * A short disturbance of a cluster that has little spare capacity. The cluster has 100
  * members with the default options. No member fails, so every death is a false one.
@@ -124,7 +126,7 @@ enum OverloadScenario {
 	 * @throws IllegalStateException if the cluster is unhealthy before the trigger
 	 */
 	Result run(long seed, Duration limit) {
-		VirtualNetwork network = new VirtualNetwork(seed, Instant.parse("2025-01-01T00:00:00Z"));
+		VirtualNetwork network = new VirtualNetwork(vary(seed), Instant.parse("2025-01-01T00:00:00Z"));
 		network.limitRefusals();
 		SplittableRandom random = new SplittableRandom(seed);
 		Counters counters = new Counters();
@@ -133,7 +135,7 @@ enum OverloadScenario {
 		try {
 			for (int i = 0; i < MEMBERS; i++) {
 				VirtualHost host = network.host("10.0.0." + (i + 1));
-				host.useDeterministicListeners();
+				host.callListenersInline();
 				hosts.add(host);
 				nodes.add(Membership.builder().platform(host).seeds("10.0.0.1:3301").observer(counters).start());
 				configure(nodes.get(i));

@@ -1,7 +1,6 @@
 package io.membership.test;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -34,7 +34,7 @@ class OwnershipQuorumTests {
 
 	private static final Duration DETECTION_TIME = Duration.ofMillis(6800);
 
-	private final VirtualNetwork network = new VirtualNetwork(7, Instant.parse("2025-01-01T00:00:00Z"));
+	private final VirtualNetwork network = new VirtualNetwork(vary(7));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 

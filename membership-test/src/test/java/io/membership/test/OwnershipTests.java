@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -34,7 +35,7 @@ class OwnershipTests {
 	/** The time that a key needs to move to its new owner: one protocol period. */
 	private static final Duration HANDOVER = Duration.ofSeconds(1);
 
-	private final VirtualNetwork network = new VirtualNetwork(7);
+	private final VirtualNetwork network = new VirtualNetwork(vary(7));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.test.Conditions.allSeeAll;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -114,7 +115,7 @@ class PacketReplayProtectionTests {
 	private SimulatedMesh cluster(int size) {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(size)
-			.seed(28)
+			.seed(vary(28))
 			.options(MembershipOptions.DEFAULTS)
 			.encryption(ENCRYPTION)
 			.build()

@@ -8,6 +8,7 @@ import io.membership.MembershipOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,7 +26,7 @@ class PacketSizeTests {
 			.maxPacketSize(before)
 			.build();
 		MembershipOptions changed = options.toBuilder().maxPacketSize(after).build();
-		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(12).options(options).build();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(SIZE).seed(vary(12)).options(options).build();
 		cluster.startJoined().run(Duration.ofSeconds(5));
 		for (int member = 1; member <= SIZE; member++) {
 			cluster.call(member, (protocol) -> protocol.setOptions(changed)).run(Duration.ofMillis(700));

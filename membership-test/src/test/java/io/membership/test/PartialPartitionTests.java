@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -23,7 +24,7 @@ class PartialPartitionTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	private final VirtualNetwork network = new VirtualNetwork(18);
+	private final VirtualNetwork network = new VirtualNetwork(vary(18));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.both;
 import static io.membership.test.Conditions.viewsAreEqual;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -77,7 +78,7 @@ class PartitionHealingTests {
 	private static SimulatedMesh cluster(boolean allExtensions, long seed) {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(SIZE)
-			.seed(seed)
+			.seed(vary(seed))
 			.options(allExtensions ? MembershipOptions.DEFAULTS
 					: MembershipOptions.REFERENCE.toBuilder()
 						.extensions(Set.of(MembershipExtension.ADAPTIVE_TIMEOUT))

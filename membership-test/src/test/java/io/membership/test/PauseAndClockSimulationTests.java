@@ -11,6 +11,7 @@ import static io.membership.MemberStatus.ALIVE;
 import static io.membership.MemberStatus.DEAD;
 import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.everyoneSees;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -144,7 +145,7 @@ class PauseAndClockSimulationTests {
 	}
 
 	private static SimulatedMesh cluster() {
-		return SimulatedMesh.builder().size(5).seed(11).build().startJoined();
+		return SimulatedMesh.builder().size(5).seed(vary(11)).build().startJoined();
 	}
 
 	private void record(String task) {

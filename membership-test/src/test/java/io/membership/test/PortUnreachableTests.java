@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -28,7 +29,7 @@ class PortUnreachableTests {
 
 	private final SimulatedMesh cluster = SimulatedMesh.builder()
 		.size(5)
-		.seed(42)
+		.seed(vary(42))
 		.network(Link.LAN.withLatency(Latency.fixed(LATENCY)))
 		.build()
 		.startJoined();
@@ -160,7 +161,7 @@ class PortUnreachableTests {
 
 	private static List<Duration> refusalsUnderLoss(long seed) {
 		PortUnreachableTests tests = new PortUnreachableTests();
-		SimulatedMesh lossy = SimulatedMesh.builder().size(2).seed(seed).network(Link.LAN.withLoss(0.3)).build();
+		SimulatedMesh lossy = SimulatedMesh.builder().size(2).seed(vary(seed)).network(Link.LAN.withLoss(0.3)).build();
 		List<Duration> refusals = new ArrayList<>();
 		lossy.start(1);
 		for (int i = 0; i < 100; i++) {

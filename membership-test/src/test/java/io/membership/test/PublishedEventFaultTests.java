@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -33,6 +34,11 @@ class PublishedEventFaultTests {
 	/** For each frozen member, the time at which its last pause ends. */
 	private final Map<Integer, Duration> frozenUntil = new HashMap<>();
 
+	/**
+	 * A restarted member counts as the same member. With rare seeds, its new process
+	 * receives an event again, because a member that was paused unnoticed forwards the
+	 * event. The manual states this limit.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
 	@Tag("slow")
@@ -104,7 +110,7 @@ class PublishedEventFaultTests {
 	private SimulatedMesh cluster(int size, Link link, long seed) {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(size)
-			.seed(seed)
+			.seed(vary(seed))
 			.options(MembershipOptions.DEFAULTS)
 			.network(link)
 			.build()

@@ -14,11 +14,13 @@ import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -33,7 +35,7 @@ class PublishedEventTests {
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	private final VirtualNetwork network = new VirtualNetwork(42);
+	private final VirtualNetwork network = new VirtualNetwork(vary(42));
 
 	private final Map<String, VirtualHost> hosts = new HashMap<>();
 
@@ -79,6 +81,8 @@ class PublishedEventTests {
 		run(Duration.ofMillis(10));
 		this.b.leave();
 		this.a.publish("meanwhile", null);
+		// The publisher may hold an event back for 10 ms to send it with others
+		run(Duration.ofMillis(20));
 		this.b.start();
 		run(Duration.ofSeconds(3));
 		this.a.publish("after", null);
@@ -103,6 +107,7 @@ class PublishedEventTests {
 	/** Both clocks of the virtual machine stop, so the node cannot detect the pause. */
 	@ParameterizedTest
 	@CsvSource({ "a, PT20S", "b, PT2M", "a, PT2H" })
+	@Tag("slow")
 	void stoppedVirtualMachineDoesNotForwardOldEvents(String stopped, Duration time) {
 		Membership restarted = start("c");
 		Membership staying = start("d");

@@ -24,6 +24,7 @@ import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.both;
 import static io.membership.test.Conditions.everyoneSees;
 import static io.membership.test.Conditions.viewsAreEqual;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -42,7 +43,7 @@ class ReapingScenarioTests {
 		ALL, ONLY_FORGETTING, HALF_REFERENCE;
 
 		private SimulatedMesh cluster(long seed) {
-			SimulatedMeshBuilder builder = SimulatedMesh.builder().size(SIZE).seed(seed).options(options());
+			SimulatedMeshBuilder builder = SimulatedMesh.builder().size(SIZE).seed(vary(seed)).options(options());
 			if (this == HALF_REFERENCE) {
 				IntStream.rangeClosed(1, SIZE)
 					.filter((member) -> member % 2 == 0)
@@ -176,7 +177,7 @@ class ReapingScenarioTests {
 		List<MembershipOptions> kinds = List.of(Extensions.ALL.options(), Extensions.ONLY_FORGETTING.options(),
 				MembershipOptions.REFERENCE);
 		SplittableRandom random = new SplittableRandom(seed);
-		SimulatedMeshBuilder builder = SimulatedMesh.builder().size(SIZE).seed(seed);
+		SimulatedMeshBuilder builder = SimulatedMesh.builder().size(SIZE).seed(vary(seed));
 		for (int member = 1; member <= SIZE; member++) {
 			builder.options(member, kinds.get(random.nextInt(kinds.size())));
 		}

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -33,7 +34,7 @@ class RedeployedSeedNodeTests {
 	 */
 	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(45);
 
-	private final VirtualNetwork network = new VirtualNetwork(5);
+	private final VirtualNetwork network = new VirtualNetwork(vary(5));
 
 	private final List<Membership> nodes = new ArrayList<>();
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -38,7 +39,7 @@ class RestartDetectionTests {
 
 	private static final int RESTARTED = 2;
 
-	private final VirtualNetwork network = new VirtualNetwork(9, Instant.parse("2026-01-31T12:00:00Z"));
+	private final VirtualNetwork network = new VirtualNetwork(vary(9), Instant.parse("2026-01-31T12:00:00Z"));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 

@@ -3,7 +3,6 @@ package io.membership.test;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +15,13 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
 import io.membership.net.DatagramPort;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -30,13 +31,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SharedHostTests {
 
-	private static final int SEEDS = 60;
+	private static final int SEEDS = TestSeeds.count(5, 60);
 
 	private static final Duration SUSPECT_TIMEOUT = MembershipOptions.DEFAULTS.suspectTimeout();
 
 	@Test
 	void hostSendsABurstOfSixRefusalsAndThenOnePerSecond() throws IOException {
-		VirtualNetwork network = new VirtualNetwork(1);
+		VirtualNetwork network = new VirtualNetwork(vary(1));
 		network.limitRefusals();
 		DatagramPort closed = network.host("a").bind(null, 1, 1);
 		closed.close();
@@ -66,6 +67,7 @@ class SharedHostTests {
 	 */
 	@ParameterizedTest(name = "{1} of {0} processes are killed")
 	@CsvSource({ "3, 3", "7, 6" })
+	@Tag(TestSeeds.SWEEP)
 	void simultaneousCrashesAreDetectedBeforeTheSuspectTimeout(int sharing, int killed) {
 		Map<Long, Duration> times = detectionTimes(1, sharing, killed);
 		assertThat(times.values()).as("by seed: %s", times)
@@ -79,6 +81,7 @@ class SharedHostTests {
 	 * message for the last crashed process.
 	 */
 	@Test
+	@Tag(TestSeeds.SWEEP)
 	void refusalsToManyHostsNearlyAlwaysCoverAllProcesses() {
 		Map<Long, Duration> times = detectionTimes(10, 6, 6);
 		assertThat(times.values()).as("by seed: %s", times)
@@ -162,9 +165,9 @@ class SharedHostTests {
 		private final List<VirtualHost> processes = new ArrayList<>();
 
 		Hosts(long seed, int watchingHosts, int sharing) {
-			this.network = new VirtualNetwork(seed, Instant.parse("2026-01-01T00:00:00Z"));
+			this.network = new VirtualNetwork(vary(seed));
 			this.network.limitRefusals();
-			this.random = new Random(seed);
+			this.random = new Random(vary(seed));
 			for (int i = 0; i < 10 + sharing; i++) {
 				VirtualHost process = this.network.host((i < 10) ? "10.0.0." + (1 + i % watchingHosts) : "10.0.1.1");
 				this.processes.add(process);

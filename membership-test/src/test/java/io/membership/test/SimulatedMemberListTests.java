@@ -8,6 +8,7 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -45,7 +46,7 @@ class SimulatedMemberListTests {
 
 	@Test
 	void memberListsShareInternedRumors() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(5).seed(1).build().startAll();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(5).seed(vary(1)).build().startAll();
 		cluster.runUntil(Conditions.allSeeAll()).within(Duration.ofMinutes(1));
 		cluster.setPayload(2, "k", "v")
 			.runUntil(Conditions.everyoneSeesPayload(2, "k", "v"))

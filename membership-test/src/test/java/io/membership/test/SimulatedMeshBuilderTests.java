@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import static io.membership.MemberStatus.ALIVE;
 import static io.membership.test.Conditions.allSeeAll;
 import static io.membership.test.Conditions.everyoneSees;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -18,7 +19,7 @@ class SimulatedMeshBuilderTests {
 
 	@Test
 	void urisHaveTheConfiguredLength() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(12).uriLength(43).seed(1).build();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(12).uriLength(43).seed(vary(1)).build();
 		assertThat(cluster.uri(7).toString()).hasSize(43);
 		assertThat(cluster.uri(12).toString()).hasSize(43).isNotEqualTo(cluster.uri(7).toString());
 	}
@@ -32,7 +33,7 @@ class SimulatedMeshBuilderTests {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(5)
 			.uriLength(uriLength)
-			.seed(1)
+			.seed(vary(1))
 			.options(MembershipOptions.REFERENCE)
 			.build()
 			.startJoined();
@@ -42,7 +43,7 @@ class SimulatedMeshBuilderTests {
 
 	@Test
 	void newcomersStartLater() {
-		SimulatedMesh cluster = SimulatedMesh.builder().size(4).newcomers(2).seed(1).build().startJoined();
+		SimulatedMesh cluster = SimulatedMesh.builder().size(4).newcomers(2).seed(vary(1)).build().startJoined();
 		assertThat(cluster.isRunning(5)).isFalse();
 		cluster.start(5, 1).runUntil(everyoneSees(5, ALIVE)).within(Duration.ofSeconds(10));
 		cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
@@ -52,7 +53,7 @@ class SimulatedMeshBuilderTests {
 	void rumorsAreCounted() {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(3)
-			.seed(1)
+			.seed(vary(1))
 			.options(MembershipOptions.REFERENCE)
 			.build()
 			.startJoined();

@@ -6,16 +6,19 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.test.Conditions.allSeeAll;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests members that resume after a very long pause. They still list members that the
  * rest of the cluster has declared dead and reaped in the meantime.
  */
+@Tag("slow")
 class SuspendedMachineTests {
 
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(2);
@@ -29,7 +32,7 @@ class SuspendedMachineTests {
 	void resumedMembersDoNotResurrectMembersThatLeftOrCrashed(int seconds) {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(SIZE)
-			.seed(seconds)
+			.seed(vary(seconds))
 			.options(MembershipOptions.builder().forgetAfter(FORGET_AFTER).build())
 			.build()
 			.startAll();
@@ -51,6 +54,8 @@ class SuspendedMachineTests {
 				&& change.status() != null))
 			.as("%s", cluster)
 			.isEmpty();
+		// A resumed member may have only just begun to suspect a crashed one
+		cluster.run(MembershipOptions.DEFAULTS.suspectTimeout());
 		assertThat(IntStream.range(FIRST_STOPPED, SIZE + 1).mapToObj((member) -> cluster.views().status(3, member)))
 			.as("%s", cluster)
 			.doesNotContain(MemberStatus.ALIVE, MemberStatus.SUSPECT);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -45,7 +46,7 @@ class SwarmTests {
 	}
 
 	static LongStream seeds() {
-		return LongStream.rangeClosed(1, 30);
+		return LongStream.rangeClosed(1, TestSeeds.count(5, 30));
 	}
 
 	static LongStream seedsOfNodes() {
@@ -54,15 +55,16 @@ class SwarmTests {
 
 	@ParameterizedTest
 	@MethodSource("seeds")
+	@Tag(TestSeeds.SWEEP)
 	void protocolRecoversFromRandomFaults(long seed) {
-		ProtocolFaultScenario.random(seed).run();
+		ProtocolFaultScenario.random(vary(seed)).run();
 	}
 
 	@ParameterizedTest
 	@Tag("slow")
 	@MethodSource("seedsOfNodes")
 	void nodesConvergeInTimeAfterRandomFaults(long seed) {
-		NodeFaultScenario.random(seed).run();
+		NodeFaultScenario.random(vary(seed)).run();
 	}
 
 	@ParameterizedTest
@@ -98,6 +100,7 @@ class SwarmTests {
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0", "slow_link:6+0" })
+	@Tag("slow")
 	void guaranteesHoldAfterAnOverload(String fault) {
 		FaultScenario.parse("nodes/1/6/lifelines,events,owners/" + fault).run();
 	}
@@ -159,6 +162,7 @@ class SwarmTests {
 			"nodes/701112/10/owners/slow_link:50285+4233", "nodes/701174/2/named,owners/freeze:65846+2637,swap:77313+0",
 			"nodes/900204/10/tarantool/blocked_all:41521+0,payloads:94430+6324",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
+	@Tag("slow")
 	void regressionScenariosPass(String scenario) {
 		FaultScenario.parse(scenario).run();
 	}

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static io.membership.MemberStatus.ALIVE;
 import static io.membership.MemberStatus.DEAD;
 import static io.membership.test.Conditions.allSeeAll;
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * dead before Tarantool's own timeout. Members without extensions represent the Tarantool
  * nodes and have the lowest numbers.
  */
+@Tag(TestSeeds.SWEEP)
 class TarantoolTimeoutTests {
 
 	private static final Duration CARTRIDGE_TIMEOUT = Duration.ofSeconds(20);
@@ -31,7 +33,7 @@ class TarantoolTimeoutTests {
 	private static final int SUBJECT = 2;
 
 	static LongStream seeds() {
-		return LongStream.rangeClosed(1, 10);
+		return LongStream.rangeClosed(1, TestSeeds.count(2, 10));
 	}
 
 	@ParameterizedTest
@@ -154,7 +156,7 @@ class TarantoolTimeoutTests {
 	private static SimulatedMesh start(int tarantools, int javas, Duration timeout, long seed) {
 		SimulatedMeshBuilder builder = SimulatedMesh.builder()
 			.size(tarantools + javas)
-			.seed(seed)
+			.seed(vary(seed))
 			.options(MembershipOptions.DEFAULTS);
 		MembershipOptions tarantool = MembershipOptions.REFERENCE.toBuilder().suspectTimeout(timeout).build();
 		IntStream.rangeClosed(1, tarantools).forEach((member) -> builder.options(member, tarantool));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,11 +26,11 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class TcpPortBindingTests {
 
-	private static final long SEED = Long.getLong("membership.seed", 1);
+	private static final long SEED = 1;
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	private final VirtualNetwork network = new VirtualNetwork(SEED);
+	private final VirtualNetwork network = new VirtualNetwork(vary(SEED));
 
 	private final VirtualHost a = host("10.0.0.1");
 
@@ -174,7 +175,7 @@ class TcpPortBindingTests {
 
 	private VirtualHost host(String address) {
 		VirtualHost host = this.network.host(address);
-		host.useDeterministicListeners();
+		host.callListenersInline();
 		return host;
 	}
 

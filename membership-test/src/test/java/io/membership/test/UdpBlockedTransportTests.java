@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -37,11 +38,11 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class UdpBlockedTransportTests implements MembershipObserver {
 
-	private static final long SEED = Long.getLong("membership.seed", 1);
+	private static final long SEED = 1;
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	private final VirtualNetwork network = new VirtualNetwork(SEED);
+	private final VirtualNetwork network = new VirtualNetwork(vary(SEED));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 
@@ -56,7 +57,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 	UdpBlockedTransportTests() {
 		for (int i = 1; i <= 8; i++) {
 			VirtualHost host = this.network.host("10.0.0." + i);
-			host.useDeterministicListeners();
+			host.callListenersInline();
 			this.hosts.add(host);
 		}
 	}
@@ -99,7 +100,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 		this.network.run(MINUTE.multipliedBy(3));
 
 		assertThat(this.nodes).flatMap((node) -> ObjectGraphScanner.findInstances(node, InetSocketAddress.class))
-			.as("seed %d", SEED)
+			.as("seed %d", vary(SEED))
 			.isNotEmpty()
 			.doesNotContain(address);
 	}
@@ -118,7 +119,9 @@ class UdpBlockedTransportTests implements MembershipObserver {
 		assertThat(lines).hasSize(2)
 			.anyMatch((line) -> line.contains("[10.0.0.2:3301]. To fix this, open UDP port 3301"));
 		this.network.heal();
-		await(() -> this.nodes.stream().allMatch((node) -> node.reachedByTcp().isEmpty()), Duration.ofSeconds(40));
+		// UDP is tried again after at most 32 s, but only with the next probe of that
+		// member. Each period picks one of the three peers by chance.
+		await(() -> this.nodes.stream().allMatch((node) -> node.reachedByTcp().isEmpty()), MINUTE);
 		assertThat(this.suspected).isEmpty();
 		assertThat(this.drops).doesNotContain(DropReason.REPLAYED);
 	}
@@ -187,7 +190,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 			this.hosts.get(0).thaw();
 		}
 
-		assertThat(seen).as("seed %d", SEED).contains(MemberStatus.SUSPECT).doesNotContain(MemberStatus.DEAD);
+		assertThat(seen).as("seed %d", vary(SEED)).contains(MemberStatus.SUSPECT).doesNotContain(MemberStatus.DEAD);
 	}
 
 	@Test
@@ -282,7 +285,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 	}
 
 	private void await(BooleanSupplier condition, Duration limit) {
-		assertThat(this.network.runUntil(condition, limit)).as("within %s, seed %d", limit, SEED).isTrue();
+		assertThat(this.network.runUntil(condition, limit)).as("within %s, seed %d", limit, vary(SEED)).isTrue();
 	}
 
 	private boolean allSeeAll() {

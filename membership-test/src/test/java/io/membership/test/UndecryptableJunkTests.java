@@ -10,6 +10,7 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.Test;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -47,7 +48,7 @@ class UndecryptableJunkTests {
 	private static SimulatedMesh clusterWithADeadMember(MembershipCipher cipher) {
 		SimulatedMesh cluster = SimulatedMesh.builder()
 			.size(SIZE)
-			.seed(11)
+			.seed(vary(11))
 			.options(MembershipOptions.builder().forgetAfter(FORGET_AFTER).build())
 			.encryption(Encryption.of(cipher, EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])))
 			.build();

@@ -15,6 +15,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -39,9 +40,9 @@ final class VirtualCluster implements AutoCloseable {
 	private final List<StatusChange> changes = new ArrayList<>();
 
 	VirtualCluster(long seed) {
-		this.network = new VirtualNetwork(seed, Instant.parse("2026-01-01T00:00:00Z"));
+		this.network = new VirtualNetwork(vary(seed), Instant.parse("2026-01-01T00:00:00Z"));
 		this.network.limitRefusals();
-		this.random = new Random(seed);
+		this.random = new Random(vary(seed));
 	}
 
 	/** Adds members that share one IP address. */
@@ -58,7 +59,7 @@ final class VirtualCluster implements AutoCloseable {
 		int first = this.hosts.size();
 		for (int i = 0; i < members; i++) {
 			VirtualHost host = this.network.host(addresses.apply(i));
-			host.useDeterministicListeners();
+			host.callListenersInline();
 			this.uris.add(MemberUri.of(addresses.apply(i), 3301 + this.hosts.size()));
 			this.hosts.add(host);
 		}

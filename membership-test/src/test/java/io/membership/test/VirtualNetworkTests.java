@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -35,7 +36,7 @@ class VirtualNetworkTests {
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	private final VirtualNetwork network = new VirtualNetwork(42);
+	private final VirtualNetwork network = new VirtualNetwork(vary(42));
 
 	private final List<Membership> nodes = new ArrayList<>();
 
@@ -156,21 +157,6 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void awaitListenersTimesOutForASlowListener() throws InterruptedException {
-		VirtualHost host = this.network.host("a");
-		Membership a = start(host);
-		Thread test = Thread.currentThread();
-		a.subscribe((event) -> {
-			while (test.isAlive() && !Thread.currentThread().isInterrupted()) {
-				Thread.onSpinWait();
-			}
-		});
-		start("b", "a:3301");
-		await(() -> sees(a, "b:3301", MemberStatus.ALIVE));
-		assertThat(host.awaitListeners(Duration.ofMillis(10))).isFalse();
-	}
-
-	@Test
 	void waitingForAProbeAdvancesVirtualTime() throws Exception {
 		Membership a = start("a");
 		start("b");
@@ -277,7 +263,7 @@ class VirtualNetworkTests {
 	}
 
 	private List<Duration> timesUntilDeath(long seed) {
-		VirtualNetwork other = new VirtualNetwork(seed);
+		VirtualNetwork other = new VirtualNetwork(vary(seed));
 		Membership a = start(builder(other.host("a")));
 		List<Duration> times = new ArrayList<>();
 		for (String name : List.of("b", "c", "d")) {

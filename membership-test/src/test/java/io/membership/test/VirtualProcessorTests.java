@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -24,7 +25,7 @@ class VirtualProcessorTests {
 
 	private static final double SPEED = 0.001;
 
-	private final VirtualNetwork network = new VirtualNetwork(1);
+	private final VirtualNetwork network = new VirtualNetwork(vary(1));
 
 	private final VirtualProcessor processor = this.network.processor(SPEED);
 
@@ -167,7 +168,8 @@ class VirtualProcessorTests {
 
 	@Test
 	void processorOfAnotherNetworkIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new VirtualNetwork(2).host("b").runOn(this.processor))
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> new VirtualNetwork(vary(2)).host("b").runOn(this.processor))
 			.withMessageContaining("The host b cannot use the processor of another VirtualNetwork");
 	}
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -23,7 +24,7 @@ class VirtualUplinkTests {
 
 	private static final byte[] PACKET = new byte[100 - Link.HEADERS];
 
-	private final VirtualNetwork network = new VirtualNetwork(1);
+	private final VirtualNetwork network = new VirtualNetwork(vary(1));
 
 	private final VirtualUplink uplink = this.network.uplink(1000, Duration.ofMillis(250));
 
@@ -141,7 +142,8 @@ class VirtualUplinkTests {
 
 	@Test
 	void uplinkOfAnotherNetworkIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new VirtualNetwork(2).host("d").sendThrough(this.uplink))
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> new VirtualNetwork(vary(2)).host("d").sendThrough(this.uplink))
 			.withMessageContaining("The host d cannot use the uplink of another VirtualNetwork");
 	}
 

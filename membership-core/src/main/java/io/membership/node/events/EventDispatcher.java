@@ -105,8 +105,8 @@ final class EventDispatcher {
 		return this.thread.backlogSize();
 	}
 
-	void checkProgress() {
-		this.thread.checkProgress();
+	void checkProgress(long nowNanos) {
+		this.thread.checkProgress(nowNanos);
 	}
 
 	/** Waits until the total number of delivered events reaches the given number. */

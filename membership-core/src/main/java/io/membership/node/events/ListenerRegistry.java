@@ -116,11 +116,11 @@ public final class ListenerRegistry {
 	}
 
 	/** Logs listeners that are slow. Must be called periodically. */
-	public void checkProgress() {
-		this.promptDispatcher.checkProgress();
-		this.regularDispatcher.checkProgress();
-		this.published.checkProgress();
-		this.ownership.thread().checkProgress();
+	public void checkProgress(long nowNanos) {
+		this.promptDispatcher.checkProgress(nowNanos);
+		this.regularDispatcher.checkProgress(nowNanos);
+		this.published.checkProgress(nowNanos);
+		this.ownership.thread().checkProgress(nowNanos);
 	}
 
 	/**

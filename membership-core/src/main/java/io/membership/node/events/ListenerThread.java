@@ -53,7 +53,7 @@ public final class ListenerThread {
 
 	/**
 	 * Whether deliveries are pending while the delivery loop is not running. If starting
-	 * the loop fails, the flag stays set, and {@link #checkProgress()} tries again.
+	 * the loop fails, the flag stays set, and {@link #checkProgress} tries again.
 	 */
 	private volatile boolean isWakePending;
 
@@ -166,17 +166,20 @@ public final class ListenerThread {
 	 * Logs a warning if the current listener call is slow. Also wakes the thread if
 	 * deliveries are pending, because an earlier attempt to wake it may have failed for
 	 * lack of memory. Must be called periodically, always by the same thread.
+	 * @param nowNanos the value of {@link System#nanoTime()}, because listeners take real
+	 * time even in a simulation
 	 */
-	void checkProgress() {
+	void checkProgress(long nowNanos) {
 		Call slow = this.call;
-		if (slow == null || slow.elapsed().compareTo(SLOW_CALL_THRESHOLD) < 0) {
+		Duration elapsed = (slow != null) ? Duration.ofNanos(nowNanos - slow.startNanos()) : Duration.ZERO;
+		if (slow == null || elapsed.compareTo(SLOW_CALL_THRESHOLD) < 0) {
 			this.nextWarningAfter = SLOW_CALL_THRESHOLD;
 		}
-		else if (slow.elapsed().compareTo(this.nextWarningAfter) >= 0) {
-			this.nextWarningAfter = slow.elapsed().multipliedBy(2);
+		else if (elapsed.compareTo(this.nextWarningAfter) >= 0) {
+			this.nextWarningAfter = elapsed.multipliedBy(2);
 			// Log on another thread, because the listener's toString() may block on the
 			// listener's lock
-			ForkJoinPool.commonPool().execute(() -> logSlowCall(slow));
+			ForkJoinPool.commonPool().execute(() -> logSlowCall(slow, elapsed));
 		}
 		if (this.isWakePending) {
 			wakeIfNeeded();
@@ -184,14 +187,14 @@ public final class ListenerThread {
 	}
 
 	/** Logs a slow call, unless it has finished in the meantime. */
-	private void logSlowCall(Call slow) {
+	private void logSlowCall(Call slow, Duration elapsed) {
 		Throwable stackTrace = slow.stackTrace();
 		Call running = this.call;
 		if (running != null && running.startNanos() == slow.startNanos()) {
 			logger.warn(
 					"A listener is slow: listener={} elapsed={}s waiting={} event={}. It delays other listeners;"
 							+ " move long-running work to an executor.",
-					slow.listener().toString(), slow.elapsed().toSeconds(), backlogSize(), slow.delivery().subject(),
+					slow.listener().toString(), elapsed.toSeconds(), backlogSize(), slow.delivery().subject(),
 					stackTrace);
 		}
 	}
@@ -413,10 +416,6 @@ public final class ListenerThread {
 
 	/** A listener call in progress. */
 	private record Call(Object listener, Delivery<?> delivery, Thread caller, long startNanos) {
-
-		Duration elapsed() {
-			return Duration.ofNanos(System.nanoTime() - this.startNanos);
-		}
 
 		/**
 		 * Returns a throwable with the listener thread's current stack trace, for the

@@ -121,8 +121,8 @@ public final class PublishedEventDispatcher {
 		return this.groups.stream().mapToInt((group) -> group.thread.backlogSize()).max().orElse(0);
 	}
 
-	void checkProgress() {
-		this.groups.forEach((group) -> group.thread.checkProgress());
+	void checkProgress(long nowNanos) {
+		this.groups.forEach((group) -> group.thread.checkProgress(nowNanos));
 	}
 
 	/** Stops the threads after they have delivered the pending events. */

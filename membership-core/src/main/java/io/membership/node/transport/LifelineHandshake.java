@@ -1,7 +1,6 @@
 package io.membership.node.transport;
 
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
@@ -58,7 +58,7 @@ public final class LifelineHandshake {
 	 */
 	private static final int FAILURES_BEFORE_LOG = 3;
 
-	private final SecureRandom secrets = new SecureRandom();
+	private final RandomGenerator secrets;
 
 	private final ProtocolScheduler scheduler;
 
@@ -89,7 +89,9 @@ public final class LifelineHandshake {
 
 	public LifelineHandshake(ProtocolScheduler scheduler, BiConsumer<MemberUri, Message> sender,
 			Function<MemberUri, @Nullable InetSocketAddress> addressOf, Consumer<MemberUri> verifyAddress,
-			ReadableMemberList memberList, LifelinePort port, Supplier<InetSocketAddress> boundAddress) {
+			ReadableMemberList memberList, LifelinePort port, Supplier<InetSocketAddress> boundAddress,
+			RandomGenerator secrets) {
+		this.secrets = secrets;
 		this.scheduler = scheduler;
 		this.sender = sender;
 		this.addressOf = addressOf;

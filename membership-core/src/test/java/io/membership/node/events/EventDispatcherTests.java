@@ -245,8 +245,8 @@ class EventDispatcherTests {
 			this.isThreadRefused = isRefused;
 			this.tasksToLose.set(2);
 			subscribeAndPublish(1, 1);
-			this.starvedDispatcher.checkProgress();
-			this.starvedDispatcher.checkProgress();
+			this.starvedDispatcher.checkProgress(System.nanoTime());
+			this.starvedDispatcher.checkProgress(System.nanoTime());
 			this.starvedDispatcher.shutdown().await(TIMEOUT);
 			assertThat(incarnations()).containsExactly(1L);
 		}

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -103,19 +104,19 @@ class ListenerRegistryTests {
 		Logger logger = (Logger) LoggerFactory.getLogger(EventDispatcher.class);
 		logger.addAppender(log);
 		try {
-			this.listeners.subscribe(new HangingListener(), Map.of());
+			HangingListener listener = new HangingListener();
+			this.listeners.subscribe(listener, Map.of());
 			this.listeners.start("node");
 			publish(3);
-			await(() -> {
-				this.listeners.checkProgress();
-				return !log.list.isEmpty();
-			});
+			long later = listener.calledAtNanos.join() + ListenerThread.SLOW_CALL_THRESHOLD.toNanos();
+			this.listeners.checkProgress(later);
+			await(() -> !log.list.isEmpty());
 			ILoggingEvent warning = log.list.get(0);
 			assertThat(warning.getFormattedMessage()).startsWith("A listener is slow: listener=hanging listener")
 				.contains("elapsed=5s", "waiting=2", "event=MemberIncarnationChangedEvent", "member=m:1");
 			assertThat(warning.getThrowableProxy().getStackTraceElementProxyArray())
 				.anyMatch((element) -> element.getSTEAsString().contains(HangingListener.class.getName() + ".onEvent"));
-			this.listeners.checkProgress();
+			this.listeners.checkProgress(later);
 			assertThat(log.list).as("the warning is not repeated immediately").hasSize(1);
 		}
 		finally {
@@ -197,8 +198,11 @@ class ListenerRegistryTests {
 
 	private final class HangingListener implements MembershipListener {
 
+		private final CompletableFuture<Long> calledAtNanos = new CompletableFuture<>();
+
 		@Override
 		public void onEvent(MembershipEvent event) {
+			this.calledAtNanos.complete(System.nanoTime());
 			try {
 				ListenerRegistryTests.this.release.await();
 			}

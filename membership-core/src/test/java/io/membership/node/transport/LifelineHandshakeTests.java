@@ -3,6 +3,7 @@ package io.membership.node.transport;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
 
@@ -206,7 +207,7 @@ class LifelineHandshakeTests {
 		});
 		return new LifelineHandshake(scheduler, (to, message) -> this.sent.add((Message.Lifeline) message),
 				(member) -> this.peerAddress, (member) -> {
-				}, this.view, lifelinePort, () -> new InetSocketAddress(1));
+				}, this.view, lifelinePort, () -> new InetSocketAddress(1), new Random(1));
 	}
 
 	private static final class RecordingPort implements LifelinePort {

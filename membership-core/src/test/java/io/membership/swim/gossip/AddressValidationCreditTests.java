@@ -20,6 +20,7 @@ import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,8 +50,8 @@ class AddressValidationCreditTests {
 
 	private final List<MemberUri> pinged = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(), new SplittableRandom(40),
-			(to, message, packet) -> {
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(),
+			new SplittableRandom(TestSeeds.vary(40)), (to, message, packet) -> {
 				this.sent.add(message);
 				return SendResult.SENT;
 			});

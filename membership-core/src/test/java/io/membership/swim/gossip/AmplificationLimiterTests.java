@@ -81,7 +81,9 @@ class AmplificationLimiterTests {
 		EventBroadcaster.of(nodes.get(3).protocol()).publish(PacketCodec.encodeEvent("long", LONG));
 		nodes.get(4).protocol().setPayload(Map.of("long", LONG));
 		this.cluster.advance(Duration.ofMinutes(1));
-		assertThat(receivedBytes()).as("%s", this.cluster).isBetween(1, 12_000);
+		// A member that is dead and has never answered is probed only by chance
+		int minimum = (status == MemberStatus.ALIVE || status == MemberStatus.SUSPECT) ? 1 : 0;
+		assertThat(receivedBytes()).as("%s", this.cluster).isBetween(minimum, 12_000);
 		assertThat(this.third.sizes()).allMatch((size) -> size < 320);
 		this.third.clearReceived();
 		this.cluster.advance(Duration.ofMinutes(1));

@@ -21,6 +21,7 @@ import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,8 +49,8 @@ class GossipRoundsTests {
 
 	private final List<Message> sent = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(), new SplittableRandom(5),
-			this::capture);
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(),
+			new SplittableRandom(TestSeeds.vary(5)), this::capture);
 
 	private MembershipOptions options = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.GOSSIP))
@@ -261,7 +262,8 @@ class GossipRoundsTests {
 		addAliveMembers(2, 20);
 		enqueue(rumor(uri(4), MemberStatus.ALIVE, 2, SwimTestData.payloadOfSize(1500)));
 		advance(Duration.ofMinutes(1));
-		assertThat(this.sent).isEmpty();
+		// If a round picks the subject, that member gets the rumor without its payload
+		assertThat(this.recipients).isSubsetOf(uri(4));
 		assertNothingIsScheduled();
 	}
 

@@ -19,6 +19,7 @@ import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import io.membership.wire.PacketCipher;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,8 +44,8 @@ class LocalMemberAnnouncerTests {
 
 	private final List<Message> sent = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(), new SplittableRandom(3),
-			this::recordSend);
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(),
+			new SplittableRandom(TestSeeds.vary(3)), this::recordSend);
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 

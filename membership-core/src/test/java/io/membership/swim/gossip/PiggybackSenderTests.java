@@ -23,6 +23,7 @@ import io.membership.swim.VirtualSwimCluster;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import io.membership.wire.PacketCipher;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -55,8 +56,8 @@ class PiggybackSenderTests {
 
 	private SendResult result = SendResult.SENT;
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(), new SplittableRandom(3),
-			this::recordSend);
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(),
+			new SplittableRandom(TestSeeds.vary(3)), this::recordSend);
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 

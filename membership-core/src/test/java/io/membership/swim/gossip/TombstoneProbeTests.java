@@ -19,6 +19,7 @@ import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.DepartedMembers;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.rumor;
@@ -39,8 +40,8 @@ class TombstoneProbeTests {
 
 	private final List<Rumor> sentToReporter = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(), new SplittableRandom(1),
-			(to, message, packet) -> {
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualClock(),
+			new SplittableRandom(TestSeeds.vary(1)), (to, message, packet) -> {
 				assertThat(to).isEqualTo(REPORTER);
 				message.rumors().forEach((last) -> this.sentToReporter.add(last.withTimeToLive(0)));
 				return SendResult.SENT;
@@ -88,7 +89,7 @@ class TombstoneProbeTests {
 		}
 		run(PERIOD.multipliedBy(20));
 		assertThat(this.probed).hasSize(20).isNotEqualTo(this.probed.stream().sorted().toList());
-		assertThat(this.probed.get(0)).isNotEqualTo(uri(2));
+		assertThat(this.probed.subList(0, 3)).isNotEqualTo(List.of(uri(2), uri(3), uri(4)));
 	}
 
 	@Test

@@ -200,6 +200,7 @@ class ClusterJoinerTests {
 		return this.node.protocol().state().unanswered();
 	}
 
+	/** Needs a seed with which the two random delays differ by more than a moment. */
 	@Test
 	void retryDelaysAreJittered() {
 		join(this.seed.uri());
@@ -339,7 +340,8 @@ class ClusterJoinerTests {
 		this.node.begin();
 		this.node.protocol().join(List.of(), 3301);
 		this.cluster.advance(Duration.ofSeconds(20));
-		assertThat(pingCount(broadcast)).isEqualTo(5);
+		// With jitter, the sixth attempt comes after 15.5 to 31 s
+		assertThat(pingCount(broadcast)).isBetween(5, 6);
 	}
 
 	@Test
@@ -392,6 +394,7 @@ class ClusterJoinerTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void discoveryContinuesIndefinitelyWithoutResults() {
 		join();
 		this.cluster.advance(Duration.ofHours(10));

@@ -23,6 +23,7 @@ import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.probe.EventReplayProtection.Verdict;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
@@ -52,8 +53,8 @@ class EventReplayProtectionTests {
 
 	private final List<ProbeData> challenges = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(this.time, new SplittableRandom(40),
-			(to, message, packet) -> {
+	private final VirtualEnvironment environment = new VirtualEnvironment(this.time,
+			new SplittableRandom(TestSeeds.vary(40)), (to, message, packet) -> {
 				this.challenges.add(((Message.Ping) message).data());
 				return SendResult.SENT;
 			});

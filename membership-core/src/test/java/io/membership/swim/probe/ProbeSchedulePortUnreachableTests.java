@@ -22,15 +22,15 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ProbeSchedulePortUnreachableTests {
 
-	private static final int PROBES = 600;
+	private static final int PROBES = 6000;
 
 	/**
 	 * The number of probes that a dead member gets during a test at the normal rate,
 	 * which is every fifth probe.
 	 */
-	private static final int USUAL = 100;
+	private static final int USUAL = 1000;
 
-	private static final int RARE = 15;
+	private static final int RARE = 150;
 
 	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 

@@ -13,6 +13,7 @@ import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.test.TestSeeds;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.uri;
@@ -27,8 +28,8 @@ class PacedSenderTests {
 
 	private final List<MemberUri> sent = new ArrayList<>();
 
-	private final ProtocolEnvironment environment = new VirtualEnvironment(this.time, new SplittableRandom(1),
-			this::recordSend);
+	private final ProtocolEnvironment environment = new VirtualEnvironment(this.time,
+			new SplittableRandom(TestSeeds.vary(1)), this::recordSend);
 
 	private final PacedSender sender = new PacedSender(SwimTestData.fixture(this.environment).clock(),
 			this.environment::send);

@@ -10,12 +10,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.membership.EncryptionKey;
 import io.membership.test.Link;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,7 +27,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PathMtuWarningTests {
 
-	private final VirtualNetwork network = new VirtualNetwork(40);
+	private static final String KEY = EncryptionKey.BASE64 + "A".repeat(43);
+
+	private final VirtualNetwork network = new VirtualNetwork(vary(40));
 
 	private final List<String> errors = new CopyOnWriteArrayList<>();
 
@@ -38,14 +42,12 @@ class PathMtuWarningTests {
 		log.start();
 		logger.addAppender(log);
 		this.network.links(Link.LAN.withMtu(1280));
-		// This test needs the jar of release 3414fb0f. Once .ci/baseline has moved that
-		// jar to engines/, update this path
 		try (ReleasedEngineClassLoader release = new ReleasedEngineClassLoader(
-				Path.of("..", "compatibility", "membership-core.jar"))) {
+				Path.of("..", "compatibility", "engines", "03-3414fb0.jar"))) {
 			VersionIndependentNode older = release.start(this.network.host("older"), "default", "older:3301",
-					"AES_256_GCM", "a pass phrase", Map.of(), this.errors::add);
+					"AES_256_GCM", KEY, Map.of(), this.errors::add);
 			VersionIndependentNode current = new UpgradeTestApplication(this.network.host("current"), "default",
-					"older:3301", "AES_256_GCM", "a pass phrase", Map.of(), this.errors::add);
+					"older:3301", "AES_256_GCM", KEY, Map.of(), this.errors::add);
 			this.network.run(Duration.ofSeconds(5));
 			(olderPublishes ? older : current).publish("x".repeat(1260));
 			this.network.run(Duration.ofSeconds(15));

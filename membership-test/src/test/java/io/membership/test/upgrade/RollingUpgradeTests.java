@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -48,7 +49,7 @@ class RollingUpgradeTests {
 
 	private static List<ReleasedEngineClassLoader> releases;
 
-	private final VirtualNetwork network = new VirtualNetwork(42);
+	private final VirtualNetwork network = new VirtualNetwork(vary(42));
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 

@@ -9,11 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Calls a node's listeners on the thread that advances virtual time. The calls happen
- * after the protocol task that caused the event has finished. Listeners therefore receive
- * each event at the same virtual time in every run. A listener must not block, because
- * that would stop the whole simulation.
+ * after the protocol task that caused the event has finished. A listener must not block,
+ * because that would stop the whole simulation.
  */
-final class VirtualListenerExecutor extends AbstractExecutorService {
+final class InlineListenerExecutor extends AbstractExecutorService {
 
 	private final VirtualNetwork network;
 
@@ -21,7 +20,7 @@ final class VirtualListenerExecutor extends AbstractExecutorService {
 
 	private volatile boolean stopped;
 
-	VirtualListenerExecutor(VirtualNetwork network) {
+	InlineListenerExecutor(VirtualNetwork network) {
 		this.network = network;
 	}
 
