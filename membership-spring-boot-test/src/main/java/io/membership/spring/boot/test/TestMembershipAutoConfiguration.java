@@ -13,6 +13,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 /**
  * Auto-configuration for the in-memory test cluster.
@@ -22,15 +23,6 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(before = MembershipAutoConfiguration.class)
 @ConditionalOnMembershipBooleanProperty(name = "membership.enabled", matchIfMissing = true)
 public final class TestMembershipAutoConfiguration {
-
-	/** An arbitrary but fixed random seed, which makes tests deterministic. */
-	private static final long SEED = 3301;
-
-	@Bean
-	@ConditionalOnMissingBean
-	VirtualNetwork testMembershipNetwork() {
-		return new VirtualNetwork(SEED);
-	}
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -51,6 +43,22 @@ public final class TestMembershipAutoConfiguration {
 		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(LockAcquisitionSwitch.class),
 				properties.getClusterName(), properties.getMessages().isAllowUnprotected(),
 				beans.getBeanProvider(ClusterMessagesFactory.class));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnMissingBean(VirtualNetwork.class)
+	static class NetworkConfiguration {
+
+		@Bean
+		SimulationSettings testMembershipSettings() {
+			return SimulationSettings.from(System.getProperties());
+		}
+
+		@Bean
+		VirtualNetwork testMembershipNetwork(SimulationSettings settings) {
+			return settings.createNetwork();
+		}
+
 	}
 
 }

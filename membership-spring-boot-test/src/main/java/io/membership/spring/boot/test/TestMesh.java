@@ -37,8 +37,9 @@ import org.springframework.beans.factory.ObjectProvider;
  * those of a real cluster. Only the network and time are simulated. Virtual time advances
  * only in the methods of this class and of {@link TestPeer}, and while the application
  * waits for a probe. A method that causes a change returns after the application has
- * observed the change and its listeners have run. Tests are therefore deterministic and
- * need no sleeps.
+ * observed the change and its listeners have run. Tests therefore need no sleeps. The
+ * cluster's wall clock starts at the real time, which influences the order of probes. A
+ * failed test reports a command that repeats it with the same start time.
  * <p>
  * Each test method starts with the application as the only member. After the method, all
  * peers are removed from the member list (listeners are notified), the application's

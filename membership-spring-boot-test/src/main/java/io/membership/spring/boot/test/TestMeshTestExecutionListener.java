@@ -7,7 +7,8 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 
 /**
  * Resets the {@link TestMesh} after each test method, so that the next one starts with
- * the application as the only member.
+ * the application as the only member. Adds the command that repeats the simulation to the
+ * exception of a failed test.
  */
 final class TestMeshTestExecutionListener extends AbstractTestExecutionListener {
 
@@ -30,6 +31,17 @@ final class TestMeshTestExecutionListener extends AbstractTestExecutionListener 
 	}
 
 	@Override
+	public void afterTestExecution(TestContext testContext) {
+		Throwable failure = testContext.getTestException();
+		if (failure != null && testContext.hasApplicationContext()) {
+			testContext.getApplicationContext()
+				.getBeanProvider(SimulationSettings.class)
+				.ifAvailable((settings) -> failure
+					.addSuppressed(new ReplayHint(settings.replayCommand(testContext.getTestClass()))));
+		}
+	}
+
+	@Override
 	public void afterTestMethod(TestContext testContext) {
 		withCluster(testContext, TestMesh::reset);
 	}
@@ -38,6 +50,17 @@ final class TestMeshTestExecutionListener extends AbstractTestExecutionListener 
 		if (testContext.hasApplicationContext()) {
 			testContext.getApplicationContext().getBeanProvider(TestMesh.class).ifAvailable(action);
 		}
+	}
+
+	/** Carries the command into the test report, below the stack trace of the failure. */
+	private static final class ReplayHint extends RuntimeException {
+
+		private static final long serialVersionUID = 1;
+
+		ReplayHint(String command) {
+			super("To repeat the in-memory cluster of this test, run: " + command, null, false, false);
+		}
+
 	}
 
 }

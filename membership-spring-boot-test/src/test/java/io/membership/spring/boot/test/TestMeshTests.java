@@ -30,7 +30,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /**
  * Tests for {@link TestMesh} and {@link TestPeer}.
  */
-@SpringBootTest(properties = { "membership.payload.zone=x", "membership.encryption.key=a key of many characters",
+@SpringBootTest(properties = { "membership.payload.zone=x",
+		"membership.encryption.key=base64:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
 		"membership.cluster-name=shop" })
 @AutoConfigureTestMembership
 @Timeout(60)
