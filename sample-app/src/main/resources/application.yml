@@ -17,7 +17,8 @@ spring:
         clients: inventory
 
 membership:
-  # Works on one machine. Otherwise, use the name or address at which other members reach this node.
+  # Works on one machine, and keeps the demo on loopback (see LoopbackDefaults). Otherwise, use the name or address at
+  # which other members reach this node.
   advertise:
     host: localhost
   payload:
