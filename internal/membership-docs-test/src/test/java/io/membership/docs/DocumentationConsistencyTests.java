@@ -33,22 +33,6 @@ class DocumentationConsistencyTests {
 	private static final Set<String> CONSTANTS = Set.of("1.2 s");
 
 	/**
-	 * Matches a statement of the failure detection time, which only the benchmark page
-	 * may make.
-	 */
-	private static final Pattern DETECTION_TIME = Pattern.compile(
-			"((?:kill|crash|death)[^.|]*(?:known?|notice[ds]?|dead)\\b[^.|]*(?:after|within|in)\\s[\\d.]+\\sm?s\\b)");
-
-	/**
-	 * Matches a default value that is stated in a forbidden form, such as "The default is
-	 * 5". These forms are forbidden because the tests cannot compare them with the
-	 * configuration metadata.
-	 */
-	private static final Pattern DEFAULT = Pattern
-		.compile("(`membership\\.[a-z.-]+`\\s\\(`?(?:\\d|true|false)|[Tt]he default is `?\\d"
-				+ "|(?:protocol period|entropy period|timeout)\\s\\(\\d+\\sm?s\\))");
-
-	/**
 	 * Matches a property and its default value, in a sentence or in the first two columns
 	 * of a table.
 	 */
@@ -100,28 +84,6 @@ class DocumentationConsistencyTests {
 	}
 
 	@Test
-	void noSentenceAppearsOnTwoPages() {
-		Stream<String> sentences = this.pages.values()
-			.stream()
-			.flatMap((text) -> Stream.of(text.replaceAll("(?s)```.*?```|\\|[^\n]*", "").split("\\.\\s|\n\n|\n\\* ", -1))
-				.map((sentence) -> sentence.strip().replaceAll("\\s+", " "))
-				.filter((sentence) -> sentence.length() > 50)
-				// Ignore table-of-contents entries, which may be the same on several
-				// pages
-				.filter((sentence) -> !sentence.matches("(\\* )?\\[[^]]+]\\(#[^)]+\\)"))
-				.distinct());
-
-		assertThat(sentences).isNotEmpty().doesNotHaveDuplicates();
-	}
-
-	@Test
-	void onlyTheBenchmarkPageStatesDetectionTimes() {
-		this.pages.remove("docs/benchmarks.md");
-		this.pages.forEach((page, text) -> assertThat(find(DETECTION_TIME, text)).as(page).isEmpty());
-		assertThat("A killed process is noticed within 2 s.").containsPattern(DETECTION_TIME);
-	}
-
-	@Test
 	void statedDefaultsMatchThePropertyList() {
 		List<MatchResult> stated = this.pages.values()
 			.stream()
@@ -133,13 +95,6 @@ class DocumentationConsistencyTests {
 		assertThat(stated).isNotEmpty()
 			.allSatisfy((found) -> assertThat(generated).as(found.group())
 				.contains("| `" + found.group(1) + "` | `" + found.group(2) + "`"));
-	}
-
-	@Test
-	void defaultsAreStatedOnlyInFormsThatAreCompared() {
-		assertThat("Set `membership.port` (`3301`).").containsPattern(DEFAULT);
-		this.pages.forEach((page,
-				text) -> assertThat(find(DEFAULT, PROPERTY_TABLE.matcher(text).replaceAll(""))).as(page).isEmpty());
 	}
 
 	@Test

@@ -11,6 +11,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ class DocumentationTests {
 	}
 
 	@TestFactory
+	@Tag("slow")
 	Stream<DynamicTest> examplesWork() {
 		return DocumentationFiles.all()
 			.stream()

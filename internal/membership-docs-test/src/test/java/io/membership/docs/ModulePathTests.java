@@ -9,6 +9,7 @@ import java.util.Set;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 /**
  * Tests the engine on the module path with only its required dependencies.
  */
+@Tag("slow")
 class ModulePathTests {
 
 	private static final List<String> JARS = List.of("membership-core", "membership-test", "jspecify", "msgpack-core",

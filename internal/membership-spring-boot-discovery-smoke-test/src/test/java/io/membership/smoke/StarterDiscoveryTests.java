@@ -82,9 +82,9 @@ class StarterDiscoveryTests {
 
 	private static ConfigurableApplicationContext start(String... arguments) {
 		SpringApplication application = new SpringApplication(Application.class);
-		return application
-			.run(Stream.concat(Stream.of("--membership.address=127.0.0.1", "--membership.port=0"), Stream.of(arguments))
-				.toArray(String[]::new));
+		return application.run(Stream.concat(Stream.of("--membership.address=127.0.0.1", "--membership.port=0",
+				"--membership.discovery.drain-delay=0"), Stream.of(arguments))
+			.toArray(String[]::new));
 	}
 
 	private static String uri(ConfigurableApplicationContext context) {

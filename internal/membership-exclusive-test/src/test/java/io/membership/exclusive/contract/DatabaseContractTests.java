@@ -14,6 +14,7 @@ import org.junit.jupiter.api.TestInstance;
  * Runs the contract tests for exclusive jobs on each supported database. A database that
  * is not installed is skipped.
  */
+@Tag("slow")
 class DatabaseContractTests {
 
 	@Nested
@@ -26,7 +27,6 @@ class DatabaseContractTests {
 	}
 
 	@Nested
-	@Tag("slow")
 	class OnPostgreSql extends OnServerWithIdleLimit {
 
 		OnPostgreSql() {
@@ -45,7 +45,6 @@ class DatabaseContractTests {
 	}
 
 	@Nested
-	@Tag("slow")
 	class OnMariaDb extends OnServerWithIdleLimit {
 
 		OnMariaDb() {
@@ -59,7 +58,6 @@ class DatabaseContractTests {
 	 * transaction.
 	 */
 	@Nested
-	@Tag("slow")
 	class OnMySql extends OnServer {
 
 		OnMySql() {

@@ -34,13 +34,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
 class StompDeliveryTests {
 
 	@RegisterExtension
 	final SharedInstances cluster = new SharedInstances();
 
 	@Test
+	@Tag("slow")
 	void everyWayOfSendingDeliversEachMessageOnce() {
 		List<StompClient> clients = this.cluster.connectToEach("alice", "/topic/x", "/user/queue/x");
 		List<Integer> calls = this.cluster.all().stream().map(StompInstance::controllerCalls).toList();
@@ -71,6 +71,7 @@ class StompDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void binaryBodiesArriveUnchanged() {
 		List<StompClient> clients = this.cluster.connectToEach(null, "/topic/x");
 		byte[] allValues = new byte[256];
@@ -96,6 +97,7 @@ class StompDeliveryTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "/topic/x", "/user/alice/queue/x" })
+	@Tag("slow")
 	void nativeHeadersArriveUnchanged(String destination) {
 		List<StompClient> clients = this.cluster.connectToEach("alice", "/topic/x", "/user/queue/x");
 		SimpMessageHeaderAccessor headers = mutableHeaders();
@@ -111,6 +113,7 @@ class StompDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void orderHoldsAcrossDestinationsForManyClients() {
 		List<String> destinations = List.of("/topic/x", "/topic/y", "/user/alice/queue/x");
 		List<StompClient> clients = IntStream.range(0, SharedInstances.FULL_SIZE ? 70 : 10)
@@ -132,6 +135,7 @@ class StompDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void oversizedMessageReachesOnlyLocalClients(CapturedOutput output) {
 		StompClient local = this.cluster.connect(this.cluster.a(), null, "/topic/x");
 		StompClient remote = this.cluster.connect(this.cluster.b(), null, "/topic/x");
@@ -149,6 +153,7 @@ class StompDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void malformedMessagesAreLoggedAndSkipped(CapturedOutput output) {
 		StompClient client = this.cluster.connect(this.cluster.b(), null);
 		Messages messages = this.cluster.a().membership().messages();

@@ -25,8 +25,8 @@ final class StompInstance implements AutoCloseable {
 			.properties("spring.application.name=" + application, "spring.main.banner-mode=off", "server.port=0",
 					"server.address=127.0.0.1", "server.shutdown=immediate", "membership.address=127.0.0.1",
 					"membership.advertise.host=127.0.0.1", "membership.port=0", "membership.stomp.enabled=true",
-					"membership.encryption.key=0123456789abcdef0123456789abcdef", "membership.protocol-period=200ms",
-					"membership.ack-timeout=100ms")
+					"membership.encryption.key=base64:" + "A".repeat(43), "membership.discovery.drain-delay=0",
+					"membership.protocol-period=200ms", "membership.ack-timeout=100ms")
 			.properties(properties)
 			.run();
 	}

@@ -41,14 +41,15 @@ public final class LoopbackCluster implements AutoCloseable {
 
 	/**
 	 * Returns the properties for a node on loopback. The periods are short, but long
-	 * enough to avoid false suspicions on a busy machine.
+	 * enough to avoid false suspicions on a busy machine. A shutdown does not wait for
+	 * calls.
 	 * @param more additional properties
 	 * @return all properties
 	 */
 	public static String[] properties(String... more) {
 		List<String> properties = new ArrayList<>(List.of("membership.address=127.0.0.1", "membership.port=0",
 				"membership.protocol-period=500ms", "membership.ack-timeout=400ms", "membership.suspect-timeout=1s",
-				"membership.anti-entropy-period=1s"));
+				"membership.anti-entropy-period=1s", "membership.discovery.drain-delay=0"));
 		properties.addAll(List.of(more));
 		return properties.toArray(String[]::new);
 	}

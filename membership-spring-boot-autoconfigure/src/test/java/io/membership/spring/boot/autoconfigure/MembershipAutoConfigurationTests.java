@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
+import io.membership.EncryptionKey;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -418,8 +419,9 @@ class MembershipAutoConfigurationTests {
 
 	@Test
 	void startupLineNamesTheCipherButNotTheKey(CapturedOutput output) {
-		this.contextRunner.withPropertyValues("membership.encryption.key=a-secret")
-			.run((context) -> assertThat(output).contains("cipher=aes-256-gcm").doesNotContain("a-secret"));
+		this.contextRunner.withPropertyValues("membership.encryption.key=" + LoopbackCluster.KEY)
+			.run((context) -> assertThat(output).contains("cipher=aes-256-gcm")
+				.doesNotContain(LoopbackCluster.KEY.substring(EncryptionKey.BASE64.length())));
 	}
 
 	@Test

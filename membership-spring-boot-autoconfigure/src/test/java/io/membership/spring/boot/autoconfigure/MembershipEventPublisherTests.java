@@ -15,6 +15,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -196,6 +197,7 @@ class MembershipEventPublisherTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("slow")
 	void slowListenerIsNamedInTheLog(CapturedOutput output) {
 		CountDownLatch release = new CountDownLatch(1);
 		this.contextRunner.withBean(SlowListener.class, () -> new SlowListener(release)).run((context) -> {
@@ -238,6 +240,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void managementContextDoesNotDuplicateEvents() {
 		RecordingListener events = new RecordingListener();
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)

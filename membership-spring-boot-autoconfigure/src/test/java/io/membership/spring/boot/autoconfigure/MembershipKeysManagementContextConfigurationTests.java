@@ -11,6 +11,7 @@ import java.util.List;
 import io.membership.EncryptionKey;
 import io.membership.Membership;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for {@link MembershipKeysManagementContextConfiguration}.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MembershipKeysManagementContextConfigurationTests {
 
 	private static final String KEY = "base64:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";

@@ -17,6 +17,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipListener;
 import io.membership.net.Platform;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -142,6 +143,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void whenListenerBlocksLeavesImmediatelyAndStopsInTime() {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership peer = cluster.start();
@@ -168,6 +170,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void whenListenerClosesTheContextShutdownCompletesInOrder() {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership peer = cluster.start();

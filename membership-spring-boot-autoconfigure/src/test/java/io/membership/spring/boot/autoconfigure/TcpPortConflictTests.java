@@ -13,6 +13,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipTransport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class TcpPortConflictTests {
 		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
+	@Tag("slow")
 	void grpcServerThatStartsSlowlyGetsThePort() throws IOException {
 		int port = freePort();
 		withGrpc(this.runner.withPropertyValues("membership.port=" + port), (context) -> {

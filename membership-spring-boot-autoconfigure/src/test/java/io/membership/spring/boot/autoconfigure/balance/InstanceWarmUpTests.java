@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -157,6 +158,7 @@ class InstanceWarmUpTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void warmUpHalvesTheTailLatencyOfARollingDeployment() {
 		assertThat(RollingDeploymentSimulation.p99Millis(30, true))
 			.isLessThan(RollingDeploymentSimulation.p99Millis(0, true) / 2);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
+import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
@@ -86,6 +87,26 @@ class MembershipBusAutoConfigurationTests {
 			assertThat(received(context)).hasSize(1);
 			assertThat(this.cluster.events()).as("no acknowledgments").hasSize(1);
 		}));
+	}
+
+	@Test
+	void refreshReachesAnotherInstanceOverRealSockets() {
+		try (LoopbackCluster real = new LoopbackCluster()) {
+			Membership first = real.start(LoopbackCluster.builder().encryption(ENCRYPTION));
+			Membership second = real
+				.start(LoopbackCluster.builder().encryption(ENCRYPTION).seeds(first.myself().uri()));
+			LoopbackCluster.awaitStatus(first, second.myself().uri(), MemberStatus.ALIVE);
+			runnerOn(first, "shop:1:a").run((context) -> runnerOn(second, "billing:1:b").run((other) -> {
+				refreshEndpoint(context).busRefresh();
+				await().until(() -> !received(other).isEmpty());
+				assertThat(received(other)).singleElement().isInstanceOf(RefreshRemoteApplicationEvent.class);
+			}));
+		}
+	}
+
+	private ApplicationContextRunner runnerOn(Membership node, String busId) {
+		return this.emptyRunner.withBean(Membership.class, () -> node)
+			.withPropertyValues("spring.cloud.bus.id=" + busId);
 	}
 
 	@Test

@@ -151,6 +151,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void streamsDiagnostics() {
 		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			await().until(() -> !stream.events().isEmpty());

@@ -47,7 +47,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
  * member that imitates a Config Server.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
 class ConfigServerBootstrapperTests {
 
 	private final LoopbackCluster cluster = new LoopbackCluster();
@@ -90,6 +89,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void lookupOfAnotherRegistryTakesPrecedence() {
 		ConfigServerInstanceProvider.Function other = (service) -> List
 			.of(new DefaultServiceInstance("one", service, "127.0.0.1", this.server.getAddress().getPort(), false));
@@ -104,6 +104,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void optionalImportIsSkippedWithoutAServer(CapturedOutput output) {
 		try (ConfigurableApplicationContext application = run("spring.config.import=optional:configserver:",
 				"spring.cloud.config.uri=http://127.0.0.1:1")) {
@@ -113,6 +114,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void failFastErrorNamesTheService() {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> run("spring.config.import=configserver:", "spring.cloud.config.fail-fast=true",
@@ -121,6 +123,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void retryWaitsForTheServer() {
 		Executor later = CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS);
 		CompletableFuture<Void> start = CompletableFuture.runAsync(this::startConfigServer, later);
@@ -132,6 +135,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void usesTheServiceIndexAndFallsBackToLastKnownInstances() {
 		ConfigServerLocator locator = new ConfigServerLocator(TestServiceInstances::of);
 		ServiceIndex index = new ServiceIndex();
@@ -150,6 +154,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void supportsAServerWithAContextPath() {
 		this.server.removeContext("/");
 		this.server.createContext("/settings/shop/default", ConfigServerBootstrapperTests::respond);
@@ -161,6 +166,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void otherNodePropertiesCanComeFromTheServer() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:",
@@ -171,6 +177,7 @@ class ConfigServerBootstrapperTests {
 
 	/** Quotes in a container's environment file become part of the property value. */
 	@Test
+	@Tag("slow")
 	void ignoresQuotesAroundSeeds() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = TestApplication
@@ -182,6 +189,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void supportsAnEncryptedClusterKey() {
 		for (Membership node : List.of(this.seed, startConfigServer())) {
 			node.setEncryptionKey(EncryptionKey.of(LoopbackCluster.KEY));

@@ -16,6 +16,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,6 +70,7 @@ class LoadBalancerIntegrationTests {
 
 	/** Code that was migrated from Eureka uses upper-case service IDs. */
 	@Test
+	@Tag("slow")
 	void serviceIdsAreCaseInsensitive() {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership first = service(cluster, 8081);
@@ -114,6 +116,7 @@ class LoadBalancerIntegrationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void instanceIsNotChosenAfterShutdown() {
 		try (ConfigurableApplicationContext client = application(Client.class, WebApplicationType.NONE,
 				"spring.application.name=client")) {

@@ -10,6 +10,7 @@ import io.membership.spring.boot.autoconfigure.internal.node.PropertyRefreshList
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ class MembershipDiscoveryRefreshAutoConfigurationTests {
 	/** Spring Cloud rebinds the properties bean even if the new values are invalid. */
 	@ParameterizedTest
 	@ValueSource(strings = { "70000", "many" })
+	@Tag("slow")
 	void invalidValueIsNotPublishedByALaterStatusChange(String port) {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(WebApplicationType.NONE, "test.needs=cloud", "spring.application.name=orders",

@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.membership.spring.boot.autoconfigure.TestApplication;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryEndpointAutoConfigurationTests.OtherRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for the HTTP responses of Spring Cloud's {@code serviceregistry} endpoint.
  */
+@Tag("slow")
 class ServiceRegistryEndpointTests {
 
 	@ParameterizedTest

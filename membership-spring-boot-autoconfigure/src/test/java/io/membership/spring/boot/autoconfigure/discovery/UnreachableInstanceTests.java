@@ -21,6 +21,7 @@ import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescripti
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ class UnreachableInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void recoveredInstanceIsCalledAgain() throws IOException {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, Caller.REST_CLIENT)).isOne();
@@ -119,6 +121,7 @@ class UnreachableInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void discoveryClientsStillReturnEjectedInstances() {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, Caller.REST_CLIENT)).isOne();

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.spring.boot.autoconfigure.TestApplication;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests that any one of the zone properties sets the zone of the registration, the load
  * balancer and the dashboard.
  */
+@Tag("slow")
 class ZonePropertyTests {
 
 	@ParameterizedTest

@@ -26,6 +26,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +201,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void instanceWithoutAConnectionYieldsTheLock() {
 		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
 			assertThatRuntimeException().isThrownBy(() -> one.getBean(ExclusiveWork.class).run("payouts", (lease) -> {

@@ -57,7 +57,6 @@ import static org.mockito.Mockito.verifyNoInteractions;
 /**
  * Tests that Spring gRPC channels discover their servers in the cluster.
  */
-@Tag("slow")
 class MembershipGrpcAutoConfigurationTests {
 
 	private final List<Server> servers = new ArrayList<>();
@@ -108,6 +107,7 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "round_robin", "pick_first" })
+	@Tag("slow")
 	void channelForgetsTheLastServerAlthoughItsPortStaysOpen(String policy) {
 		this.runner.run((context) -> {
 			ManagedChannel channel = buildChannel(context, policy);
@@ -130,6 +130,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void newChannelFindsServersBeforeTheNodeStartsAndAfterItStops() throws IOException {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership server = cluster.start(grpcInstance(1));
@@ -154,6 +155,7 @@ class MembershipGrpcAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "orders, 0", "default, 0", "billing, 1" })
 	@SuppressWarnings("unchecked") // the bean accepts any builder type
+	@Tag("slow")
 	void configuredPolicyIsNotOverwritten(String configuredChannel, int expectedCalls) {
 		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class, Answers.RETURNS_SELF);
 		this.runner
@@ -178,6 +180,7 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "other, 9090", "gRPC_port, 443" })
+	@Tag("slow")
 	void publishesThePortUnlessTheApplicationSetsIt(String name, String expectedPort) {
 		this.publishingRunner.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
 			publishServerStarted(context, 9090);
@@ -188,6 +191,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void payloadDoesNotGrowByDefault() {
 		this.runner.run((context) -> {
 			Membership node = context.getBean(Membership.class);
@@ -200,6 +204,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void startupFailsIfThePortDoesNotFitInThePayload() {
 		this.publishingRunner.run((context) -> {
 			fillPayload(context.getBean(Membership.class));
@@ -210,6 +215,7 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@Test
 	@SuppressWarnings("unchecked") // the bean accepts any builder type
+	@Tag("slow")
 	void otherChannelsAreNotCustomized() {
 		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class);
 		this.runner.run((context) -> Stream.of("Orders_2", "", "static://localhost:9090", "[::1]:9090", "${unknown}")

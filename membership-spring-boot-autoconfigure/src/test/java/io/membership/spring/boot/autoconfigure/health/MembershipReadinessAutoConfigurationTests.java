@@ -5,6 +5,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestApplication;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.WebApplicationType;
@@ -79,6 +80,7 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void customReadinessGroupIncludesTheIndicator() {
 		try (LoopbackCluster cluster = new LoopbackCluster();
 				ConfigurableApplicationContext application = run(MINIMUM_OF_TWO,
@@ -92,6 +94,7 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void additionalPathsIncludeTheIndicator() {
 		try (LoopbackCluster cluster = new LoopbackCluster();
 				ConfigurableApplicationContext application = run(MINIMUM_OF_TWO,

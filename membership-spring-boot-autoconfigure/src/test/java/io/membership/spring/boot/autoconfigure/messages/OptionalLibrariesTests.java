@@ -16,6 +16,7 @@ import javax.tools.ToolProvider;
 
 import io.membership.spring.boot.messages.ClusterMessages;
 import io.membership.spring.boot.messages.ClusterTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Compiles and runs an application on a class path that lacks optional libraries. Spring
  * Boot's {@code FilteredClassLoader} would not hide them from this library's own classes.
  */
+@Tag("slow")
 class OptionalLibrariesTests {
 
 	private static final String REQUIRED = "classes|membership-.*|msgpack.*|jspecify.*|slf4j-api.*|commons-logging.*|jackson-.*"

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -164,6 +165,7 @@ class ServerSentEventTests {
 
 	@Test
 	@Order(4)
+	@Tag("slow")
 	void stalledClientsLoseTheOldestMessagesAndDelayNobody() throws IOException {
 		// With Spring MVC, more clients than the streams have threads
 		int stalledClients = (this.type == WebApplicationType.SERVLET) ? 5 : 1;

@@ -11,6 +11,7 @@ import io.membership.Ownership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ class RoleEventPublisherTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void yieldHandsRoleToAnotherInstance() {
 		try (LoopbackCluster loopbackCluster = new LoopbackCluster()) {
 			this.integrationRunner.run((context) -> {
@@ -138,6 +140,7 @@ class RoleEventPublisherTests {
 	 * port.
 	 */
 	@Test
+	@Tag("slow")
 	void yieldedInstanceReturnsWhenTooFewCandidatesRemain() {
 		List<String> roles = IntStream.range(0, 20).mapToObj((role) -> "role" + role).toList();
 		try (LoopbackCluster loopbackCluster = new LoopbackCluster()) {

@@ -148,6 +148,23 @@ class ClusterEventTracingTests {
 	}
 
 	@Test
+	void listenerJoinsThePublishersTraceOverRealSockets() {
+		try (LoopbackCluster real = new LoopbackCluster()) {
+			Membership first = real.start();
+			Membership second = real.start(LoopbackCluster.builder().seeds(first.myself().uri()));
+			try (ConfigurableApplicationContext publisher = application(this.tracer, first);
+					ConfigurableApplicationContext listener = application(this.tracer, second)) {
+				await()
+					.until(() -> first.members().size() == 2 && TraceSupportAnnouncer.isSupportedByAllMembers(first));
+
+				String trace = inNewTrace(() -> publisher.publishEvent(new Note("real")));
+
+				await().untilAsserted(() -> assertThat(receivedTraces(listener)).containsExactly(trace));
+			}
+		}
+	}
+
+	@Test
 	void eventSentAfterCommitKeepsThePublishersTrace() {
 		EmbeddedDatabase database = database();
 		List<String> inner = new ArrayList<>();
@@ -386,11 +403,15 @@ class ClusterEventTracingTests {
 	}
 
 	private ConfigurableApplicationContext application(Tracer used) {
+		return application(used, this.cluster.join());
+	}
+
+	private ConfigurableApplicationContext application(Tracer used, Membership node) {
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 		TestPropertyValues
 			.of("membership.cache.evict=prices", "spring.jackson.deserialization.fail-on-unknown-properties=true")
 			.applyTo(context);
-		context.registerBean(Membership.class, () -> this.cluster.join());
+		context.registerBean(Membership.class, () -> node);
 		context.registerBean(CacheManager.class, () -> new ConcurrentMapCacheManager("prices"));
 		context.registerBean(ObservationRegistry.class, () -> this.registry);
 		context.registerBean(Tracer.class, () -> used);

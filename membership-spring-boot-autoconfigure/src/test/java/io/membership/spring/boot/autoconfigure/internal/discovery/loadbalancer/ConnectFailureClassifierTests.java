@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.netty.channel.ChannelOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class ConnectFailureClassifierTests {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("slow")
 	void connectTimeoutIsAConnectFailure(Client client) throws IOException {
 		List<Socket> waiting = new ArrayList<>();
 		try (ServerSocket server = listen(1)) {
@@ -64,6 +66,7 @@ class ConnectFailureClassifierTests {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("slow")
 	void readTimeoutIsNotAConnectFailure(Client client) throws IOException {
 		try (ServerSocket server = listen(10)) {
 			assertThat(client.call(server.getLocalPort())).isNotNull()

@@ -35,6 +35,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.Monotonic
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +158,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void hangingRenewalIsAnnouncedToTheCluster() throws Exception {
 		this.first.heartbeat();
 		FutureTask<Boolean> heartbeat = new FutureTask<>(this.first::heartbeat);
@@ -174,6 +176,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void slowRenewalIsNotAnnouncedDuringARun() throws Exception {
 		this.first.heartbeat();
 		HeldLease run = this.first.lock.beginRun(() -> true, (held) -> held);

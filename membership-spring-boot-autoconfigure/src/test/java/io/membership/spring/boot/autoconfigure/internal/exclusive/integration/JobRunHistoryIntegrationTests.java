@@ -30,6 +30,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,7 @@ import static org.awaitility.Awaitility.await;
  * tests call them in place of the scheduler.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class JobRunHistoryIntegrationTests {
 
 	private static final String LOCK = "payouts";
