@@ -305,9 +305,6 @@
 							<include>**/*Test.java</include>
 						</includes>
 						<trimStackTrace>false</trimStackTrace>
-						<!-- The console shows only failures and totals. Logs go to target/surefire-reports. -->
-						<printSummary>false</printSummary>
-						<redirectTestOutputToFile>true</redirectTestOutputToFile>
 						<systemPropertyVariables>
 							<tests.all-seeds>${tests.all-seeds}</tests.all-seeds>
 						</systemPropertyVariables>
@@ -463,6 +460,9 @@
 			</activation>
 			<properties>
 				<excludedGroups>slow</excludedGroups>
+				<!-- The console shows only failures. Logs go to target/surefire-reports. -->
+				<surefire.printSummary>false</surefire.printSummary>
+				<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 				<forkCount>${tests.processes}</forkCount>
 				<argLine>-XX:+UseSerialGC -Xms256m ${tests.compiler}</argLine>
 			</properties>

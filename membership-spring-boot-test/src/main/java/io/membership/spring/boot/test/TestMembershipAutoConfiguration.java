@@ -13,7 +13,6 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /**
  * Auto-configuration for the in-memory test cluster.
@@ -23,6 +22,18 @@ import org.springframework.context.annotation.Configuration;
 @AutoConfiguration(before = MembershipAutoConfiguration.class)
 @ConditionalOnMembershipBooleanProperty(name = "membership.enabled", matchIfMissing = true)
 public final class TestMembershipAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(VirtualNetwork.class)
+	SimulationSettings testMembershipSettings() {
+		return SimulationSettings.from(System.getProperties());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	VirtualNetwork testMembershipNetwork(SimulationSettings settings) {
+		return settings.createNetwork();
+	}
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -43,22 +54,6 @@ public final class TestMembershipAutoConfiguration {
 		return new TestMesh(network, host, membership, candidacy, beans.getBeanProvider(LockAcquisitionSwitch.class),
 				properties.getClusterName(), properties.getMessages().isAllowUnprotected(),
 				beans.getBeanProvider(ClusterMessagesFactory.class));
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnMissingBean(VirtualNetwork.class)
-	static class NetworkConfiguration {
-
-		@Bean
-		SimulationSettings testMembershipSettings() {
-			return SimulationSettings.from(System.getProperties());
-		}
-
-		@Bean
-		VirtualNetwork testMembershipNetwork(SimulationSettings settings) {
-			return settings.createNetwork();
-		}
-
 	}
 
 }
