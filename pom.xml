@@ -307,6 +307,8 @@
 						<trimStackTrace>false</trimStackTrace>
 						<systemPropertyVariables>
 							<tests.all-seeds>${tests.all-seeds}</tests.all-seeds>
+							<!-- Disabled, because parallel processes would write the same file -->
+							<jqwik.database/>
 						</systemPropertyVariables>
 					</configuration>
 				</plugin>

@@ -107,6 +107,7 @@ class EncryptionKeyTests {
 
 	/** The expected value was computed with Python's {@code hashlib.pbkdf2_hmac}. */
 	@Test
+	@Tag("slow")
 	void masterKeyIsDerivedWithPbkdf2() {
 		assertThat(HexFormat.of().formatHex(EncryptionKey.of("sécret").toMasterKey())).isEqualTo(DERIVED_KEY);
 	}

@@ -41,6 +41,7 @@ import io.membership.net.ByteStream;
 import io.membership.net.MessagePlatform;
 import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
+import io.membership.net.SeededPlatform;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,7 +219,7 @@ public final class MessageService implements Messages {
 	private RandomGenerator random() {
 		RandomGenerator current = this.random;
 		if (current == null) {
-			current = this.platform.createSecureRandom();
+			current = SeededPlatform.createSecureRandom(this.platform);
 			this.random = current;
 		}
 		return current;

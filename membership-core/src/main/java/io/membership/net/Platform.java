@@ -2,7 +2,6 @@ package io.membership.net;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,15 +46,6 @@ public interface Platform {
 	 * @return a generator for use by one thread
 	 */
 	RandomGenerator createRandom();
-
-	/**
-	 * Creates the random number generator for salts, nonces and other values that an
-	 * attacker must not predict. Only a simulation may return a predictable generator.
-	 * @return a thread-safe generator, by default a {@link SecureRandom}
-	 */
-	default RandomGenerator createSecureRandom() {
-		return new SecureRandom();
-	}
 
 	/**
 	 * Creates a protocol thread.

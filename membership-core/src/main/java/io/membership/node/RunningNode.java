@@ -41,6 +41,7 @@ import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
 import io.membership.net.SeedNodeDiscovery;
+import io.membership.net.SeededPlatform;
 import io.membership.net.StreamPort;
 import io.membership.node.events.ListenerRegistry;
 import io.membership.node.state.ErrorReporter;
@@ -143,7 +144,7 @@ final class RunningNode {
 		this.platform = platform;
 		this.addressManager = addressManager;
 		RandomGenerator random = platform.createRandom();
-		RandomGenerator secureRandom = platform.createSecureRandom();
+		RandomGenerator secureRandom = SeededPlatform.createSecureRandom(platform);
 		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0, false);
 		this.memberList = memberList;
 		this.changeLogger = new MemberChangeLogger(platform::nanoTime);

@@ -25,6 +25,7 @@ import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.net.EventLoopGroup;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -67,6 +68,7 @@ class RealMessagesTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void nodesThatShareAProtocolThreadExchangeLargeMessagesOnOtherThreads() {
 		Membership client;
 		try (EventLoopGroup group = new EventLoopGroup(1)) {
@@ -81,6 +83,7 @@ class RealMessagesTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void blockedListenerStopsOnlyItsOwnTopicAndLosesNothing() {
 		Semaphore gate = new Semaphore(0);
 		AtomicInteger delivered = new AtomicInteger();

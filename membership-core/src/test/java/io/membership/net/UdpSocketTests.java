@@ -20,6 +20,7 @@ import java.util.function.BiConsumer;
 import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -40,6 +41,7 @@ class UdpSocketTests {
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	@EnabledForJreRange(max = JRE.JAVA_21)
+	@Tag("slow")
 	void portInheritedByAJvmCommandIsReportedWithAdvice() throws Exception {
 		withOrphanedCommand((port, command) -> assertThatIOException()
 			.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.membership.Membership;
 import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * checkpoint. The JVM then reseeds only its secure random generators.
  */
 @Timeout(60)
+@Tag("slow")
 class RestoredProcessTests {
 
 	@Test

@@ -233,6 +233,7 @@ class PublishedEventsTests {
 	 * Simulates many application instances that continuously publish cache evictions.
 	 */
 	@Test
+	@Tag("slow")
 	void evictionsLeaveRoomForOtherEvents() {
 		List<VirtualNode> nodes = formedCluster(40);
 		int refused = 0;

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import com.sun.management.ThreadMXBean;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 import static io.membership.wire.TestPackets.SENDER;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests that decoding an untrusted packet allocates less than 16 times the packet's size.
  * The test packets contain as many tiny values as possible.
  */
+@Tag("slow")
 class DecodingAllocationTests {
 
 	private static final int FACTOR = 16;

@@ -25,6 +25,7 @@ import io.membership.net.LocalAddress;
 import io.membership.net.MessagePlatform;
 import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
+import io.membership.net.SeededPlatform;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * two seconds, so call {@link #awaitListeners} before asserting what it received. This
  * class is thread-safe.
  */
-public final class VirtualHost implements MessagePlatform {
+public final class VirtualHost implements MessagePlatform, SeededPlatform {
 
 	private static final String INTERFACE = "virtual";
 
@@ -305,7 +306,7 @@ public final class VirtualHost implements MessagePlatform {
 	 * predictable, which does no harm because the packets never leave the simulation.
 	 */
 	@Override
-	public RandomGenerator createSecureRandom() {
+	public RandomGenerator createSecureRandomSubstitute() {
 		return this.network.createSecretsRandom();
 	}
 

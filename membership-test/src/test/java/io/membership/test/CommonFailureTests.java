@@ -116,6 +116,7 @@ class CommonFailureTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
+	@Tag("slow")
 	void noRunningMemberStaysDeadAfterAMassRestart(long seed) {
 		SimulatedMesh cluster = SimulatedMesh.builder().size(30).seed(vary(seed)).build().startJoined();
 		SplittableRandom random = new SplittableRandom(seed);
@@ -145,6 +146,7 @@ class CommonFailureTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void hundredMembersJoin() {
 		SimulatedMesh cluster = SimulatedMesh.builder().size(100).seed(vary(100)).build().startAll();
 		Outcome joined = cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(15));

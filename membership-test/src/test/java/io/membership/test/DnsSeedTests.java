@@ -13,6 +13,7 @@ import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.Seed;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,7 @@ class DnsSeedTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void nodesThatStartTogetherFormOneCluster() {
 		VirtualHost[] hosts = IntStream.range(0, 50)
 			.mapToObj((i) -> this.network.host("n" + i))

@@ -23,6 +23,7 @@ import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.SenderReplayCache;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class ForgedPacketTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "PT1S", "PT1H" })
+	@Tag("slow")
 	void replayedPacketIsDropped(Duration delay) {
 		this.cluster.run(delay);
 		this.captured.forEach((packet) -> this.cluster.inject(packet.from, packet.to, packet.bytes));

@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests clusters in which some members limit their member list to fewer entries than the
  * cluster has members.
  */
+@Tag("slow")
 class FullMemberListTests {
 
 	private static final int SIZE = 40;

@@ -99,6 +99,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void disablingLifelinesCausesNoSuspicion() {
 		startCluster(SIZE, OPTIONS);
 		recordChanges();
@@ -255,6 +256,7 @@ class LifelineScenarioTests {
 	 */
 	@ParameterizedTest
 	@CsvSource({ "18, 2, 4500", "10, 6, 4500", "45, 15, 5000" })
+	@Tag("slow")
 	void simultaneousCrashesOnOneHostAreDetectedAsFastAsTheIcmpLimitAllows(int others, int killed, long millis) {
 		assertThat(timeToDetectCrashesOnOneHost(others, killed)).isLessThan(Duration.ofMillis(millis));
 	}

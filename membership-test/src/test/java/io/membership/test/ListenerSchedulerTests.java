@@ -17,6 +17,7 @@ import io.membership.MembershipListener;
 import io.membership.ProbeResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -139,6 +140,7 @@ class ListenerSchedulerTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void simulationContinuesBesideAListenerThatWaitsForTheTest() {
 		CompletableFuture<Void> release = new CompletableFuture<>();
 		onJoin(release::join);

@@ -54,6 +54,7 @@ class MessageDeliveryTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 15_784, 16_384, 100_000, Messages.MAX_CONTENT_BYTES })
+	@Tag("slow")
 	void contentArrivesIntactAlthoughTheCallerReusesItsArray(int size) {
 		List<ReceivedMessage> messages = new ArrayList<>();
 		this.receiver.messages().subscribe("t", messages::add);
@@ -70,6 +71,7 @@ class MessageDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void smallMessageOvertakesLargeOnesOfAnotherTopic() {
 		this.receiver.messages().subscribe("small", (message) -> this.received.add("small"));
 		this.sender.messages().send(uri(this.receiver), "t", Arrays.copyOf(bytes("large"), 4_000_000));

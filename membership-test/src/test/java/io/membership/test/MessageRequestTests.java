@@ -21,6 +21,7 @@ import io.membership.ReceivedMessage;
 import io.membership.TopicRegistration;
 import io.membership.TopicResponder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,8 +46,14 @@ class MessageRequestTests {
 		this.cluster.close();
 	}
 
+	@Test
+	@Tag("slow")
+	void requestAndReplyMayHaveTheMaximumSize() {
+		requestReturnsTheReply(Messages.MAX_CONTENT_BYTES);
+	}
+
 	@ParameterizedTest
-	@ValueSource(ints = { 0, 10, Messages.MAX_CONTENT_BYTES })
+	@ValueSource(ints = { 0, 10, 100_000 })
 	void requestReturnsTheReply(int size) {
 		byte[] content = new byte[size];
 		new Random(size).nextBytes(content);
@@ -141,6 +148,7 @@ class MessageRequestTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void leavingResponderFinishesSendingItsReply() {
 		AtomicInteger calls = new AtomicInteger();
 		Membership server = startServer((request) -> new byte[calls.incrementAndGet() * 2_000_000]);

@@ -9,6 +9,7 @@ import java.util.Objects;
 import io.membership.Membership;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.test.TestSeeds.vary;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * address. The cluster is large enough that most nodes do not probe the member during a
  * test. The random seed is 3.
  */
+@Tag("slow")
 class MovedMemberConnectionTests {
 
 	private static final int SIZE = 30;

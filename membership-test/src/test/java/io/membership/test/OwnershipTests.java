@@ -17,6 +17,7 @@ import io.membership.MembershipBuilder;
 import io.membership.Ownership;
 import io.membership.OwnershipListener;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -337,6 +338,7 @@ class OwnershipTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void failingOrSlowListenerDoesNotBlockTheNode() {
 		startThree();
 		int owner = owner();

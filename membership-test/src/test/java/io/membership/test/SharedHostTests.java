@@ -68,6 +68,7 @@ class SharedHostTests {
 	@ParameterizedTest(name = "{1} of {0} processes are killed")
 	@CsvSource({ "3, 3", "7, 6" })
 	@Tag(TestSeeds.SWEEP)
+	@Tag("slow")
 	void simultaneousCrashesAreDetectedBeforeTheSuspectTimeout(int sharing, int killed) {
 		Map<Long, Duration> times = detectionTimes(1, sharing, killed);
 		assertThat(times.values()).as("by seed: %s", times)
@@ -82,6 +83,7 @@ class SharedHostTests {
 	 */
 	@Test
 	@Tag(TestSeeds.SWEEP)
+	@Tag("slow")
 	void refusalsToManyHostsNearlyAlwaysCoverAllProcesses() {
 		Map<Long, Duration> times = detectionTimes(10, 6, 6);
 		assertThat(times.values()).as("by seed: %s", times)
@@ -96,6 +98,7 @@ class SharedHostTests {
 	 */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 4, 5, 6 })
+	@Tag("slow")
 	void pausedProcessKeepsTheFullTimeoutWhenAllItsNeighborsAreKilled(long seed) {
 		try (Hosts hosts = new Hosts(seed, 1, 6)) {
 			MemberUri paused = hosts.nodes.get(10).myself().uri();
@@ -127,6 +130,7 @@ class SharedHostTests {
 
 	@ParameterizedTest(name = "seed {0}: {1} of {2} are killed")
 	@CsvSource({ "5, 1, 2", "7, 2, 3", "6, 6, 8" })
+	@Tag("slow")
 	void pausedProcessKeepsTheFullTimeoutWhenSomeNeighborsAreKilled(long seed, int killed, int sharing) {
 		try (Hosts hosts = new Hosts(seed, 1, sharing)) {
 			MemberUri paused = hosts.nodes.get(10).myself().uri();
@@ -140,6 +144,7 @@ class SharedHostTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void shortPauseOfACrowdedHostCausesFewSuspicions() {
 		try (Hosts hosts = new Hosts(1, 1, 50)) {
 			hosts.processes.subList(10, 60).forEach(VirtualHost::freeze);

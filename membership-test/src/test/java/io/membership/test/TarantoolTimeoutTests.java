@@ -78,6 +78,7 @@ class TarantoolTimeoutTests {
 	 */
 	@ParameterizedTest
 	@MethodSource("seeds")
+	@Tag("slow")
 	void tarantoolNodesInALargeJavaClusterLearnOfACrashPromptly(long seed) {
 		SimulatedMesh cluster = start(3, 37, CARTRIDGE_TIMEOUT, seed);
 		Outcome outcome = cluster.crash(SUBJECT).run(Duration.ofSeconds(5));

@@ -6,13 +6,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -112,6 +112,7 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(7)
+	@Tag("slow")
 	void callsAndJobFailOverWhenTheHolderCrashes() {
 		// After startup, the lock may still be moving to the preferred instance
 		String holder = await().atMost(TIMEOUT)
@@ -136,6 +137,7 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(8)
+	@Tag("slow")
 	void stoppedMemberLeavesAndRestarts() {
 		String uri = MembersResponse.of(get("/members")).named("demo-4");
 		assertThat(post("/demo/members/" + uri + "/stop")).isEqualTo(204);

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 import io.membership.Membership;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringApplication;
@@ -65,6 +66,7 @@ class StarterDiscoveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void disablingLeavesOnlyOwnershipExclusiveAndTracingBeans() {
 		try (ConfigurableApplicationContext context = start("--membership.enabled=false")) {
 			assertThat(Stream.of(context.getBeanDefinitionNames())

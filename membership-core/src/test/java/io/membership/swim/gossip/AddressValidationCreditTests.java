@@ -21,6 +21,7 @@ import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
 import io.membership.test.TestSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -166,6 +167,7 @@ class AddressValidationCreditTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void queueIsBoundedAndFreedByAnAnswer() {
 		for (int round = 0; round < 2; round++) {
 			MemberUri peer = uri(10 + round);

@@ -13,6 +13,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.membership.EncryptionKey;
 import io.membership.test.Link;
 import io.membership.test.VirtualNetwork;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * must appear even if the peer runs an older release of this library, which neither warns
  * nor backs off.
  */
+@Tag("slow")
 class PathMtuWarningTests {
 
 	private static final String KEY = EncryptionKey.BASE64 + "A".repeat(43);

@@ -26,6 +26,7 @@ import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyPar
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyValidatingBindHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * way as its bean is bound. {@link PropertyFormattingTests} covers real files and
  * complete contexts.
  */
+@Tag("slow")
 class EveryPropertyTests {
 
 	private static final DocumentContext METADATA = metadata();

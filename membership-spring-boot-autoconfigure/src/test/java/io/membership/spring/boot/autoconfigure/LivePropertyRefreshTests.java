@@ -16,6 +16,7 @@ import io.membership.MembershipEvent;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,7 @@ class LivePropertyRefreshTests {
 	 * list with this node's hash.
 	 */
 	@Test
+	@Tag("slow")
 	void restrictedMemberListIsAnnouncedWithoutAStatusChange() throws IOException {
 		long before = incarnation();
 		refresh("membership.payload.zone=a", "membership.allowed-members=" + this.peer.myself().uri());
@@ -152,6 +154,7 @@ class LivePropertyRefreshTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void refreshWithoutChangesHasNoEffect() throws IOException {
 		long before = incarnation();
 		refresh("membership.payload.zone=a");
@@ -161,6 +164,7 @@ class LivePropertyRefreshTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void refreshedSettingsSurviveAContextRestart() throws IOException {
 		MemberUri uri = uri();
 		refresh("membership.payload.zone=b", "membership.indirect-probes=5");
@@ -176,6 +180,7 @@ class LivePropertyRefreshTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void valueOfTheWrongTypeFailsTheRefreshAndChangesNothing(CapturedOutput output) throws IOException {
 		write("membership.payload.zone=b", "membership.indirect-probes=many");
 		assertThatException().isThrownBy(this.application.getBean(ContextRefresher.class)::refresh);

@@ -8,6 +8,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipHistoryEndpoint;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -94,6 +95,7 @@ class MembershipHistoryAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void reportsOverHttpWhyAMemberIsDead() {
 		try (LoopbackCluster cluster = new LoopbackCluster();
 				ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",

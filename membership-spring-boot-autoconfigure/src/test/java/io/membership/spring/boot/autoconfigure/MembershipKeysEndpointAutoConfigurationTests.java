@@ -7,6 +7,7 @@ import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
 import io.membership.spring.boot.autoconfigure.internal.rotation.KeyRotationResponder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -54,6 +55,7 @@ class MembershipKeysEndpointAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void rotatesAKeyOverHttp() {
 		try (ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",
 				"membership.encryption.key=" + OLD, "management.endpoints.web.exposure.include=membershipkeys",

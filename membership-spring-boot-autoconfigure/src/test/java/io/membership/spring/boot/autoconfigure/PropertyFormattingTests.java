@@ -16,6 +16,7 @@ import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyValueInspector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ import static org.mockito.Mockito.mock;
  * and the fix.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class PropertyFormattingTests {
 
 	private static final String BYTES = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";

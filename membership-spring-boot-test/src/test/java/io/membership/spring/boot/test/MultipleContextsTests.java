@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.test.NeighboursApplication.Neighbours;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringApplication;
@@ -47,6 +48,7 @@ class MultipleContextsTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void restartedContextRejoinsPeers() {
 		try (ConfigurableApplicationContext context = start()) {
 			TestMesh mesh = context.getBean(TestMesh.class);

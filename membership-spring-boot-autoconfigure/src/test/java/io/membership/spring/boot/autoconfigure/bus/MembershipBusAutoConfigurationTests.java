@@ -14,6 +14,7 @@ import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -131,6 +132,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void eventsAreAcknowledgedWhenTracingIsEnabled() {
 		String trace = "spring.cloud.bus.trace.enabled=true";
 		this.shop.withPropertyValues(trace).run((context) -> this.billing.withPropertyValues(trace).run((other) -> {
@@ -172,6 +174,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void httpResponseContainsTheReasonForARejection() {
 		new ReactiveWebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(PathServiceMatcherAutoConfiguration.class,
@@ -234,6 +237,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void applicationStartsWithAMockedNode() {
 		this.emptyRunner.withBean(Membership.class, () -> mock(Membership.class))
 			.run((context) -> assertThat(context).hasNotFailed());

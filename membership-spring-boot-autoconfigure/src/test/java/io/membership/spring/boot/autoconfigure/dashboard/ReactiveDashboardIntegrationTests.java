@@ -11,6 +11,7 @@ import java.util.List;
 import io.membership.MemberUri;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ReactiveDashboardIntegrationTests {
 
 	private final HttpClient client = HttpClient.newBuilder().followRedirects(Redirect.NORMAL).build();

@@ -16,6 +16,7 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -139,6 +140,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	// Optional dependencies
 
 	@Test
+	@Tag("slow")
 	void backsOffWithoutSpringCloud() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ownAutoConfigurations()))
 			.withPropertyValues(LoopbackCluster.properties())
@@ -150,6 +152,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void beansBackOffWithoutTheirOptionalDependencies() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(LoadBalancerCacheManager.class))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
@@ -323,6 +326,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void findsInstancesOfNodesWithoutSpring() {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership tarantool = cluster.start(LoopbackCluster.builder()

@@ -132,6 +132,7 @@ class UnreachableInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void passiveHealthChecksCanBeDisabled() {
 		try (ConfigurableApplicationContext client = client("membership.discovery.passive-health-checks=false")) {
 			assertThat(failures(client, Caller.REST_CLIENT)).isEqualTo(CALLS / 2);

@@ -8,6 +8,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import io.membership.spring.boot.autoconfigure.event.MembershipClusterEventAutoConfigurationTests.Packages;
 import io.membership.spring.boot.autoconfigure.event.MembershipClusterEventAutoConfigurationTests.StockCounted;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import static org.mockito.Mockito.mock;
 /**
  * Tests for {@link ClusterEventTypesAotProcessor}.
  */
+@Tag("slow")
 class ClusterEventTypesAotProcessorTests {
 
 	private RuntimeHints hints = new RuntimeHints();

@@ -214,6 +214,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
+	@Tag("slow")
 	void nextHolderCatchesUpATriggerOnceUnlessItWasCommitted(boolean committed) {
 		ApplicationContextRunner yearly = this.runner.withUserConfiguration(Scheduling.class).withBean(Yearly.class);
 		yearly.run((one) -> yearly.run((successor) -> {
@@ -238,6 +239,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void triggerThatRanUnderAnotherBeanNameIsNotCaughtUp() {
 		ApplicationContextRunner scheduling = this.runner.withUserConfiguration(Scheduling.class);
 		ApplicationContextRunner renamed = scheduling.withBean("renamed", Yearly.class);
@@ -258,6 +260,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void onlyInstanceRetriesATriggerOnceAfterAConnectionFailure() {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicInteger calls = new AtomicInteger();
@@ -276,6 +279,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
+	@Tag("slow")
 	void triggerIsRetriedAfterALostConnectionButNotAfterAJobFailure(boolean ended) {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicBoolean paid = new AtomicBoolean();
@@ -328,6 +332,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void recoveryRunsOnOneInstanceAndFailsOverIfThatInstanceEnds() {
 		List<Long> failed = new CopyOnWriteArrayList<>();
 		List<Long> recovered = new CopyOnWriteArrayList<>();

@@ -298,6 +298,7 @@ class MembershipMetricsAutoConfigurationTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@org.junit.jupiter.api.Tag("slow")
 	void everyNameIsOnThePrometheusEndpoint(CapturedOutput output) {
 		try (ConfigurableApplicationContext application = TestApplication.run(
 				"management.endpoints.web.exposure.include=prometheus",

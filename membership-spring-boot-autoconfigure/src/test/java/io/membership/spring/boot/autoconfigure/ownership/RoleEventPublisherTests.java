@@ -82,6 +82,7 @@ class RoleEventPublisherTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void endpointsRunOnlyOnOwner() {
 		this.integrationRunner.run((context) -> {
 			SmartLifecycleRoleController roles = context.getBean(SmartLifecycleRoleController.class);

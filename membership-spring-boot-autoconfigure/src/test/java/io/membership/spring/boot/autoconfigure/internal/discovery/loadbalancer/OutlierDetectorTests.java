@@ -18,6 +18,7 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstan
 import io.membership.spring.boot.autoconfigure.discovery.TestServiceInstances;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,7 @@ class OutlierDetectorTests {
 
 	@ParameterizedTest
 	@ValueSource(doubles = { 1, 0.5 })
+	@Tag("slow")
 	void fewerThanOnePercentOfCallsFailWithOneSickInstanceOfFive(double rate) {
 		start(5);
 		run(10);
@@ -93,6 +95,7 @@ class OutlierDetectorTests {
 
 	@ParameterizedTest
 	@CsvSource({ "2, 1", "5, 1", "2, 0.5", "5, 0.5", "5, 0.1", "20, 0.3" })
+	@Tag("slow")
 	void noInstanceIsEjectedIfAllFailAlike(int size, double rate) {
 		start(size);
 		run(5);

@@ -1,0 +1,29 @@
+package io.membership.net;
+
+import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * A simulated {@link Platform} whose seed also determines salts, nonces and the other
+ * values that an attacker must not predict. It must never be used in production.
+ */
+// This is not a default method of Platform, because a default method would make the
+// initialization of Platform.REAL and of EventLoopGroup wait for each other.
+public interface SeededPlatform extends Platform {
+
+	/**
+	 * Creates the generator that a node uses instead of a {@link SecureRandom}.
+	 * @return a thread-safe generator
+	 */
+	RandomGenerator createSecureRandomSubstitute();
+
+	/**
+	 * Creates the generator for a node's unpredictable values.
+	 * @param platform the node's platform
+	 * @return a {@link SecureRandom}, unless the platform is seeded
+	 */
+	static RandomGenerator createSecureRandom(Platform platform) {
+		return (platform instanceof SeededPlatform seeded) ? seeded.createSecureRandomSubstitute() : new SecureRandom();
+	}
+
+}
