@@ -58,6 +58,7 @@ final class ListenerScheduler {
 		}
 	}
 
+	@SuppressWarnings("LockNotBeforeTry") // The lock is only passed, and guards no code
 	private void run(Call call, Runnable task) {
 		call.thread = Thread.currentThread();
 		try {
@@ -156,7 +157,7 @@ final class ListenerScheduler {
 		});
 	}
 
-	private final class Call {
+	private static final class Call {
 
 		/** The thread that runs the call, or {@code null} if it has not started. */
 		private volatile @Nullable Thread thread;

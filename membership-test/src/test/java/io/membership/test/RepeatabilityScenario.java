@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -62,9 +63,12 @@ enum RepeatabilityScenario {
 			nodes.forEach((node) -> node.messages().respond("echo", ReceivedMessage::content));
 			network.run(Duration.ofSeconds(2));
 			Messages messages = nodes.get(0).messages();
-			messages.receivers("echo")
-				.forEach((member) -> messages.request(member, "echo", new byte[10], Duration.ofSeconds(1)));
+			List<CompletableFuture<byte[]>> replies = messages.receivers("echo")
+				.stream()
+				.map((member) -> messages.request(member, "echo", new byte[10], Duration.ofSeconds(1)))
+				.toList();
 			nodes.get(1).messages().ask("echo", new byte[100], Duration.ofSeconds(1)).join();
+			replies.forEach(CompletableFuture::join);
 		}
 
 	},
@@ -89,7 +93,7 @@ enum RepeatabilityScenario {
 			first.setPayload("version", 1);
 			first.setPayload("version", 2);
 			nodes.get(1).setPayload("version", 1);
-			first.probeUri(nodes.get(1).myself().uri()).thenRun(() -> {
+			CompletableFuture<Void> unused = first.probeUri(nodes.get(1).myself().uri()).thenRun(() -> {
 				pauseAtRandom();
 				first.setPayload("calls", calls.get());
 			});
