@@ -114,6 +114,7 @@ class SampleApplicationTests {
 	@Order(7)
 	@Tag("slow")
 	void callsAndJobFailOverWhenTheHolderCrashes() {
+		await().atMost(TIMEOUT).until(() -> status("PUT", "/products/tea?price=500") == 200);
 		// After startup, the lock may still be moving to the preferred instance
 		String holder = await().atMost(TIMEOUT)
 			.until(this::lock, (lock) -> lock.path("waiting").asString("").contains("is the preferred instance"))
