@@ -1,5 +1,6 @@
 package io.membership;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -57,6 +58,40 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * detected, or if members on other hosts cannot reach the advertised host
 	 */
 	void start();
+
+	/**
+	 * Waits until the first attempt to join after {@link #start()} has ended. It ends
+	 * when this node has another member's list, or when no seed has answered. A node that
+	 * has no other member to contact does not wait, and neither does a stopped node.
+	 * @param timeout the maximum time to wait
+	 * @return {@code false} if the attempt has not ended in time, or the thread was
+	 * interrupted
+	 */
+	default boolean awaitJoinAttempt(Duration timeout) {
+		return true;
+	}
+
+	/**
+	 * Tells the other members that this node has left, but keeps the node running so that
+	 * the application can finish its work. The node owns no keys and suspects no member.
+	 * It keeps its member list up to date, and still exchanges events and messages.
+	 * Changes of its payload take effect at the next start. Call {@link #leave()} or
+	 * {@link #close()} to stop the node.
+	 */
+	default void announceLeave() {
+	}
+
+	/**
+	 * Waits until the listeners and responders have processed the published events,
+	 * messages and requests that have arrived so far. A listener that calls this method
+	 * does not wait for itself.
+	 * @param timeout the maximum time to wait
+	 * @return {@code false} if they have not finished in time, or the thread was
+	 * interrupted
+	 */
+	default boolean awaitListeners(Duration timeout) {
+		return true;
+	}
 
 	/**
 	 * Leaves the cluster gracefully: notifies all alive members, stops this node and

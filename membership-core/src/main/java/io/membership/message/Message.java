@@ -197,12 +197,22 @@ public sealed interface Message {
 	 * @param sender the member that left. Another member may send the message on its
 	 * behalf.
 	 * @param rumors the rumors
+	 * @param finishing whether the sender has left but still runs, to finish its work
 	 */
-	record Leave(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
+	record Leave(@Nullable MemberUri sender, List<Rumor> rumors, boolean finishing) implements Message {
+
+		/**
+		 * Creates a message that does not mark its sender as finishing.
+		 * @param sender the sender
+		 * @param rumors the rumors
+		 */
+		public Leave(@Nullable MemberUri sender, List<Rumor> rumors) {
+			this(sender, rumors, false);
+		}
 
 		@Override
 		public Message withRumors(List<Rumor> others) {
-			return new Leave(this.sender, others);
+			return new Leave(this.sender, others, this.finishing);
 		}
 
 		@Override

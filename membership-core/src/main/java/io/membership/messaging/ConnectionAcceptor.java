@@ -80,7 +80,8 @@ final class ConnectionAcceptor implements IncomingConnection.Listener {
 		if (!hello.recipient().equals(self) || hello.sender().equals(self)) {
 			throw new ProtocolException("The connection from " + hello.sender() + " is meant for " + hello.recipient());
 		}
-		if (!this.context.directory().isLive(hello.sender())) {
+		// The packet that marks a member as finishing may have been lost
+		if (!this.context.directory().isRunning(hello.sender()) && !this.context.directory().hasLeft(hello.sender())) {
 			throw new ProtocolException(hello.sender() + " is not a live member");
 		}
 		Sender sender = this.senders.get(hello.sender());
@@ -157,18 +158,18 @@ final class ConnectionAcceptor implements IncomingConnection.Listener {
 
 	private void tick(Sender sender) {
 		MemberUri member = sender.sequences.sender();
-		boolean isLive = this.context.directory().isLive(member);
-		sender.goneTicks = isLive ? 0 : sender.goneTicks + 1;
+		boolean isRunning = this.context.directory().isRunning(member);
+		sender.goneTicks = isRunning ? 0 : sender.goneTicks + 1;
 		if (sender.connection != null && sender.goneTicks > LINGER_SECONDS) {
 			sender.connection.connection().close(new IOException("The sender is dead or has left"));
 		}
 		if (sender.connection != null) {
 			sender.connection.tick();
 		}
-		else if (!isLive || ++sender.disconnectedTicks > RECONNECT_SECONDS) {
+		else if (!isRunning || ++sender.disconnectedTicks > RECONNECT_SECONDS) {
 			sender.reportUnknownGaps();
 			// A member that was declared dead by mistake continues its sequence numbers
-			if (!isLive && !this.context.directory().isDead(member)) {
+			if (!isRunning && !this.context.directory().isDead(member)) {
 				this.senders.remove(member);
 			}
 		}

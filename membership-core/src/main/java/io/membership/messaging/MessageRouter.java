@@ -100,7 +100,7 @@ final class MessageRouter {
 				this.transport.skip(member, topic);
 			}
 		});
-		for (Map.Entry<MemberUri, Long> member : members.live().entrySet()) {
+		for (Map.Entry<MemberUri, Long> member : members.running().entrySet()) {
 			if (ReceiverDirectory.mayContain(member.getValue(), topicFilter)) {
 				shared = (shared != null) ? shared : new SharedContent(content.clone());
 				Admission admission = this.transport.offer(member.getKey(), topic, shared, true, null);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -184,6 +186,14 @@ public final class MessageService implements Messages {
 		catch (ExecutionException | TimeoutException ex) {
 			// Closing the transport counts and logs the messages that were not sent
 		}
+	}
+
+	/**
+	 * Returns conditions that all hold once the messages and requests that have arrived
+	 * so far are processed.
+	 */
+	public List<BooleanSupplier> createBarriers() {
+		return this.topics.inboxes().stream().map(TopicInbox::createBarrier).toList();
 	}
 
 	/** Takes over a connection that the node's TCP port has accepted. */

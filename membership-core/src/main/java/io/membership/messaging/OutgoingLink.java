@@ -126,7 +126,7 @@ final class OutgoingLink {
 		if (current != null) {
 			current.connection.wake();
 		}
-		else if (this.awaitsRevival && this.context.directory().isLive(this.member)) {
+		else if (this.awaitsRevival && this.context.directory().isRunning(this.member)) {
 			this.context.thread().execute(this::connect);
 		}
 	}
@@ -179,8 +179,8 @@ final class OutgoingLink {
 		if (!this.self.equals(this.context.members().self().uri())) {
 			end(new MessageException(MessageFailure.UNREACHABLE, "This node has changed its address"));
 		}
-		else if (this.context.directory().isLive(this.member)) {
-			tickForLiveMember();
+		else if (this.context.directory().isRunning(this.member)) {
+			tickForRunningMember();
 		}
 		else if (this.context.directory().isDead(this.member)) {
 			this.disconnectedTicks = 0;
@@ -191,7 +191,7 @@ final class OutgoingLink {
 		}
 	}
 
-	private void tickForLiveMember() {
+	private void tickForRunningMember() {
 		checkForRestart();
 		if (this.awaitsRevival) {
 			connect();

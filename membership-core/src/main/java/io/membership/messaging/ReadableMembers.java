@@ -15,6 +15,9 @@ public interface ReadableMembers {
 
 	Map<MemberUri, Member> snapshot();
 
+	/** Returns whether a member has announced that it keeps running after its leave. */
+	boolean isFinishing(MemberUri member);
+
 	/** Returns a number that changes after each change of a member's gossiped state. */
 	long version();
 

@@ -55,12 +55,15 @@ final class ReceiverDirectory {
 		long version = this.members.version();
 		Snapshot current = this.snapshot;
 		if (current == null || current.version() != version) {
-			current = new Snapshot(version, new LinkedHashMap<>(), new LinkedHashMap<>());
+			current = new Snapshot(version, new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
 			Map<MemberUri, Member> others = new TreeMap<>(this.members.snapshot());
 			others.remove(this.members.self().uri());
 			for (Member member : others.values()) {
 				if (isLive(member)) {
 					current.live().put(member.uri(), filterIn(member));
+				}
+				if (isRunning(member)) {
+					current.running().put(member.uri(), filterIn(member));
 				}
 				else if (isDead(member) && filterIn(member) != 0) {
 					current.dead().put(member.uri(), filterIn(member));
@@ -77,15 +80,29 @@ final class ReceiverDirectory {
 	}
 
 	private static boolean isDead(@Nullable Member member) {
-		return member != null && !isLive(member) && member.status() != MemberStatus.LEFT;
+		return member != null && !isLive(member) && !hasLeft(member);
 	}
 
 	static boolean mayContain(long filter, long topicFilter) {
 		return (filter & topicFilter) == topicFilter;
 	}
 
-	boolean isLive(MemberUri member) {
-		return isLive(this.members.get(member));
+	/** Returns whether a member is live, or has left but is still finishing its work. */
+	boolean isRunning(MemberUri member) {
+		return isRunning(this.members.get(member));
+	}
+
+	private boolean isRunning(@Nullable Member member) {
+		return isLive(member) || (member != null && hasLeft(member) && this.members.isFinishing(member.uri()));
+	}
+
+	/** Returns whether a member has left, whether or not it is still running. */
+	boolean hasLeft(MemberUri member) {
+		return hasLeft(this.members.get(member));
+	}
+
+	private static boolean hasLeft(@Nullable Member member) {
+		return member != null && member.status() == MemberStatus.LEFT;
 	}
 
 	private static boolean isLive(@Nullable Member member) {
@@ -99,7 +116,7 @@ final class ReceiverDirectory {
 
 	/** Returns why another member cannot be sent to, or {@code null} if it can. */
 	@Nullable MessageException refusal(MemberUri member) {
-		Long filter = filters().get(member);
+		Long filter = snapshot().running().get(member);
 		if (filter == null) {
 			return new MessageException(MessageFailure.NOT_A_MEMBER, member + " is not a live member of the cluster");
 		}
@@ -113,9 +130,11 @@ final class ReceiverDirectory {
 	 *
 	 * @param version the version of the member list
 	 * @param live the alive and suspect members
+	 * @param running the live members, and those that have left but are still finishing
+	 * their work
 	 * @param dead the dead members that had topics
 	 */
-	record Snapshot(long version, Map<MemberUri, Long> live, Map<MemberUri, Long> dead) {
+	record Snapshot(long version, Map<MemberUri, Long> live, Map<MemberUri, Long> running, Map<MemberUri, Long> dead) {
 	}
 
 }

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -60,6 +64,12 @@ final class TopicInbox {
 	private long reservedBytes;
 
 	private boolean isDraining;
+
+	/** The worker that is calling the application, if any. */
+	private volatile @Nullable Thread deliveringThread;
+
+	/** The replies that the responder is still computing. */
+	private final Set<Object> openReplies = ConcurrentHashMap.newKeySet();
 
 	TopicInbox(String topic, ByteBudget budget, WorkerPool workers, MessageCounters counters, LongSupplier nanoTime) {
 		this.topic = topic;
@@ -158,6 +168,28 @@ final class TopicInbox {
 		drainIf(startsDraining);
 	}
 
+	/**
+	 * Returns a condition that holds once everything that is queued now has been
+	 * delivered and answered. It holds at once for a caller that this inbox has called.
+	 */
+	synchronized BooleanSupplier createBarrier() {
+		if (Thread.currentThread() == this.deliveringThread) {
+			return () -> true;
+		}
+		AtomicReference<@Nullable List<Object>> awaitedReplies = new AtomicReference<>();
+		Runnable endOfQueue = () -> awaitedReplies.set(List.copyOf(this.openReplies));
+		if (this.isDraining) {
+			this.queue.add(endOfQueue);
+		}
+		else {
+			endOfQueue.run();
+		}
+		return () -> {
+			List<Object> awaited = awaitedReplies.get();
+			return awaited != null && awaited.stream().noneMatch(this.openReplies::contains);
+		};
+	}
+
 	private boolean enqueue(Runnable delivery) {
 		this.queue.add(delivery);
 		boolean wasIdle = !this.isDraining;
@@ -185,6 +217,9 @@ final class TopicInbox {
 			while (!isEmpty && !this.workers.hasWaitingTasks());
 		}
 		finally {
+			if (!isEmpty) {
+				this.deliveringThread = null;
+			}
 			drainIf(!isEmpty);
 		}
 	}
@@ -192,6 +227,7 @@ final class TopicInbox {
 	private synchronized @Nullable Runnable poll() {
 		Runnable delivery = this.queue.poll();
 		this.isDraining = delivery != null;
+		this.deliveringThread = this.isDraining ? Thread.currentThread() : null;
 		return delivery;
 	}
 
@@ -228,11 +264,15 @@ final class TopicInbox {
 			reply.accept(ReplyStatus.NO_RESPONDER, new byte[0]);
 			return;
 		}
+		Object openReply = new Object();
+		this.openReplies.add(openReply);
+		BiConsumer<ReplyStatus, byte[]> finalReply = reply
+			.andThen((status, content) -> this.openReplies.remove(openReply));
 		try {
-			current.apply(request).whenComplete((content, error) -> sendReply(content, error, reply));
+			current.apply(request).whenComplete((content, error) -> sendReply(content, error, finalReply));
 		}
 		catch (Throwable ex) {
-			sendReply(null, ex, reply);
+			sendReply(null, ex, finalReply);
 		}
 	}
 

@@ -1,5 +1,6 @@
 package io.membership.messaging;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,10 @@ final class TopicRegistry {
 	@Nullable TopicInbox withResponder(String topic) {
 		TopicInbox inbox = this.inboxes.get(topic);
 		return (inbox != null && inbox.hasResponder()) ? inbox : null;
+	}
+
+	Collection<TopicInbox> inboxes() {
+		return this.inboxes.values();
 	}
 
 	/** Returns the topics with listeners. Each change creates a new instance. */

@@ -288,6 +288,14 @@ public final class AddressBook implements AutoCloseable {
 		return address != null && address.getAddress() instanceof Inet6Address;
 	}
 
+	/**
+	 * Returns whether any message waits for the lookup of its recipient's host name.
+	 * @return {@code true} if such a lookup is in progress
+	 */
+	public boolean hasWaitingMessages() {
+		return this.waitingTotal > 0;
+	}
+
 	private void startLookup(MemberUri uri, CacheEntry entry) {
 		entry.isLookupRunning = true;
 		try {

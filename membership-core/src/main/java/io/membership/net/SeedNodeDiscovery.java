@@ -227,6 +227,15 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	}
 
 	/**
+	 * Returns whether any source is being queried. Must be called on the protocol thread.
+	 * @return {@code true} if a result is outstanding
+	 */
+	public boolean isQueryRunning() {
+		return Stream.concat(this.providers.stream(), this.dnsSources.values().stream())
+			.anyMatch((source) -> source.isQueryRunning);
+	}
+
+	/**
 	 * Returns whether any DNS name has not resolved to an address yet. Must be called on
 	 * the protocol thread.
 	 * @return {@code true} if such a name exists

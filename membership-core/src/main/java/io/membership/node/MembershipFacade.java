@@ -3,6 +3,7 @@ package io.membership.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ import io.membership.EventRejectedException;
 import io.membership.InvalidOptionException;
 import io.membership.InvalidPayloadException;
 import io.membership.Member;
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
@@ -168,6 +171,9 @@ public final class MembershipFacade implements Membership {
 			if (this.node != null && this.node.isClosed()) {
 				stopNode(SwimProtocol::stop, false);
 			}
+			else if (isFinishing()) {
+				stopNode(SwimProtocol::leave, true);
+			}
 			if (this.node == null) {
 				startNode();
 			}
@@ -222,12 +228,63 @@ public final class MembershipFacade implements Membership {
 	}
 
 	@Override
+	public boolean awaitJoinAttempt(Duration timeout) {
+		return awaitProtocol(timeout, SwimProtocol::hasJoinAttemptEnded);
+	}
+
+	/** Waits until a condition holds on the protocol thread, or the node has stopped. */
+	private boolean awaitProtocol(Duration timeout, Predicate<SwimProtocol> condition) {
+		return ConditionWaiter.await(this.platform, timeout, () -> {
+			try {
+				return callIfRunningOrElse(condition::test, () -> true);
+			}
+			catch (RejectedExecutionException ex) {
+				return true;
+			}
+		});
+	}
+
+	@Override
+	public void announceLeave() {
+		withLock(() -> {
+			RunningNode running = this.node;
+			if (running != null && !running.isClosed()) {
+				running.execute(SwimProtocol::announceLeave);
+				running.awaitLeaveSent();
+			}
+			return true;
+		});
+	}
+
+	private boolean isFinishing() {
+		return this.node != null && myself().status() == MemberStatus.LEFT;
+	}
+
+	@Override
+	public boolean awaitListeners(Duration timeout) {
+		List<BooleanSupplier> barriers = new ArrayList<>(this.listeners.published().createBarriers());
+		barriers.addAll(this.messages.createBarriers());
+		return ConditionWaiter.await(this.platform, timeout,
+				() -> barriers.stream().allMatch(BooleanSupplier::getAsBoolean));
+	}
+
+	/** Gives the other members time to request the last events of a finishing node. */
+	private void awaitEventRequests() {
+		if (isFinishing()) {
+			awaitProtocol(this.options.protocolPeriod(),
+					(protocol) -> !protocol.hasAlivePeer() || !EventBroadcaster.of(protocol).hasRecentEvents());
+		}
+	}
+
+	@Override
 	public boolean leave() {
+		awaitEventRequests();
 		return stopNode(SwimProtocol::leave, true);
 	}
 
 	@Override
 	public void close() {
+		awaitEventRequests();
 		shutdown(SwimProtocol::leave, true);
 	}
 

@@ -243,6 +243,11 @@ final class NodeEnvironment implements ProtocolEnvironment {
 	}
 
 	@Override
+	public boolean isLookupRunning() {
+		return this.seedDiscovery.isQueryRunning() || this.addressBook.hasWaitingMessages();
+	}
+
+	@Override
 	public boolean hasUnresolvedSeed(Collection<MemberUri> contacted) {
 		return this.seedDiscovery.hasUnresolvedName()
 				|| contacted.stream().anyMatch((seed) -> this.addressBook.cachedAddress(seed) == null);
@@ -258,6 +263,11 @@ final class NodeEnvironment implements ProtocolEnvironment {
 	@Override
 	public void unpublishMember(MemberUri uri) {
 		this.memberChanges.remove(uri);
+	}
+
+	@Override
+	public void publishFinishing(MemberUri uri, boolean isFinishing) {
+		this.memberList.setFinishing(uri, isFinishing);
 	}
 
 	@Override

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -130,9 +131,8 @@ final class RunningNode {
 
 	private volatile ProtocolState state;
 
-	/** Runs when the event loop group of this node is closed. */
-	private Runnable onDismissed = () -> {
-	};
+	/** The actions to run when the event loop group of this node is closed. */
+	private final List<Runnable> onDismissed = new ArrayList<>(2);
 
 	private boolean isStarted;
 
@@ -210,7 +210,7 @@ final class RunningNode {
 
 			this.loop.whenDismissed(() -> {
 				this.protocol.leave();
-				this.onDismissed.run();
+				this.onDismissed.forEach(Runnable::run);
 				this.changeLogger.close();
 			});
 			ownAddressMonitor.cacheOwnAddress(self);
@@ -227,6 +227,7 @@ final class RunningNode {
 	 * key. Must be called before {@link #start()}.
 	 */
 	void attachOwnership(OwnershipRegistry ownership, boolean isSearching) {
+		this.onDismissed.add(ownership::stop);
 		ownership.start(isSearching, this.environment, this.protocol);
 	}
 
@@ -234,7 +235,7 @@ final class RunningNode {
 	 * Connects this node to the message layer. Must be called before {@link #start()}.
 	 */
 	void attachMessages(MessageService messages) {
-		this.onDismissed = () -> messages.stop(false);
+		this.onDismissed.add(() -> messages.stop(false));
 		this.tcpTransport.onMessageConnection(messages::accept);
 		messages.start(new NodeMessageNetwork(this.loop, this.addressBook, this.addressVerifier, this.encryption,
 				this::boundAddress), (error) -> this.errors.report("the message thread", error));

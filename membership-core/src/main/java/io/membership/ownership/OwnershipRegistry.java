@@ -150,10 +150,8 @@ public final class OwnershipRegistry implements MembershipObserver {
 			this.upToDateSinceNanos = now;
 		}
 		this.candidates.apply(event, now, handoverNanos());
-		if (isLocal && event.member().status() == MemberStatus.LEFT) {
-			stop();
-		}
-		else if (isLocal && event.member().payload().containsKey(Ownership.PAYLOAD_KEY)) {
+		if (isLocal && event.member().status() != MemberStatus.LEFT
+				&& event.member().payload().containsKey(Ownership.PAYLOAD_KEY)) {
 			withQuorumChecker(OwnershipQuorumChecker::start);
 		}
 	}

@@ -239,6 +239,16 @@ public final class EventBroadcaster implements EventProtocolBridge.EventProtocol
 	}
 
 	/**
+	 * Returns whether this node has published an event within the last two ack timeouts.
+	 * A member that lost such an event, or could not prove it fresh, may still request
+	 * it.
+	 */
+	public boolean hasRecentEvents() {
+		Duration window = this.bridge.currentOptions().ackTimeout().multipliedBy(2);
+		return !this.unsentLocal.isEmpty() || !this.buffer.idsFrom(this.bridge.self().uri(), window).isEmpty();
+	}
+
+	/**
 	 * Sends one packet of events to random members.
 	 * <p>
 	 * An event is discarded if it has expired or is too large for a packet. If a local

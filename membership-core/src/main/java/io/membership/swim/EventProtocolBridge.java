@@ -20,6 +20,7 @@ import io.membership.swim.gossip.PacketBuilder;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.ProtocolEnvironment;
@@ -41,6 +42,8 @@ public final class EventProtocolBridge {
 
 	private final MemberTable table;
 
+	private final FinishingMembers finishing;
+
 	private final CapabilityNegotiator capabilities;
 
 	private final AmplificationLimiter limiter;
@@ -52,12 +55,14 @@ public final class EventProtocolBridge {
 	private final EventReplayProtection replayProtection;
 
 	EventProtocolBridge(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
-			ProtocolRunState runState, RumorDisseminator disseminator, EventReplayProtection replayProtection) {
+			MemberTable table, FinishingMembers finishing, CapabilityNegotiator capabilities,
+			AmplificationLimiter limiter, ProtocolRunState runState, RumorDisseminator disseminator,
+			EventReplayProtection replayProtection) {
 		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
+		this.finishing = finishing;
 		this.capabilities = capabilities;
 		this.limiter = limiter;
 		this.runState = runState;
@@ -120,8 +125,8 @@ public final class EventProtocolBridge {
 	}
 
 	/**
-	 * Selects random members to send events to. A selected member is alive or suspect,
-	 * and supports published events. This node is never selected.
+	 * Selects random members to send events to. A selected member is alive, suspect or
+	 * finishing, and supports published events. This node is never selected.
 	 * @param unknown an output parameter. If this node does not know yet whether an alive
 	 * member supports published events, the method skips the member and adds it to this
 	 * collection.
@@ -132,7 +137,8 @@ public final class EventProtocolBridge {
 		while (members.hasNext() && selected.size() < limit) {
 			Rumor member = members.next();
 			boolean isOther = !this.table.isSelf(member.uri());
-			if (isOther && !member.isGone() && supportsEvents(member.uri())) {
+			if (isOther && (!member.isGone() || this.finishing.contains(member.uri()))
+					&& supportsEvents(member.uri())) {
 				selected.add(member.uri());
 			}
 			else if (isOther && member.isAlive()

@@ -13,6 +13,7 @@ import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.ProtocolRunState;
@@ -42,6 +43,8 @@ public final class MessageReceiver {
 
 	private final MemberTable table;
 
+	private final FinishingMembers finishing;
+
 	private final AmplificationLimiter limiter;
 
 	private final ProtocolRunState runState;
@@ -57,14 +60,15 @@ public final class MessageReceiver {
 	private final MessageDispatcher dispatcher;
 
 	MessageReceiver(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, LocalHealth health,
-			MemberTable table, AmplificationLimiter limiter, ProtocolRunState runState, PauseRecovery pauseRecovery,
-			ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicateDetector, GossipHandler gossip,
-			MessageDispatcher dispatcher) {
+			MemberTable table, FinishingMembers finishing, AmplificationLimiter limiter, ProtocolRunState runState,
+			PauseRecovery pauseRecovery, ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicateDetector,
+			GossipHandler gossip, MessageDispatcher dispatcher) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.options = options;
 		this.health = health;
 		this.table = table;
+		this.finishing = finishing;
 		this.limiter = limiter;
 		this.runState = runState;
 		this.pauseRecovery = pauseRecovery;
@@ -140,19 +144,37 @@ public final class MessageReceiver {
 		this.duplicateDetector.inspect(message);
 		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
 		for (Rumor rumor : message.rumors()) {
-			this.gossip.receive(rumor,
-					isOwnLeave(rumor, message) ? Evidence.reported(Cause.LEAVE, message.sender()) : evidence);
+			if (message instanceof Message.Leave leave && isOwnLeave(rumor, leave)) {
+				receiveLeave(rumor, leave.finishing());
+			}
+			else {
+				this.gossip.receive(rumor, evidence);
+			}
 		}
 		this.dispatcher.dispatch(message);
+	}
+
+	/**
+	 * Marks a member as finishing before its status changes, so that no message skips it
+	 * in between.
+	 */
+	private void receiveLeave(Rumor left, boolean isFinishing) {
+		boolean isOtherMember = !this.table.isUnknown(left.uri()) && !this.table.isSelf(left.uri());
+		if (isOtherMember && isFinishing) {
+			this.finishing.renew(left.uri());
+		}
+		else if (isOtherMember) {
+			this.finishing.onStopped(left.uri());
+		}
+		this.gossip.receive(left, Evidence.reported(Cause.LEAVE, left.uri()));
 	}
 
 	/**
 	 * Returns whether the rumor announces the sender's own graceful leave. All other
 	 * rumors in a LEAVE message are ordinary gossip.
 	 */
-	private static boolean isOwnLeave(Rumor rumor, Message message) {
-		return message instanceof Message.Leave && rumor.status() == MemberStatus.LEFT
-				&& rumor.uri().equals(message.sender());
+	private static boolean isOwnLeave(Rumor rumor, Message.Leave message) {
+		return rumor.status() == MemberStatus.LEFT && rumor.uri().equals(message.sender());
 	}
 
 }

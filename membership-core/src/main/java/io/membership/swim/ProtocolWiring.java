@@ -44,6 +44,7 @@ import io.membership.swim.probe.SameHostCrashProber;
 import io.membership.swim.probe.SelfReachabilityCheck;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.CompactMemberStorage;
+import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -157,6 +158,7 @@ final class ProtocolWiring {
 		CompactMemberStorage members = new CompactMemberStorage();
 		this.table = new MemberTable(environment, environment, environment, options, this.clock, members, selfUri,
 				new TableListener(), new SuspicionListener());
+		FinishingMembers finishing = new FinishingMembers(environment, options, this.clock);
 		this.capabilities = new CapabilityNegotiator(environment, environment, environment, options, this.table);
 
 		TarantoolSuspicionVerifier suspicionVerifier = new TarantoolSuspicionVerifier(options, this.clock,
@@ -193,8 +195,8 @@ final class ProtocolWiring {
 		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner);
 		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip,
 				this.joiner);
-		this.leaveAnnouncer = new LeaveAnnouncer(environment, options, this.table, this.capabilities, this.gossip,
-				this.joiner);
+		this.leaveAnnouncer = new LeaveAnnouncer(environment, options, this.clock, this.table, finishing,
+				this.capabilities, this.gossip, this.joiner);
 
 		this.pushPull = new PushPullExchange(environment, environment, environment, options, this.clock, this.health,
 				this.table, this.capabilities, this.limiter);
@@ -232,12 +234,14 @@ final class ProtocolWiring {
 		EventReplayProtection replayProtection = new EventReplayProtection(environment, environment, options,
 				this.clock, this.table, this.capabilities, this.limiter, ackHandler::roundTripNanos);
 
-		this.eventProtocol = eventProtocolFactory.apply(new EventProtocolBridge(environment, options, this.clock,
-				this.table, this.capabilities, this.limiter, this.runState, this.disseminator, replayProtection));
+		this.eventProtocol = eventProtocolFactory
+			.apply(new EventProtocolBridge(environment, options, this.clock, this.table, finishing, this.capabilities,
+					this.limiter, this.runState, this.disseminator, replayProtection));
 		MessageDispatcher dispatcher = new MessageDispatcher(environment, this.table, this.capabilities,
 				this.pingHandler, ackHandler, this.antiEntropy, replayProtection, this.eventProtocol);
-		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, this.limiter,
-				this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip, dispatcher);
+		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, finishing,
+				this.limiter, this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip,
+				dispatcher);
 	}
 
 	private Probe newProbe(Probe.Reason reason, ProbeData data, Probe.Listener listener) {
@@ -416,6 +420,9 @@ final class ProtocolWiring {
 		public void onRumorApplied(Rumor known) {
 			ProtocolWiring.this.limiter.onMemberUpdated(known);
 			ProtocolWiring.this.pushPull.recordUpdate(known.uri());
+			if (ProtocolWiring.this.table.isSelf(known.uri())) {
+				ProtocolWiring.this.leaveAnnouncer.onOwnStateChanged(known);
+			}
 		}
 
 		@Override

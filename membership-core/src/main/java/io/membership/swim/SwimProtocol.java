@@ -137,6 +137,35 @@ public final class SwimProtocol {
 	}
 
 	/**
+	 * Returns whether this node knows another alive member.
+	 * @return {@code false} if this node is alone
+	 */
+	public boolean hasAlivePeer() {
+		return this.wiring.table().hasAlivePeer();
+	}
+
+	/**
+	 * Returns whether the first attempt to join has ended.
+	 * @return {@code true} if this node has received a member list, or no longer expects
+	 * an answer from any seed
+	 */
+	public boolean hasJoinAttemptEnded() {
+		return hasAlivePeer() ? this.wiring.antiEntropy().hasReceivedMemberList()
+				: !this.wiring.joiner().isAwaitingAnswer();
+	}
+
+	/**
+	 * Notifies the other members that this node has left, and keeps running until
+	 * {@link #leave} or {@link #stop}.
+	 */
+	public void announceLeave() {
+		if (this.wiring.runState().tickIfRunning() && !this.wiring.table().hasLeft()) {
+			this.wiring.leaveAnnouncer().leave(true);
+			this.wiring.lifelines().leave();
+		}
+	}
+
+	/**
 	 * Leaves the cluster gracefully: notifies the other members and then stops. This
 	 * instance cannot be used afterward.
 	 */
@@ -144,7 +173,7 @@ public final class SwimProtocol {
 		this.wiring.runState().tickIfRunning();
 		this.wiring.limiter().disableValidation();
 		this.wiring.eventProtocol().leave();
-		this.wiring.leaveAnnouncer().leave();
+		this.wiring.leaveAnnouncer().leave(false);
 		this.wiring.lifelines().leave();
 		stop();
 	}
@@ -172,7 +201,8 @@ public final class SwimProtocol {
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
-		if (!this.wiring.runState().tickIfRunning() || this.wiring.table().isSelf(uri)) {
+		if (!this.wiring.runState().tickIfRunning() || this.wiring.table().isSelf(uri)
+				|| this.wiring.table().hasLeft()) {
 			return;
 		}
 		MemberUri before = this.wiring.table().selfUri();

@@ -32,8 +32,8 @@ record MessageTypeCodec<M extends Message>(String name, Class<M> type, BiConsume
 					(in) -> new Message.SyncRequest(in.sender(), in.entries(), in.piggybackedRumors())),
 			of("SYNC_ACK", Message.SyncAck.class, (out, sync) -> out.array(sync.entries(), out::entry),
 					(in) -> new Message.SyncAck(in.sender(), in.entries(), in.piggybackedRumors())),
-			of("LEAVE", Message.Leave.class, (out, leave) -> out.nil(),
-					(in) -> new Message.Leave(in.sender(), in.piggybackedRumors())),
+			of("LEAVE", Message.Leave.class, (out, leave) -> out.trueOrNil(leave.finishing()),
+					(in) -> new Message.Leave(in.sender(), in.piggybackedRumors(), in.bool())),
 			// Probes and gossip
 			of("P", Message.ShortPing.class, (out, ping) -> out.tuple(2).number(ping.sequence()).uint64(ping.digest()),
 					(in) -> new Message.ShortPing(in.sender(), in.tuple(2).number(), in.number(),

@@ -69,6 +69,16 @@ final class MessageWriter {
 		return this;
 	}
 
+	/** Writes a flag in a place where Tarantool and older releases write nil. */
+	void trueOrNil(boolean value) {
+		if (value) {
+			bool(true);
+		}
+		else {
+			nil();
+		}
+	}
+
 	MessageWriter number(long value) {
 		this.out.integer(value);
 		return this;

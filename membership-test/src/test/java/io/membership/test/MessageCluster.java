@@ -69,12 +69,21 @@ final class MessageCluster implements AutoCloseable {
 		return start((builder) -> builder);
 	}
 
+	/** Starts a member that contacts only the first one. */
+	Membership startWithFirstSeed() {
+		return start((builder) -> builder, "h0:3301");
+	}
+
 	Membership start(UnaryOperator<MembershipBuilder> customizer) {
+		return start(customizer, "h0:3301", "h1:3301");
+	}
+
+	private Membership start(UnaryOperator<MembershipBuilder> customizer, String... seeds) {
 		VirtualHost host = this.network.host("h" + this.hosts.size());
 		Membership node = customizer
 			.apply(Membership.builder()
 				.platform(host)
-				.seeds("h0:3301", "h1:3301")
+				.seeds(seeds)
 				.encryption(Encryption.of(MembershipCipher.AES_256_GCM, KEY)))
 			.start();
 		this.hosts.put(node, host);

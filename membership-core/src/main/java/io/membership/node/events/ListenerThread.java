@@ -51,6 +51,9 @@ public final class ListenerThread {
 	/** Whether a thread is running the delivery loop. */
 	private boolean delivering;
 
+	/** The number of deliveries that have begun. */
+	private long startedCount;
+
 	/**
 	 * Whether deliveries are pending while the delivery loop is not running. If starting
 	 * the loop fails, the flag stays set, and {@link #checkProgress} tries again.
@@ -156,6 +159,22 @@ public final class ListenerThread {
 				return true;
 			}
 		});
+	}
+
+	/**
+	 * Returns a condition that holds once the events that are queued now have been
+	 * delivered. It holds at once for a caller on the listeners' own thread.
+	 */
+	synchronized BooleanSupplier createBarrier() {
+		if (Thread.currentThread() == this.thread) {
+			return () -> true;
+		}
+		long lastQueued = this.startedCount + backlogSize();
+		return () -> hasDelivered(lastQueued);
+	}
+
+	private synchronized boolean hasDelivered(long count) {
+		return this.startedCount > count || unfinishedCount() == 0;
 	}
 
 	private int unfinishedCount() {
@@ -270,6 +289,7 @@ public final class ListenerThread {
 		if (this.current == null) {
 			this.notifiedCount = 0;
 			this.current = this.backlog.poll();
+			this.startedCount += (this.current != null) ? 1 : 0;
 		}
 		this.delivering = this.current != null;
 		notifyAll();

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -123,6 +124,11 @@ public final class PublishedEventDispatcher {
 
 	void checkProgress(long nowNanos) {
 		this.groups.forEach((group) -> group.thread.checkProgress(nowNanos));
+	}
+
+	/** Returns conditions that all hold once the events queued so far are delivered. */
+	public List<BooleanSupplier> createBarriers() {
+		return this.groups.stream().map((group) -> group.thread.createBarrier()).toList();
 	}
 
 	/** Stops the threads after they have delivered the pending events. */

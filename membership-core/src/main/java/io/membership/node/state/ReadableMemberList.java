@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +32,8 @@ public final class ReadableMemberList implements ReadableMembers {
 	 * that do not answer direct probes, so it is usually empty.
 	 */
 	private final Map<MemberUri, MemberUri> via = new ConcurrentHashMap<>(0);
+
+	private final Set<MemberUri> finishing = ConcurrentHashMap.newKeySet(0);
 
 	private final AtomicLong version = new AtomicLong();
 
@@ -165,6 +168,17 @@ public final class ReadableMemberList implements ReadableMembers {
 		}
 	}
 
+	public void setFinishing(MemberUri member, boolean isFinishing) {
+		if (isFinishing ? this.finishing.add(member) : this.finishing.remove(member)) {
+			this.version.incrementAndGet();
+		}
+	}
+
+	@Override
+	public boolean isFinishing(MemberUri member) {
+		return this.finishing.contains(member);
+	}
+
 	private Member toMember(MemberSnapshot snapshot) {
 		Member member = snapshot.toMember();
 		MemberUri prober = this.via.get(member.uri());
@@ -182,6 +196,7 @@ public final class ReadableMemberList implements ReadableMembers {
 	public void reset(Member newSelf) {
 		this.self = newSelf;
 		this.members.clear();
+		this.finishing.clear();
 		this.version.incrementAndGet();
 		this.via.clear();
 	}

@@ -81,6 +81,9 @@ public final class LocalMemberAnnouncer {
 
 	private boolean irrefutableLogged;
 
+	/** The payload that was set after the leave, which only the next start announces. */
+	private @Nullable Payload unannouncedPayload;
+
 	public LocalMemberAnnouncer(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
 			CapabilityNegotiator capabilities, RumorDisseminator disseminator, DuplicateUriDetector duplicateDetector) {
@@ -118,7 +121,7 @@ public final class LocalMemberAnnouncer {
 	}
 
 	public Payload payload() {
-		Payload payload = this.table.self().payload();
+		Payload payload = (this.unannouncedPayload != null) ? this.unannouncedPayload : this.table.self().payload();
 		return (payload != null) ? payload : this.transport.format().emptyPayload();
 	}
 
@@ -128,6 +131,10 @@ public final class LocalMemberAnnouncer {
 		Payload after = before.with(changes);
 		if (after != before) {
 			checkFits(after);
+			if (this.table.hasLeft()) {
+				this.unannouncedPayload = after;
+				return;
+			}
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
 						"This node cannot publish metadata changes, because its version counter (incarnation) is "
@@ -144,7 +151,7 @@ public final class LocalMemberAnnouncer {
 	 */
 	public void announceIfChanged() {
 		Rumor self = this.table.self();
-		if (!self.hasExtensionFields(this.capabilities.ownExtensionFields())
+		if (!this.table.hasLeft() && !self.hasExtensionFields(this.capabilities.ownExtensionFields())
 				&& self.incarnation() < Rumor.MAX_INCARNATION) {
 			announce(self.status(), self.incarnation() + 1, self.payload(), Evidence.own(Cause.REQUESTED));
 		}
@@ -174,11 +181,12 @@ public final class LocalMemberAnnouncer {
 
 	/**
 	 * Refutes a rumor about this node if the rumor is wrong. The rumor's payload is never
-	 * applied.
+	 * applied. A node that has left refutes nothing, because a new process may already
+	 * use its URI.
 	 */
 	void refuteIfWrong(Rumor rumor, Evidence evidence) {
 		Rumor self = this.table.self();
-		if (!isWrong(rumor, self)) {
+		if (this.table.hasLeft() || !isWrong(rumor, self)) {
 			return;
 		}
 		if (rumor.incarnation() >= Rumor.MAX_INCARNATION) {

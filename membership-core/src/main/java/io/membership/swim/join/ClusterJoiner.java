@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -15,6 +16,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.support.Backoff;
+import io.membership.support.BoundedMap;
 import io.membership.support.RandomOrderIterator;
 import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.state.AddressResolver;
@@ -96,6 +98,8 @@ public final class ClusterJoiner {
 
 	private final MemberTable table;
 
+	private final Supplier<MembershipOptions> options;
+
 	private final Consumer<MemberUri> ping;
 
 	private final IntConsumer broadcast;
@@ -119,6 +123,11 @@ public final class ClusterJoiner {
 	/** The time of the last seed lookup, or {@code null} before this node joins. */
 	private @Nullable Long lastLookupNanos;
 
+	/** The addresses that this node last pinged while it was alone, and when. */
+	private final Map<MemberUri, Long> requestNanos = new BoundedMap<>(MAX_SEEDS_PER_ROUND);
+
+	private @Nullable Long lastBroadcastNanos;
+
 	/**
 	 * Creates the joiner of one node.
 	 * @param ping pings one URI
@@ -129,12 +138,16 @@ public final class ClusterJoiner {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
 		this.table = table;
-		this.ping = ping;
+		this.options = options;
+		this.ping = (uri) -> {
+			recordRequest(uri);
+			ping.accept(uri);
+		};
 		this.broadcast = broadcast;
 		this.seedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
-				this::needsContact, ping);
+				this::needsContact, this.ping);
 		this.contactPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.ONE_BY_ONE,
-				table::isUnknown, ping);
+				table::isUnknown, this.ping);
 		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), () -> MAX_BACKOFF);
 	}
 
@@ -162,7 +175,7 @@ public final class ClusterJoiner {
 	}
 
 	private void contactSeeds() {
-		if (this.lastLookupNanos == null) {
+		if (this.lastLookupNanos == null || this.table.hasLeft()) {
 			return;
 		}
 		long now = this.scheduler.nanoTime();
@@ -192,6 +205,7 @@ public final class ClusterJoiner {
 		Duration delay = isAwaitingDns ? this.seedBackoff.next(SLOW_BACKOFF_FACTOR) : this.seedBackoff.next();
 		this.seedPinger.startRound(targets, jittered(delay, SEED_JITTER), this::contactSeeds);
 		if (isAlone && this.broadcastPort != 0) {
+			this.lastBroadcastNanos = this.scheduler.nanoTime();
 			this.broadcast.accept(this.broadcastPort);
 		}
 	}
@@ -210,6 +224,28 @@ public final class ClusterJoiner {
 		return sample(uris
 			.filter((uri) -> needsContact(uri) && this.resolver.membersAt(uri).stream().allMatch(this::needsContact))
 			.toList(), MAX_SEEDS_PER_ROUND);
+	}
+
+	private void recordRequest(MemberUri uri) {
+		if (!this.table.hasAlivePeer()) {
+			this.requestNanos.put(uri, this.scheduler.nanoTime());
+		}
+	}
+
+	/**
+	 * Returns whether a lookup or a recent ping may still lead to another member. A ping
+	 * to another name of this node cannot.
+	 */
+	public boolean isAwaitingAnswer() {
+		return this.resolver.isLookupRunning() || isRecent(this.lastBroadcastNanos)
+				|| this.requestNanos.entrySet()
+					.stream()
+					.anyMatch((request) -> isRecent(request.getValue()) && isMissing(request.getKey()));
+	}
+
+	/** Allows twice the ack timeout, because a JVM that has just started is slow. */
+	private boolean isRecent(@Nullable Long nanos) {
+		return nanos != null && this.scheduler.nanoTime() - nanos < 2 * this.options.get().ackTimeout().toNanos();
 	}
 
 	/** Returns the configured seeds and a limited number of the discovered seeds. */

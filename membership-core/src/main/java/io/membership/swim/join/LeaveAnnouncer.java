@@ -17,7 +17,9 @@ import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +64,15 @@ public final class LeaveAnnouncer {
 
 	private final ClusterJoiner joiner;
 
-	public LeaveAnnouncer(Transport transport, Supplier<MembershipOptions> options, MemberTable table,
-			CapabilityNegotiator capabilities, GossipHandler gossip, ClusterJoiner joiner) {
+	private final FinishingMembers finishing;
+
+	private final PauseAwareClock.Timer repeatTimer;
+
+	public LeaveAnnouncer(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, FinishingMembers finishing, CapabilityNegotiator capabilities, GossipHandler gossip,
+			ClusterJoiner joiner) {
+		this.finishing = finishing;
+		this.repeatTimer = clock.timer();
 		this.transport = transport;
 		this.options = options;
 		this.table = table;
@@ -72,12 +81,43 @@ public final class LeaveAnnouncer {
 		this.joiner = joiner;
 	}
 
-	/** Announces that this node is leaving. */
-	public void leave() {
+	/**
+	 * Announces that this node is leaving.
+	 * @param isFinishing whether this node keeps running, see {@link FinishingMembers}
+	 */
+	public void leave(boolean isFinishing) {
 		Rumor self = this.table.self();
-		announce(self);
+		announce(self, isFinishing);
 		this.table.apply(new Rumor(self.uri(), MemberStatus.LEFT, self.incarnation(), null, 0),
 				Evidence.own(Cause.LEAVE));
+		if (isFinishing) {
+			this.repeatTimer.schedule(this.options.get().protocolPeriod(), this::repeatFinishing);
+		}
+	}
+
+	private void repeatFinishing() {
+		this.repeatTimer.schedule(this.options.get().protocolPeriod(), this::repeatFinishing);
+		Rumor self = this.table.self();
+		Message repetition = new Message.Leave(self.uri(), List.of(self.withoutPayload().withTimeToLive(1)), true);
+		for (MemberUri recipient : this.table.shuffled((other) -> !other.isGone() || isFinishing(other))) {
+			if (this.capabilities.hasExtensions(recipient)) {
+				this.transport.send(recipient, repetition);
+			}
+		}
+	}
+
+	private boolean isFinishing(Rumor member) {
+		return this.finishing.contains(member.uri());
+	}
+
+	/**
+	 * Sends this node's new state to the finishing members, which get no gossip. They
+	 * must stop calling this node in time if it withdraws its service.
+	 */
+	public void onOwnStateChanged(Rumor self) {
+		for (MemberUri member : self.isAlive() ? this.finishing.all() : List.<MemberUri>of()) {
+			this.transport.send(member, new Message.Leave(self.uri(), List.of(self.withTimeToLive(1))));
+		}
 	}
 
 	/**
@@ -89,7 +129,7 @@ public final class LeaveAnnouncer {
 		if (known == null || known.status() == MemberStatus.LEFT || this.table.isSelf(uri)) {
 			return false;
 		}
-		this.gossip.applyAndGossip(announce(known), Evidence.own(Cause.REQUESTED));
+		this.gossip.applyAndGossip(announce(known, false), Evidence.own(Cause.REQUESTED));
 		return true;
 	}
 
@@ -98,9 +138,9 @@ public final class LeaveAnnouncer {
 	 * @return the member's state with the status LEFT and without a payload, for the
 	 * caller to gossip
 	 */
-	private Rumor announce(Rumor leaver) {
+	private Rumor announce(Rumor leaver, boolean isFinishing) {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
-		List<Message> messages = messages(left, currentPayload(leaver));
+		List<Message> messages = messages(left, currentPayload(leaver), isFinishing && !this.table.isTarantoolMode());
 		for (MemberUri recipient : recipients(leaver.uri())) {
 			messages.forEach((message) -> this.transport.send(recipient, message));
 		}
@@ -127,9 +167,9 @@ public final class LeaveAnnouncer {
 	 * protocol extensions are off, only the copy with the payload is sent.</li>
 	 * </ul>
 	 */
-	private List<Message> messages(Rumor left, @Nullable Payload payload) {
-		Message withoutPayload = new Message.Leave(left.uri(), List.of(left));
-		Message withPayload = new Message.Leave(left.uri(), List.of(left.withPayload(payload)));
+	private List<Message> messages(Rumor left, @Nullable Payload payload, boolean isFinishing) {
+		Message withoutPayload = new Message.Leave(left.uri(), List.of(left), isFinishing);
+		Message withPayload = new Message.Leave(left.uri(), List.of(left.withPayload(payload)), isFinishing);
 		WireFormat format = this.transport.format();
 		int size = format.sizeOf(withPayload);
 		if (payload == null || size > format.capacity(this.options.get().maxPacketSize())) {
@@ -152,7 +192,7 @@ public final class LeaveAnnouncer {
 			return this.table.shuffled((other) -> other.isAlive() && !other.uri().equals(leaver));
 		}
 		List<MemberUri> recipients = new ArrayList<>(
-				this.table.shuffled((other) -> other.status() != MemberStatus.LEFT));
+				this.table.shuffled((other) -> other.status() != MemberStatus.LEFT || isFinishing(other)));
 		this.joiner.seeds().stream().filter((seed) -> this.table.get(seed) == null).forEach(recipients::add);
 		recipients.removeIf((uri) -> uri.equals(leaver) || this.table.isSelf(uri));
 		recipients.sort(Comparator.comparing(this.capabilities::hasExtensions));

@@ -95,6 +95,15 @@ public final class ProbeSchedule {
 	 * Returns the live member that the ring assigns to this node in the current period.
 	 */
 	MemberUri ringTarget() {
+		if (this.table.hasLeft()) {
+			// This node is no longer on the ring. It probes only to compare member lists.
+			return this.table.sample()
+				.take(1, Rumor::isAlive)
+				.stream()
+				.map(Rumor::uri)
+				.findAny()
+				.orElse(this.table.selfUri());
+		}
 		return this.table.ring().targetOf(this.table.selfUri(), periodNumber());
 	}
 

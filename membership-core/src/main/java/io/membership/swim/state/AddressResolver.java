@@ -88,6 +88,14 @@ public interface AddressResolver {
 	}
 
 	/**
+	 * Returns whether a lookup of seeds or of a host name is in progress.
+	 * @return {@code true} if this node may soon have further addresses to contact
+	 */
+	default boolean isLookupRunning() {
+		return false;
+	}
+
+	/**
 	 * Returns whether any of the given seed nodes has a host name that has never been
 	 * resolved.
 	 * @param missingSeeds the configured seed nodes that have not responded

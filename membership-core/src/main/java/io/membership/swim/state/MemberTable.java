@@ -349,6 +349,11 @@ public final class MemberTable {
 		return aliveCount() > (hasStatus(this.self, MemberStatus.ALIVE) ? 1 : 0);
 	}
 
+	/** Returns whether this node has announced its leave. */
+	public boolean hasLeft() {
+		return hasStatus(this.self, MemberStatus.LEFT);
+	}
+
 	/**
 	 * Returns the copy of a member's state that this node gossips. The copy omits the
 	 * payload and the boot id if they belong to an earlier incarnation.

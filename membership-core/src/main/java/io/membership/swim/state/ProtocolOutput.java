@@ -46,6 +46,14 @@ public interface ProtocolOutput {
 	void unpublishMember(MemberUri uri);
 
 	/**
+	 * Reports whether a member that has left still runs, see {@link FinishingMembers}.
+	 * @param uri the member's URI
+	 * @param isFinishing whether the member still accepts messages
+	 */
+	default void publishFinishing(MemberUri uri, boolean isFinishing) {
+	}
+
+	/**
 	 * Notifies the listeners of a change that is already visible in the member list.
 	 * @param event creates the event, and is called only if there are listeners
 	 */

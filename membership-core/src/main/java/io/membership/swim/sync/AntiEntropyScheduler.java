@@ -52,6 +52,9 @@ public final class AntiEntropyScheduler {
 	 */
 	private static final int MAX_CANDIDATES = 4;
 
+	/** The silence after which a response of several packets counts as complete. */
+	private static final Duration END_OF_RESPONSE = Duration.ofMillis(30);
+
 	private final Scheduler scheduler;
 
 	private final Transport transport;
@@ -107,6 +110,8 @@ public final class AntiEntropyScheduler {
 	private @Nullable Long agreedDigest;
 
 	private @Nullable Long differingSinceNanos;
+
+	private boolean hasReceivedFullState;
 
 	private long lastDigest;
 
@@ -238,6 +243,7 @@ public final class AntiEntropyScheduler {
 	/** Applies a full-state response, whether or not this node requested it. */
 	public void receive(Message.SyncAck response) {
 		boolean changed = apply(response.sender(), response.entries());
+		this.hasReceivedFullState |= !this.table.isSelf(response.sender());
 		if (this.awaitsFullState) {
 			scheduleFullStateExchange(nextDelay(changed, this.fullStateBackoff));
 		}
@@ -260,6 +266,17 @@ public final class AntiEntropyScheduler {
 	 */
 	public boolean isInSync() {
 		return this.agreedDigest != null && matchesLocalDigest(this.agreedDigest);
+	}
+
+	/**
+	 * Returns whether this node has received a peer's member list, or has found that it
+	 * equals its own. A list may fill many packets, so the peer must have stopped
+	 * sending.
+	 */
+	public boolean hasReceivedMemberList() {
+		boolean isReceiving = this.rangeExchange != null
+				&& this.scheduler.nanoTime() - this.rangeExchange.lastActivityNanos < END_OF_RESPONSE.toNanos();
+		return this.hasReceivedFullState || (!this.neverCompared && !isReceiving);
 	}
 
 	/**

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.membership.AskResult;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
+import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MessageFailure;
@@ -120,6 +121,38 @@ class RollingUpgradeTests {
 		this.network.run(Duration.ofSeconds(20));
 		assertThat(this.suspicions).isEmpty();
 		current.forEach(Membership::close);
+		this.instances.forEach(VersionIndependentNode::stop);
+	}
+
+	@Test
+	void releasedVersionsSeeAFinishingMemberAsLeftAndReceiveItsEvents() throws ReflectiveOperationException {
+		List<String> received = new CopyOnWriteArrayList<>();
+		int listeners = 0;
+		for (int i = 0; i < releases.size(); i++) {
+			this.instances.add(releases.get(i)
+				.start(this.network.host("old-" + i), "default", "old-0:3301", "AES_256_GCM", "a pass phrase", Map.of(),
+						this.suspicions::add));
+			listeners += this.instances.get(i).listen(received::add) ? 1 : 0;
+		}
+		Membership finishing = Membership.builder()
+			.platform(this.network.host("new"))
+			.seeds("old-0:3301")
+			.encryption(Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("a pass phrase")))
+			.start();
+		this.network.run(Duration.ofSeconds(5));
+
+		finishing.announceLeave();
+		for (int second = 0; second < 40; second++) {
+			this.network.run(Duration.ofSeconds(1));
+			assertThat(this.instances)
+				.allMatch((old) -> old.members().get("new:3301").startsWith(MemberStatus.LEFT + " "));
+		}
+		finishing.publish("last", null);
+		finishing.close();
+		this.network.run(Duration.ofSeconds(5));
+
+		assertThat(received).hasSize(listeners).containsOnly("last");
+		assertThat(this.suspicions).isEmpty();
 		this.instances.forEach(VersionIndependentNode::stop);
 	}
 

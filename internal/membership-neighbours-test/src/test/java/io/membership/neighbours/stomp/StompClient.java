@@ -23,6 +23,7 @@ import org.springframework.messaging.simp.stomp.StompDecoder;
 import org.springframework.messaging.simp.stomp.StompEncoder;
 import org.springframework.messaging.simp.stomp.StompHeaderAccessor;
 import org.springframework.web.socket.BinaryMessage;
+import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.TextMessage;
 import org.springframework.web.socket.WebSocketMessage;
 import org.springframework.web.socket.WebSocketSession;
@@ -50,6 +51,8 @@ final class StompClient extends AbstractWebSocketHandler implements AutoCloseabl
 	private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
 
 	private final WebSocketSession session;
+
+	private final CompletableFuture<CloseStatus> closeStatus = new CompletableFuture<>();
 
 	private volatile boolean isStalled;
 
@@ -163,6 +166,16 @@ final class StompClient extends AbstractWebSocketHandler implements AutoCloseabl
 	/** Stops reading from the socket until the client is closed. */
 	void stall() {
 		this.isStalled = true;
+	}
+
+	/** Waits until the connection is closed. */
+	CloseStatus awaitClosed() {
+		return this.closeStatus.orTimeout(60, TimeUnit.SECONDS).join();
+	}
+
+	@Override
+	public void afterConnectionClosed(WebSocketSession closed, CloseStatus status) {
+		this.closeStatus.complete(status);
 	}
 
 	@Override

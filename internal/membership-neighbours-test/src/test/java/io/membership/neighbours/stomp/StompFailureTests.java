@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.web.socket.CloseStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,6 +62,18 @@ class StompFailureTests {
 			}
 			receiver.close();
 		}
+	}
+
+	@Test
+	void clientsOfAStoppingInstanceAreToldToReconnect() {
+		StompInstance stopping = this.cluster.start("shop", "membership.discovery.drain-delay=2s");
+		StompClient webSocket = StompClient.overWebSocket(stopping, "ann");
+		StompClient sockJs = StompClient.overSockJs(stopping, "bob");
+
+		stopping.close();
+
+		assertThat(List.of(webSocket.awaitClosed().getCode(), sockJs.awaitClosed().getCode()))
+			.containsOnly(CloseStatus.SERVICE_RESTARTED.getCode());
 	}
 
 	static List<Boolean> publishOrders() {

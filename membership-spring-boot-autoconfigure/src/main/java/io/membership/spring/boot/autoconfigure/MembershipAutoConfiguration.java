@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.membership.Membership;
@@ -19,7 +20,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -43,7 +46,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnMembershipBooleanProperty(name = "membership.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(MembershipProperties.class)
 @Import(MembershipPropertyBinder.class)
-@ImportRuntimeHints({ MembershipOptionsFactory.Hints.class, DnsSrvRuntimeHints.class })
+@ImportRuntimeHints({ MembershipOptionsFactory.Hints.class, DnsSrvRuntimeHints.class, LateExecutorAwaiter.Hints.class })
 public final class MembershipAutoConfiguration {
 
 	@Bean("membership.beanNames")
@@ -95,6 +98,26 @@ public final class MembershipAutoConfiguration {
 			MembershipConnectionDetails connectionDetails, MembershipEventPublisher publisher,
 			ConfigurableEnvironment environment) {
 		return new MembershipLifecycle(platform, membership, properties, connectionDetails, publisher, environment);
+	}
+
+	@Bean("membership.runningWorkAwaiter")
+	@ConditionalOnMissingBean
+	RunningWorkAwaiter membershipRunningWorkAwaiter(Membership membership, MembershipProperties properties,
+			ConfigurableApplicationContext context) {
+		Duration timeout = Binder.get(context.getEnvironment())
+			.bindOrCreate("spring.lifecycle", LifecycleProperties.class)
+			.getTimeoutPerShutdownPhase();
+		return new RunningWorkAwaiter(membership, timeout, properties.getLifecycle().getPhase());
+	}
+
+	@Bean("membership.nodeStopper")
+	@ConditionalOnMissingBean
+	NodeStopper membershipNodeStopper(ObjectProvider<MembershipLifecycle> lifecycle,
+			ObjectProvider<RunningWorkAwaiter> awaiter, ConfigurableApplicationContext context) {
+		return new NodeStopper(lifecycle::getObject, () -> {
+			LateExecutorAwaiter.awaitTasks(context);
+			awaiter.getObject().awaitListeners();
+		});
 	}
 
 }

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 
 import io.membership.InvalidPayloadException;
@@ -13,6 +14,8 @@ import io.membership.NoAdvertisableAddressException;
 import io.membership.UnroutableAddressException;
 import io.membership.net.AdvertisedHostValidator;
 import io.membership.net.Platform;
+import io.membership.net.SeededPlatform;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.node.LocalMembershipPortPropertySource;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
 import io.membership.spring.boot.autoconfigure.internal.node.StoppedNodeTcpPortRecord;
@@ -24,13 +27,17 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * {@link SmartLifecycle} that starts the node just before the application is ready, and
- * leaves the cluster gracefully before the application stops serving requests. It can be
- * started and stopped repeatedly.
+ * {@link SmartLifecycle} that joins the cluster just before the application is ready, and
+ * announces the leave before the application stops serving requests. The node keeps
+ * running until the application has finished its work. It can be started and stopped
+ * repeatedly.
  */
 public final class MembershipLifecycle implements SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipLifecycle.class);
+
+	/** How long the startup waits for the first attempt to join. */
+	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(2);
 
 	private final Platform platform;
 
@@ -47,6 +54,8 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	private final ConfigurableEnvironment environment;
 
 	private volatile boolean running;
+
+	private volatile boolean isStopDeferred;
 
 	/**
 	 * Creates a lifecycle.
@@ -92,6 +101,16 @@ public final class MembershipLifecycle implements SmartLifecycle {
 			logger.info("Membership node started, but its address and settings could not be read for this log "
 					+ "message. Startup continues. Enable DEBUG logging for this logger to see the cause.");
 			logger.debug("Failed to read the state of the membership node", ex);
+		}
+		awaitJoinAttempt();
+	}
+
+	/** Does not wait in a simulation, where only the test lets time pass. */
+	private void awaitJoinAttempt() {
+		if (!(this.platform instanceof SeededPlatform) && NodeState.isRunning(this.membership)
+				&& !this.membership.awaitJoinAttempt(JOIN_TIMEOUT)) {
+			logger.info("This node has not joined the cluster within {} s. The startup continues, and the node keeps "
+					+ "trying.", JOIN_TIMEOUT.toSeconds());
 		}
 	}
 
@@ -146,6 +165,12 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		return MemberUri.of(address.getAddress().getHostAddress(), address.getPort()).toString();
 	}
 
+	/** Sets whether a {@link NodeStopper} stops the node in a later phase. */
+	void setStopDeferred(boolean isStopDeferred) {
+		this.isStopDeferred = isStopDeferred;
+	}
+
+	/** Leaves the cluster and stops the node at once. */
 	@Override
 	public void stop() {
 		try {
@@ -160,7 +185,8 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Stops the node synchronously, on the thread that closes the context.
+	 * Announces the leave while the context stops, and otherwise stops the node. Both
+	 * happen synchronously, on the calling thread.
 	 * <p>
 	 * Stopping on another thread could deadlock. Suppose that a membership listener
 	 * closes the context. The listener then waits for the node to stop, while the
@@ -170,7 +196,12 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	@Override
 	public void stop(Runnable callback) {
 		try {
-			stop();
+			if (this.isStopDeferred) {
+				this.membership.announceLeave();
+			}
+			else {
+				stop();
+			}
 		}
 		catch (RuntimeException ex) {
 			logger.warn("Failed to leave the cluster gracefully. Other members may declare this node dead.", ex);

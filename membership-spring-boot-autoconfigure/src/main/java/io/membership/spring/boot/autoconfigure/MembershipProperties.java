@@ -226,9 +226,9 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	public static class Lifecycle {
 
 		/**
-		 * SmartLifecycle phase in which this node starts and stops. By default, the node
-		 * starts after the web server and stops before the web server's graceful
-		 * shutdown.
+		 * SmartLifecycle phase in which this node joins and announces its leave. By
+		 * default, the node joins after the web server has started, and leaves before the
+		 * web server's graceful shutdown.
 		 */
 		private int phase = SmartLifecycle.DEFAULT_PHASE - 512;
 

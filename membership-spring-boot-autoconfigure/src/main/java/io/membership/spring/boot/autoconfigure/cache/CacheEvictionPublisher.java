@@ -5,14 +5,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
+import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.trace.CapturedTraceContext;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.slf4j.Logger;
@@ -20,10 +26,12 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Batches local cache evictions and publishes them to the other instances. A batch that
- * the cluster rejects is retried later. Thread-safe.
+ * the node rejects, for example because it has not started yet, is retried later.
+ * Thread-safe.
  */
 final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
@@ -42,13 +50,19 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	 */
 	static final Duration MIN_BATCH_INTERVAL = Duration.ofMillis(500);
 
+	/** How often the shutdown retries a last batch that the rate limit has rejected. */
+	private static final int LAST_BATCH_RETRIES = 20;
+
+	private static final Duration LAST_BATCH_RETRY_DELAY = Duration.ofMillis(100);
+
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.cache.EvictionMail");
 
 	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cache.evictions",
 			"Cache eviction events sent to or received from other instances", "cache", "direction");
 
-	private final ObjectProvider<Membership> membership;
+	/** Keeps the node, because a context that is closing finds no beans. */
+	private final SingletonSupplier<Membership> membership;
 
 	private final Function<Duration, Executor> delayedExecutor;
 
@@ -62,17 +76,20 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private boolean isScheduled;
 
+	private boolean hasStopped;
+
+	private final RateLimitedWarning unsentWarning = new RateLimitedWarning(logger);
+
 	/**
-	 * Creates a publisher that sends batches while the node runs.
+	 * Creates a publisher.
 	 * @param membership publishes the events
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
 	 * @param beans provides the meters
-	 * @param membershipPhase the lifecycle phase of the node
 	 */
 	CacheEvictionPublisher(ObjectProvider<Membership> membership, Function<Duration, Executor> delayedExecutor,
-			BeanFactory beans, ClusterEventTracing tracing, int membershipPhase) {
-		super(phaseAfter(membershipPhase));
-		this.membership = membership;
+			BeanFactory beans, ClusterEventTracing tracing) {
+		super(ShutdownOrder.FLUSH_PHASE);
+		this.membership = SingletonSupplier.of((Supplier<Membership>) membership::getObject);
 		this.delayedExecutor = delayedExecutor;
 		this.beans = beans;
 		this.tracing = tracing;
@@ -81,12 +98,20 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	/**
 	 * Applies a change to the pending batch of a cache and schedules its publication.
 	 */
-	synchronized void add(String cache, Consumer<StaleCacheKeys> change) {
-		StaleCacheKeys staleKeys = this.pending.computeIfAbsent(cache, (name) -> new StaleCacheKeys());
-		change.accept(staleKeys);
-		staleKeys.addCause(this.tracing.captureContext());
-		if (!this.isScheduled) {
-			schedule(BATCH_DELAY);
+	void add(String cache, Consumer<StaleCacheKeys> change) {
+		boolean isLate;
+		synchronized (this) {
+			StaleCacheKeys staleKeys = this.pending.computeIfAbsent(cache, (name) -> new StaleCacheKeys());
+			change.accept(staleKeys);
+			staleKeys.addCause(this.tracing.captureContext());
+			if (!this.isScheduled) {
+				schedule(BATCH_DELAY);
+			}
+			isLate = this.hasStopped;
+		}
+		if (isLate) {
+			flush();
+			reportUnsent(cache::equals);
 		}
 	}
 
@@ -150,8 +175,12 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		batch.forEach((cache, staleKeys) -> this.pending.merge(cache, staleKeys, StaleCacheKeys::merge));
 	}
 
+	private Membership node() {
+		return this.membership.obtain();
+	}
+
 	private void publishKeys(Map<String, List<Object>> keys, List<CapturedTraceContext> causes) {
-		Membership node = this.membership.getObject();
+		Membership node = node();
 		try {
 			// Check the size before tracing starts. Otherwise, a batch that is too large
 			// would appear as a failed span, although the catch block below handles that
@@ -169,18 +198,41 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	@Override
 	public synchronized void start() {
+		this.hasStopped = false;
 		setRunning(true);
 		if (!this.pending.isEmpty()) {
 			schedule(BATCH_DELAY);
 		}
 	}
 
-	/** Publishes the last batch before the node leaves. */
+	/** Publishes the last batch. Later evictions are published without batching. */
 	@Override
 	public void stop() {
-		flush();
 		synchronized (this) {
+			this.hasStopped = true;
 			setRunning(false);
+		}
+		Membership node = node();
+		flush();
+		for (int i = 0; i < LAST_BATCH_RETRIES && !pendingCaches().isEmpty() && NodeState.isRunning(node); i++) {
+			LockSupport.parkNanos(LAST_BATCH_RETRY_DELAY.toNanos());
+			flush();
+		}
+		reportUnsent((cache) -> true);
+	}
+
+	private synchronized List<String> pendingCaches() {
+		return List.copyOf(this.pending.keySet());
+	}
+
+	/** Reports pending evictions, which only a restart of the context would send. */
+	private void reportUnsent(Predicate<String> isAffected) {
+		List<String> caches = pendingCaches().stream().filter(isAffected).toList();
+		if (!caches.isEmpty()) {
+			this.unsentWarning.log("Evictions from the caches {} were not sent, because this instance has stopped or "
+					+ "the cluster has too many events. Other instances may keep stale values. Evict before beans are destroyed.",
+					caches);
+			caches.forEach((cache) -> EVENT_COUNTER.increment(this.beans, cache, "unsent"));
 		}
 	}
 

@@ -71,9 +71,8 @@ public final class MembershipCacheAutoConfiguration {
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
 	CacheEvictionPublisher membershipEvictionMail(DelayedTaskScheduler timer, ObjectProvider<Membership> membership,
-			BeanFactory beans, ClusterEventTracing tracing, MembershipProperties properties) {
-		return new CacheEvictionPublisher(membership, timer.delayedExecutors("membership-cache-mail"), beans, tracing,
-				properties.getLifecycle().getPhase());
+			BeanFactory beans, ClusterEventTracing tracing) {
+		return new CacheEvictionPublisher(membership, timer.delayedExecutors("membership-cache-mail"), beans, tracing);
 	}
 
 	@Bean("membership.evictions")

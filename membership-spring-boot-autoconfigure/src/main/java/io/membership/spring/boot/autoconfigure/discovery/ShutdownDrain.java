@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -123,12 +124,9 @@ final class ShutdownDrain implements ApplicationListener<ContextClosedEvent>, Or
 		return false;
 	}
 
-	/**
-	 * Lets exclusive jobs learn of the shutdown first, so that they can end meanwhile.
-	 */
 	@Override
 	public int getOrder() {
-		return Ordered.HIGHEST_PRECEDENCE + 1;
+		return ShutdownOrder.DRAIN;
 	}
 
 	/** Blocks the current thread. */

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.membership.InvalidPayloadException;
@@ -11,6 +12,8 @@ import io.membership.MembershipException;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
+import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
@@ -29,6 +32,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Sends each locally published {@link ClusterEvent} to the other instances.
@@ -47,7 +51,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cluster.events",
 			"Cluster events sent to or received from other instances", "event", "outcome");
 
-	private final ObjectProvider<Membership> membership;
+	private final SingletonSupplier<Membership> membership;
 
 	private final ObjectProvider<PayloadMapper> mapper;
 
@@ -59,25 +63,32 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 
 	private final AncestorContextClusterEventSender ancestorSender;
 
+	private final StartupEventQueue startupQueue;
+
+	private final RateLimitedWarning unsentWarning = new RateLimitedWarning(logger);
+
 	ClusterEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
 			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
-		this.membership = membership;
+		this.membership = SingletonSupplier.of((Supplier<Membership>) membership::getObject);
 		this.mapper = mapper;
 		this.context = context;
 		this.types = types;
 		this.tracing = tracing;
+		this.startupQueue = new StartupEventQueue(context, () -> NodeState.isRunning(this.membership.obtain()));
 		this.ancestorSender = new AncestorContextClusterEventSender(context,
 				(event) -> serializeAndSend(event.getSource(), event.getPayload()));
 	}
 
 	@Override
 	public void afterPropertiesSet() {
+		this.context.addApplicationListener(this.startupQueue);
 		this.ancestorSender.start();
 	}
 
 	@Override
 	public void destroy() {
 		this.ancestorSender.stop();
+		this.startupQueue.discardAll();
 	}
 
 	/**
@@ -146,7 +157,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	private void send(Object source, ClusterEventName name, Object value) {
-		Membership node = this.membership.getObject();
+		Membership node = this.membership.obtain();
 		if (CurrentTransaction.existsFor(source)) {
 			node.checkPublishable(name.toString(), value);
 			CurrentTransaction.afterCommit(source,
@@ -188,17 +199,22 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	 * listeners receive the event.
 	 */
 	private void publish(Membership node, ClusterEventName name, Object value) {
+		OutgoingEvent event = new OutgoingEvent(node, name, value);
 		try {
-			this.tracing.publish(node, name.toString(), value);
-			count(name, "told");
+			if (this.startupQueue.isHoldingEvents()) {
+				node.checkPublishable(name.toString(), value);
+				this.startupQueue.add(event);
+			}
+			else {
+				event.send();
+			}
 		}
 		catch (MembershipException | InvalidPayloadException ex) {
-			count(name, "refused");
 			if (ex instanceof InvalidPayloadException || node.state().running()) {
+				count(name, "refused");
 				throw ex;
 			}
-			logger.info("An event was delivered only locally, because this instance's membership node is not "
-					+ "running. Other instances did not receive it. event={}", name);
+			event.discard("This instance's membership node is not running");
 		}
 	}
 
@@ -215,6 +231,34 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE;
+	}
+
+	/** A serialized event, with the trace in which it was published. */
+	private final class OutgoingEvent implements StartupEventQueue.Event {
+
+		private final ClusterEventName name;
+
+		private final Runnable publication;
+
+		OutgoingEvent(Membership node, ClusterEventName name, Object value) {
+			ClusterEventTracing tracing = ClusterEventSender.this.tracing;
+			this.name = name;
+			this.publication = tracing.propagateContext(() -> tracing.publish(node, name.toString(), value));
+		}
+
+		@Override
+		public void send() {
+			this.publication.run();
+			count(this.name, "told");
+		}
+
+		@Override
+		public void discard(String reason) {
+			ClusterEventSender.this.unsentWarning.log("An event was delivered only locally, and other instances did "
+					+ "not receive it: event={} reason={}", this.name, reason);
+			count(this.name, "refused");
+		}
+
 	}
 
 }

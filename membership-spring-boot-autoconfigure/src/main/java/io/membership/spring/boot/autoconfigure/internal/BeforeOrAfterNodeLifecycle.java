@@ -3,10 +3,9 @@ package io.membership.spring.boot.autoconfigure.internal;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Base class for lifecycle beans that start directly before or directly after the
- * membership node, and stop in the reverse order. Spring's test framework pauses cached
- * contexts that are not in use. The node keeps running during such a pause, and so do
- * these beans.
+ * Base class for lifecycle beans that start before or after the membership node, and stop
+ * in the reverse order. Spring's test framework pauses cached contexts that are not in
+ * use. The node keeps running during such a pause, and so do these beans.
  */
 public abstract class BeforeOrAfterNodeLifecycle implements SmartLifecycle {
 

@@ -4,6 +4,7 @@ import java.util.function.Supplier;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.ClusterMessagesFactory;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.autoconfigure.internal.trace.MessageTracing;
 import io.membership.spring.boot.messages.ClusterMessages;
@@ -88,7 +89,7 @@ final class MessagingSupport
 
 	@Override
 	public int getOrder() {
-		return HIGHEST_PRECEDENCE;
+		return ShutdownOrder.WITHDRAW;
 	}
 
 }

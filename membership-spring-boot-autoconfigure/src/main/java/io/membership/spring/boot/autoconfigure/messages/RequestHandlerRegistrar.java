@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.membership.Membership;
 import io.membership.Messages;
 import io.membership.TopicRegistration;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.messages.ClusterRequestHandler;
 
 import org.springframework.beans.factory.DisposableBean;
@@ -22,7 +24,7 @@ import org.springframework.core.Ordered;
 
 /**
  * Registers the {@link ClusterRequestHandler} methods with the node, from the refresh of
- * the application context until the context begins to close.
+ * the application context until the node stops.
  */
 final class RequestHandlerRegistrar
 		implements SmartInitializingSingleton, ApplicationListener<ApplicationContextEvent>, Ordered, DisposableBean {
@@ -77,9 +79,14 @@ final class RequestHandlerRegistrar
 			this.responders.forEach(
 					(topic, responder) -> this.registrations.add(this.engine.get().respondAsync(topic, responder)));
 		}
-		else if (event instanceof ContextClosedEvent) {
+		else if (event instanceof ContextClosedEvent && usesNodeOfAncestor()) {
 			destroy();
 		}
+	}
+
+	/** If not, the node stops before the beans, and the handlers serve until then. */
+	private boolean usesNodeOfAncestor() {
+		return this.context.getBeanNamesForType(Membership.class, true, false).length == 0;
 	}
 
 	@Override
@@ -96,7 +103,7 @@ final class RequestHandlerRegistrar
 
 	@Override
 	public int getOrder() {
-		return HIGHEST_PRECEDENCE;
+		return ShutdownOrder.WITHDRAW;
 	}
 
 }

@@ -11,6 +11,7 @@ import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.Ordered;
 
 /**
  * Holds the {@code @OwnerOnly} jobs and the leader election roles of one application
@@ -39,11 +41,11 @@ import org.springframework.context.support.AbstractApplicationContext;
  * <p>
  * This bean registers the node as a candidate after all singletons are created, and
  * before the node starts. Other members therefore learn of the node and its jobs
- * together. At shutdown, this bean stops before the node does. Listeners therefore give
- * up their roles before other instances take over.
+ * together. The node resigns as soon as the context begins to close, because Spring then
+ * cancels the scheduled tasks.
  */
 final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
-		ApplicationListener<ApplicationContextEvent> {
+		ApplicationListener<ApplicationContextEvent>, Ordered {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.ownership.OwnedWork");
@@ -188,7 +190,10 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 
 	@Override
 	public void onApplicationEvent(ApplicationContextEvent event) {
-		if (event.getApplicationContext() instanceof AbstractApplicationContext other
+		if (event instanceof ContextClosedEvent && event.getApplicationContext() == this.context && this.root == this) {
+			allRoles().forEach(RoleOwnershipTracker::resign);
+		}
+		else if (event.getApplicationContext() instanceof AbstractApplicationContext other
 				&& ancestorRegistry(other) == this) {
 			if (event instanceof ContextClosedEvent) {
 				allRoles().forEach((role) -> role.revokeIn(other));
@@ -217,6 +222,11 @@ final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLif
 	@Override
 	public boolean supportsAsyncExecution() {
 		return false;
+	}
+
+	@Override
+	public int getOrder() {
+		return ShutdownOrder.WITHDRAW;
 	}
 
 	@Override

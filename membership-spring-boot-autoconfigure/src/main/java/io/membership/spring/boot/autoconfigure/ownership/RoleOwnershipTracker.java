@@ -214,14 +214,19 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	 * method also revokes the role and withdraws the node as a candidate.
 	 */
 	void close() {
+		resign();
+		this.startupGate.close();
+		this.executor.close();
+	}
+
+	/** Revokes the role, and only then lets another instance take it over. */
+	void resign() {
 		if (this.running) {
 			stop();
 			if (this.ownership != null) {
 				this.ownership.withdraw();
 			}
 		}
-		this.startupGate.close();
-		this.executor.close();
 	}
 
 	/**

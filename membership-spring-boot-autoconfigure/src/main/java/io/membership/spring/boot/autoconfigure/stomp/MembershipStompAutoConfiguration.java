@@ -15,6 +15,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
@@ -22,6 +23,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.util.unit.DataSize;
+import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer;
 import org.springframework.web.socket.messaging.AbstractSubProtocolEvent;
 
 /**
@@ -56,6 +58,16 @@ public final class MembershipStompAutoConfiguration {
 	@Bean("membership.stompLocalSessions")
 	LocalSessions membershipStompLocalSessions() {
 		return new LocalSessions();
+	}
+
+	@Bean("membership.stompClientDisconnector")
+	StompClientDisconnector membershipStompClientDisconnector(ApplicationContext context) {
+		return new StompClientDisconnector(context);
+	}
+
+	@Bean("membership.stompSessionTracking")
+	WebSocketMessageBrokerConfigurer membershipStompSessionTracking(StompClientDisconnector disconnector) {
+		return disconnector.createConfigurer();
 	}
 
 	@Bean("membership.stompBridge")

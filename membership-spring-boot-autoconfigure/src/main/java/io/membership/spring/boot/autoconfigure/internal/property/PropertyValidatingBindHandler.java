@@ -71,6 +71,11 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	 */
 	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
 
+	private static final ConfigurationPropertyName DRAIN_DELAY = ROOT.append("discovery.drain-delay");
+
+	/** The largest number of milliseconds that was probably meant as seconds. */
+	private static final Duration MAX_DRAIN_DELAY_WITHOUT_UNIT = Duration.ofMillis(120);
+
 	private static final Pattern SENSITIVE_NAME = Pattern
 		.compile("(?i).*(?:password|secret|token|credential|key)[^.]*");
 
@@ -143,8 +148,12 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 			resolveKeyPrecedence(encryption, context);
 			checkKeys(encryption);
 		}
-		else if (result instanceof Duration) {
+		else if (result instanceof Duration duration) {
 			this.durations.put(name.toString(), text(name, context));
+			if (DRAIN_DELAY.equals(name) && !duration.isZero()
+					&& duration.compareTo(MAX_DRAIN_DELAY_WITHOUT_UNIT) <= 0) {
+				warnIfUnitIsMissing(DRAIN_DELAY.toString(), text(name, context));
+			}
 		}
 		else if (ENCRYPTION.isAncestorOf(name) || name.isNumericIndex(name.getNumberOfElements() - 1)) {
 			// Encryption properties and list elements are checked with their enclosing
@@ -288,11 +297,14 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 
 	private void checkUnits(MembershipProperties properties) {
 		for (String property : MembershipOptionsFactory.implausiblyShortDurations(properties)) {
-			String number = this.durations.getOrDefault(property, "");
-			if (NUMBER.matcher(number).matches()) {
-				warn(property, " is '" + number + "'. A number without a unit means milliseconds, which is"
-						+ " probably too short. Write '" + number + "s' for seconds, or '" + number + "ms'.");
-			}
+			warnIfUnitIsMissing(property, this.durations.getOrDefault(property, ""));
+		}
+	}
+
+	private void warnIfUnitIsMissing(String property, String number) {
+		if (NUMBER.matcher(number).matches()) {
+			warn(property, " is '" + number + "'. A number without a unit means milliseconds, which is"
+					+ " probably too short. Write '" + number + "s' for seconds, or '" + number + "ms'.");
 		}
 	}
 

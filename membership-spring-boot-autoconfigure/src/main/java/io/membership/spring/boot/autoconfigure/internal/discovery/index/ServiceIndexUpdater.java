@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal.discovery.index;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.Subscription;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +53,7 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 
 	private @Nullable Subscription subscription;
 
-	private boolean frozen;
+	private boolean isShuttingDown;
 
 	private long version;
 
@@ -100,11 +102,13 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 		boolean isLocalMember = uri.equals(this.membership.myself().uri());
 		Change change;
 		synchronized (this) {
-			if (this.frozen) {
+			Collection<Member> members = isLocalMember ? this.membership.members().values() : List.of();
+			Member member = this.membership.member(uri).orElse(null);
+			// Check this after reading, because the node clears its list when it stops
+			if (this.isShuttingDown && !NodeState.isRunning(this.membership)) {
 				return;
 			}
-			change = recordChange(isLocalMember ? rebuildIndex()
-					: this.index.update(uri, instance(this.membership.member(uri).orElse(null))));
+			change = recordChange(isLocalMember ? rebuildIndex(members) : this.index.update(uri, instance(member)));
 		}
 		notifyListeners(change);
 	}
@@ -113,8 +117,8 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	public void start() {
 		Change change;
 		synchronized (this) {
-			this.frozen = false;
-			change = recordChange(rebuildIndex());
+			this.isShuttingDown = false;
+			change = recordChange(rebuildIndex(this.membership.members().values()));
 		}
 		setRunning(true);
 		notifyListeners(change);
@@ -122,13 +126,13 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 
 	@Override
 	public synchronized void stop() {
-		this.frozen = true;
+		this.isShuttingDown = true;
 		setRunning(false);
 	}
 
-	private Set<String> rebuildIndex() {
+	private Set<String> rebuildIndex(Collection<Member> members) {
 		Map<MemberUri, ServiceInstance> instances = new HashMap<>();
-		this.membership.members().values().forEach((member) -> {
+		members.forEach((member) -> {
 			ServiceInstance instance = instance(member);
 			if (instance != null) {
 				instances.put(member.uri(), instance);

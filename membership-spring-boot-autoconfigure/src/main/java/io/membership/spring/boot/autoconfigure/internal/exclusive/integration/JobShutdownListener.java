@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.integration;
 
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseCoordinator;
 
 import org.springframework.context.ApplicationContext;
@@ -38,7 +39,7 @@ public final class JobShutdownListener implements ApplicationListener<ContextClo
 
 	@Override
 	public int getOrder() {
-		return HIGHEST_PRECEDENCE;
+		return ShutdownOrder.WITHDRAW;
 	}
 
 }

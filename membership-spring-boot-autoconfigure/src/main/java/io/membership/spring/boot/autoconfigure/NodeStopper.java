@@ -1,0 +1,53 @@
+package io.membership.spring.boot.autoconfigure;
+
+import java.util.function.Supplier;
+
+import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
+
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Stops the node in the last lifecycle phase, long after {@link MembershipLifecycle} has
+ * announced the leave. See {@link ShutdownOrder}.
+ */
+final class NodeStopper extends BeforeOrAfterNodeLifecycle {
+
+	private final Supplier<MembershipLifecycle> lifecycle;
+
+	private final Runnable awaitLastWork;
+
+	/**
+	 * Creates a stopper. It must have no bean dependency on the lifecycle, because Spring
+	 * would then start the node in this bean's phase.
+	 * @param awaitLastWork waits for work that Spring's lifecycle phases do not wait for
+	 */
+	NodeStopper(Supplier<MembershipLifecycle> lifecycle, Runnable awaitLastWork) {
+		super(ShutdownOrder.STOP_PHASE);
+		this.lifecycle = SingletonSupplier.of(lifecycle)::obtain;
+		this.awaitLastWork = awaitLastWork;
+	}
+
+	@Override
+	public void start() {
+		this.lifecycle.get().setStopDeferred(true);
+		setRunning(true);
+	}
+
+	@Override
+	public void stop() {
+		setRunning(false);
+		MembershipLifecycle node = this.lifecycle.get();
+		node.setStopDeferred(false);
+		try {
+			this.awaitLastWork.run();
+		}
+		finally {
+			if (node.isRunning()) {
+				node.stop(() -> {
+				});
+			}
+		}
+	}
+
+}

@@ -1,0 +1,47 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import org.springframework.core.Ordered;
+
+/**
+ * The order in which the cluster features shut down. Every feature works for as long as
+ * the application can do work.
+ * <ol>
+ * <li>When the context begins to close, the instance stops attracting work
+ * ({@link #WITHDRAW}), and waits for its last callers ({@link #DRAIN}).</li>
+ * <li>In {@code membership.lifecycle.phase}, the node announces that it has left, but
+ * keeps running. By default, the web server then finishes its requests.</li>
+ * <li>The listeners and request handlers finish ({@link #finishPhase}), followed by
+ * Spring's executors and schedulers.</li>
+ * <li>The features send what they have queued, and stop batching ({@link #FLUSH_PHASE}).
+ * The node waits for the last work, and stops ({@link #STOP_PHASE}).</li>
+ * </ol>
+ * The first step uses listeners of {@code ContextClosedEvent}, because Spring's executors
+ * reject tasks before any lifecycle phase.
+ */
+public final class ShutdownOrder {
+
+	/** The order of the listeners that give up locks, keys and long-lived connections. */
+	public static final int WITHDRAW = Ordered.HIGHEST_PRECEDENCE;
+
+	/** The order of the listener that waits for callers, while the other work ends. */
+	public static final int DRAIN = WITHDRAW + 1;
+
+	public static final int STOP_PHASE = Integer.MIN_VALUE;
+
+	public static final int FLUSH_PHASE = STOP_PHASE + 1;
+
+	/** The lifecycle phase of Spring's executors and schedulers. */
+	private static final int EXECUTOR_PHASE = Integer.MAX_VALUE / 2;
+
+	private ShutdownOrder() {
+	}
+
+	/**
+	 * Returns the phase in which the listeners finish. It follows the leave, and precedes
+	 * the stop of the executors and connection factories that listeners use.
+	 */
+	public static int finishPhase(int nodePhase) {
+		return Math.min(BeforeOrAfterNodeLifecycle.phaseBefore(nodePhase), EXECUTOR_PHASE + 1);
+	}
+
+}
