@@ -5,12 +5,11 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -26,6 +25,7 @@ import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
 import io.membership.messaging.Frame.ReplyStatus;
+import io.membership.support.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +68,7 @@ final class TopicInbox {
 	/** The worker that is calling the application, if any. */
 	private volatile @Nullable Thread deliveringThread;
 
-	/** The replies that the responder is still computing. */
-	private final Set<Object> openReplies = ConcurrentHashMap.newKeySet();
+	private final OpenReplies openReplies;
 
 	TopicInbox(String topic, ByteBudget budget, WorkerPool workers, MessageCounters counters, LongSupplier nanoTime) {
 		this.topic = topic;
@@ -77,6 +76,7 @@ final class TopicInbox {
 		this.workers = workers;
 		this.counters = counters;
 		this.nanoTime = nanoTime;
+		this.openReplies = new OpenReplies(nanoTime);
 	}
 
 	List<TopicListener> listeners() {
@@ -128,7 +128,7 @@ final class TopicInbox {
 		ReceivedMessage request = new ReceivedMessage(sender, this.topic, content);
 		add(request, () -> {
 			if (this.nanoTime.getAsLong() - deadlineNanos < 0) {
-				respond(request, reply);
+				respond(request, this.openReplies.track(reply, deadlineNanos));
 			}
 		}, onDone);
 	}
@@ -173,21 +173,18 @@ final class TopicInbox {
 	 * delivered and answered. It holds at once for a caller that this inbox has called.
 	 */
 	synchronized BooleanSupplier createBarrier() {
-		if (Thread.currentThread() == this.deliveringThread) {
+		if (Threads.cannotBeAwaited(this.deliveringThread)) {
 			return () -> true;
 		}
-		AtomicReference<@Nullable List<Object>> awaitedReplies = new AtomicReference<>();
-		Runnable endOfQueue = () -> awaitedReplies.set(List.copyOf(this.openReplies));
+		AtomicReference<BooleanSupplier> barrier = new AtomicReference<>(() -> false);
+		Runnable endOfQueue = () -> barrier.set(this.openReplies.createBarrier());
 		if (this.isDraining) {
 			this.queue.add(endOfQueue);
 		}
 		else {
 			endOfQueue.run();
 		}
-		return () -> {
-			List<Object> awaited = awaitedReplies.get();
-			return awaited != null && awaited.stream().noneMatch(this.openReplies::contains);
-		};
+		return () -> Objects.requireNonNull(barrier.get()).getAsBoolean();
 	}
 
 	private boolean enqueue(Runnable delivery) {
@@ -264,15 +261,11 @@ final class TopicInbox {
 			reply.accept(ReplyStatus.NO_RESPONDER, new byte[0]);
 			return;
 		}
-		Object openReply = new Object();
-		this.openReplies.add(openReply);
-		BiConsumer<ReplyStatus, byte[]> finalReply = reply
-			.andThen((status, content) -> this.openReplies.remove(openReply));
 		try {
-			current.apply(request).whenComplete((content, error) -> sendReply(content, error, finalReply));
+			current.apply(request).whenComplete((content, error) -> sendReply(content, error, reply));
 		}
 		catch (Throwable ex) {
-			sendReply(null, ex, finalReply);
+			sendReply(null, ex, reply);
 		}
 	}
 

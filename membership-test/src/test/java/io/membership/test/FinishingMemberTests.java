@@ -195,6 +195,17 @@ class FinishingMemberTests {
 	}
 
 	@Test
+	void replyIsNotAwaitedAfterItsRequestHasTimedOut() {
+		this.finishing.messages().respondAsync("q", (request) -> new CompletableFuture<>());
+		this.cluster.run(1);
+		CompletableFuture<byte[]> reply = this.staying.messages().request(uri(this.finishing), "q", bytes(""), TIMEOUT);
+		this.cluster.run(3);
+
+		assertThat(reply).isCompletedExceptionally();
+		assertThat(this.finishing.awaitListeners(Duration.ZERO)).isTrue();
+	}
+
+	@Test
 	void listenerDoesNotWaitForItself() {
 		List<Boolean> results = new ArrayList<>();
 		this.finishing.addPublishedEventListener((event) -> results.add(this.finishing.awaitListeners(TIMEOUT)));

@@ -9,6 +9,8 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,12 +54,14 @@ class JoinAttemptTests {
 		assertThat(node.members()).hasSize(31);
 	}
 
-	@Test
-	void attemptEndsWithTheListOfASeedWithoutExtensions() {
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void attemptEndsWithTheAnswerOfASeedWithoutExtensions(boolean hasExtensions) {
 		start(builder("seed").options(MembershipOptions.REFERENCE));
-		Membership node = start(builder("new").seeds("seed:3301"));
+		Membership node = start(builder("new").seeds("seed:3301")
+			.options(hasExtensions ? MembershipOptions.builder().build() : MembershipOptions.REFERENCE));
 
-		assertThat(node.awaitJoinAttempt(Duration.ofMillis(1500))).isTrue();
+		assertThat(node.awaitJoinAttempt(Duration.ofMillis(50))).isTrue();
 		assertThat(node.members()).hasSize(2);
 	}
 

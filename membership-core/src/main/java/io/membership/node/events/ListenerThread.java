@@ -13,6 +13,7 @@ import java.util.function.IntPredicate;
 import io.membership.MembershipObserver;
 import io.membership.node.state.ErrorReporter;
 import io.membership.node.state.Uninterruptibles;
+import io.membership.support.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -166,7 +167,7 @@ public final class ListenerThread {
 	 * delivered. It holds at once for a caller on the listeners' own thread.
 	 */
 	synchronized BooleanSupplier createBarrier() {
-		if (Thread.currentThread() == this.thread) {
+		if (Threads.cannotBeAwaited(this.thread)) {
 			return () -> true;
 		}
 		long lastQueued = this.startedCount + backlogSize();

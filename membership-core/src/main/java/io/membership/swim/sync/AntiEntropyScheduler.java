@@ -111,8 +111,6 @@ public final class AntiEntropyScheduler {
 
 	private @Nullable Long differingSinceNanos;
 
-	private boolean hasReceivedFullState;
-
 	private long lastDigest;
 
 	private long lastListChangeNanos;
@@ -243,7 +241,6 @@ public final class AntiEntropyScheduler {
 	/** Applies a full-state response, whether or not this node requested it. */
 	public void receive(Message.SyncAck response) {
 		boolean changed = apply(response.sender(), response.entries());
-		this.hasReceivedFullState |= !this.table.isSelf(response.sender());
 		if (this.awaitsFullState) {
 			scheduleFullStateExchange(nextDelay(changed, this.fullStateBackoff));
 		}
@@ -271,12 +268,15 @@ public final class AntiEntropyScheduler {
 	/**
 	 * Returns whether this node has received a peer's member list, or has found that it
 	 * equals its own. A list may fill many packets, so the peer must have stopped
-	 * sending.
+	 * sending. Peers without digests have already filled their ACKs with members.
 	 */
 	public boolean hasReceivedMemberList() {
 		boolean isReceiving = this.rangeExchange != null
 				&& this.scheduler.nanoTime() - this.rangeExchange.lastActivityNanos < END_OF_RESPONSE.toNanos();
-		return this.hasReceivedFullState || (!this.neverCompared && !isReceiving);
+		boolean canCompare = this.table.all()
+			.anyMatch((other) -> other.isAlive() && !this.table.isSelf(other.uri())
+					&& this.capabilities.isSupportedBy(other.uri(), Capability.VIEW_DIGEST));
+		return !canCompare || (!this.neverCompared && !isReceiving);
 	}
 
 	/**

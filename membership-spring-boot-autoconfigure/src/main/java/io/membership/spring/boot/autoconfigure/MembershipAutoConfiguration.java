@@ -46,7 +46,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnMembershipBooleanProperty(name = "membership.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(MembershipProperties.class)
 @Import(MembershipPropertyBinder.class)
-@ImportRuntimeHints({ MembershipOptionsFactory.Hints.class, DnsSrvRuntimeHints.class, LateExecutorAwaiter.Hints.class })
+@ImportRuntimeHints({ MembershipOptionsFactory.Hints.class, DnsSrvRuntimeHints.class, LastWorkAwaiter.Hints.class })
 public final class MembershipAutoConfiguration {
 
 	@Bean("membership.beanNames")
@@ -110,14 +110,17 @@ public final class MembershipAutoConfiguration {
 		return new RunningWorkAwaiter(membership, timeout, properties.getLifecycle().getPhase());
 	}
 
+	@Bean("membership.lastWorkAwaiter")
+	@ConditionalOnMissingBean
+	LastWorkAwaiter membershipLastWorkAwaiter(ObjectProvider<RunningWorkAwaiter> listeners,
+			ConfigurableApplicationContext context) {
+		return new LastWorkAwaiter(context, () -> listeners.getObject().awaitListeners());
+	}
+
 	@Bean("membership.nodeStopper")
 	@ConditionalOnMissingBean
-	NodeStopper membershipNodeStopper(ObjectProvider<MembershipLifecycle> lifecycle,
-			ObjectProvider<RunningWorkAwaiter> awaiter, ConfigurableApplicationContext context) {
-		return new NodeStopper(lifecycle::getObject, () -> {
-			LateExecutorAwaiter.awaitTasks(context);
-			awaiter.getObject().awaitListeners();
-		});
+	NodeStopper membershipNodeStopper(ObjectProvider<MembershipLifecycle> lifecycle) {
+		return new NodeStopper(lifecycle::getObject);
 	}
 
 }

@@ -185,8 +185,9 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Announces the leave while the context stops, and otherwise stops the node. Both
-	 * happen synchronously, on the calling thread.
+	 * Announces the leave, synchronously on the thread that closes the context. The node
+	 * keeps running until the last lifecycle phase or {@link #stop()}. Without the
+	 * auto-configuration, it stops at once.
 	 * <p>
 	 * Stopping on another thread could deadlock. Suppose that a membership listener
 	 * closes the context. The listener then waits for the node to stop, while the

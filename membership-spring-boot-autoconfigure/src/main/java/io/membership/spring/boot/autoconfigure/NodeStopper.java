@@ -15,17 +15,13 @@ final class NodeStopper extends BeforeOrAfterNodeLifecycle {
 
 	private final Supplier<MembershipLifecycle> lifecycle;
 
-	private final Runnable awaitLastWork;
-
 	/**
 	 * Creates a stopper. It must have no bean dependency on the lifecycle, because Spring
 	 * would then start the node in this bean's phase.
-	 * @param awaitLastWork waits for work that Spring's lifecycle phases do not wait for
 	 */
-	NodeStopper(Supplier<MembershipLifecycle> lifecycle, Runnable awaitLastWork) {
+	NodeStopper(Supplier<MembershipLifecycle> lifecycle) {
 		super(ShutdownOrder.STOP_PHASE);
 		this.lifecycle = SingletonSupplier.of(lifecycle)::obtain;
-		this.awaitLastWork = awaitLastWork;
 	}
 
 	@Override
@@ -39,14 +35,9 @@ final class NodeStopper extends BeforeOrAfterNodeLifecycle {
 		setRunning(false);
 		MembershipLifecycle node = this.lifecycle.get();
 		node.setStopDeferred(false);
-		try {
-			this.awaitLastWork.run();
-		}
-		finally {
-			if (node.isRunning()) {
-				node.stop(() -> {
-				});
-			}
+		if (node.isRunning()) {
+			node.stop(() -> {
+			});
 		}
 	}
 

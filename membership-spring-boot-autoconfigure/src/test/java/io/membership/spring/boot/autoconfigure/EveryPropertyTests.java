@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.lang.annotation.Annotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -82,6 +83,17 @@ class EveryPropertyTests {
 	private static final List<String> DECORATED_VALUES = List.of("\"a\"", "'a'", "a ", "\u00a0a", "\ufeffa\r\n");
 
 	private final List<String> warnings = new ArrayList<>();
+
+	@Test
+	void shortDrainDelayWithoutAUnitCausesAWarning() {
+		String name = "membership.discovery.drain-delay";
+		assertThat(read(name, "5")).isEqualTo(Duration.ofMillis(5));
+		assertThat(this.warnings).singleElement().asString().contains(name, "Write '5s'");
+		for (String intended : List.of("0", "5s", "5ms", "5000")) {
+			read(name, intended);
+			assertThat(this.warnings).as(intended).isEmpty();
+		}
+	}
 
 	static List<String> switches() {
 		return names("properties", "java.lang.Boolean");

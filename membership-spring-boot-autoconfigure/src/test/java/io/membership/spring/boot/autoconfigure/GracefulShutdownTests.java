@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -33,6 +34,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -185,14 +187,34 @@ class GracefulShutdownTests {
 
 	@Test
 	@Tag("slow")
-	void changeAfterTheStopIsReported(CapturedOutput output) {
-		this.staying.context.stop();
+	void changeWhileBeansAreDestroyedIsReported(CapturedOutput output) {
+		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP);
+		stopping.shop.changesWhenDestroyed = true;
 
-		this.staying.shop.evictAndPublishEvent();
-		this.staying.close();
+		stopping.close();
 
 		assertThat(output.getAll()).containsPattern("WARN.*Evictions from the caches \\[prices] were not sent")
 			.containsPattern("WARN.*An event was delivered only locally");
+	}
+
+	@Test
+	@Tag("slow")
+	void manyEvictionsOfALateTaskAreBatched(CapturedOutput output) {
+		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+		executor.setWaitForTasksToCompleteOnShutdown(true);
+		executor.setAwaitTerminationSeconds(60);
+		ShopInstance stopping = start(WebApplicationType.NONE,
+				(context) -> context.registerBean(ThreadPoolTaskExecutor.class, () -> executor));
+		executor.execute(() -> {
+			stopping.shop.hasBegun.complete(true);
+			stopping.shop.mayContinue.join();
+			IntStream.range(0, 200).forEach(stopping.shop.prices()::evict);
+			stopping.shop.change();
+		});
+
+		closeDuringWork(stopping);
+
+		assertThat(output).doesNotContain("were not sent");
 	}
 
 	private void closeDuringWork(ShopInstance stopping) {

@@ -65,16 +65,16 @@ class StartupTests {
 	}
 
 	@Test
-	void eventsBeyondTheQueuesCapacityAreReported(CapturedOutput output) {
+	void fullQueueIsReportedAndSentEvenIfTheApplicationClosesAtOnce(CapturedOutput output) {
 		try (ShopInstance started = new ShopInstance(WebApplicationType.SERVLET, this.running,
 				onServerStart((context) -> {
 					for (int i = 0; i < 300; i++) {
 						context.publishEvent(new PriceChanged("tea"));
 					}
 				}))) {
-			await().atMost(30, TimeUnit.SECONDS).until(() -> this.running.shop.received.size() == 256);
 			assertThat(output).containsOnlyOnce("256 events from the startup are already waiting");
 		}
+		await().until(() -> this.running.shop.received.size() == 256);
 	}
 
 	private Consumer<GenericApplicationContext> slowSeed(long millis) {

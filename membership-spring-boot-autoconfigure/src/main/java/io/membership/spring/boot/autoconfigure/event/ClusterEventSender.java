@@ -24,6 +24,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.GenericApplicationListener;
 import org.springframework.context.support.AbstractApplicationContext;
@@ -89,6 +90,8 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	public void destroy() {
 		this.ancestorSender.stop();
 		this.startupQueue.discardAll();
+		// Spring has removed this listener, but destroys the application's beans later
+		this.context.addApplicationListener(new LateEventReporter());
 	}
 
 	/**
@@ -233,6 +236,31 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 		return Ordered.HIGHEST_PRECEDENCE;
 	}
 
+	private void reportUnsent(Object event, String meterTag, String reason) {
+		this.unsentWarning.log(
+				"An event was delivered only locally, and other instances did not receive it: " + "event={} reason={}",
+				event, reason);
+		EVENT_COUNTER.increment(this.context.getBeanFactory(), meterTag, "refused");
+	}
+
+	/** Reports the events that beans publish while they are destroyed. */
+	private final class LateEventReporter implements ApplicationListener<PayloadApplicationEvent<?>> {
+
+		@Override
+		public void onApplicationEvent(PayloadApplicationEvent<?> event) {
+			ClusterEvent annotation = ClusterEventTypeRegistry.annotation(event.getPayload().getClass());
+			if (annotation != null && !(event instanceof RemoteEvent)) {
+				reportUnsent(annotation.value(), annotation.value(), "The application has stopped");
+			}
+		}
+
+		@Override
+		public boolean supportsAsyncExecution() {
+			return false;
+		}
+
+	}
+
 	/** A serialized event, with the trace in which it was published. */
 	private final class OutgoingEvent implements StartupEventQueue.Event {
 
@@ -254,9 +282,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 
 		@Override
 		public void discard(String reason) {
-			ClusterEventSender.this.unsentWarning.log("An event was delivered only locally, and other instances did "
-					+ "not receive it: event={} reason={}", this.name, reason);
-			count(this.name, "refused");
+			reportUnsent(this.name, this.name.name(), reason);
 		}
 
 	}

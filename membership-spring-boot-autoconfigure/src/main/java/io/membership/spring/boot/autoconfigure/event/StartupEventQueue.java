@@ -59,10 +59,22 @@ final class StartupEventQueue implements ApplicationListener<ApplicationContextE
 		sendQueued();
 	}
 
-	/** Sends the events when the context has started or restarted. */
+	/**
+	 * Sends the events when the context has started or restarted. A context that closes
+	 * soon afterwards waits for those that the rate limit still holds back.
+	 */
 	@Override
-	public void onApplicationEvent(ApplicationContextEvent event) {
+	public synchronized void onApplicationEvent(ApplicationContextEvent event) {
 		sendQueued();
+		long deadline = System.nanoTime() + RETRY_DELAY.toNanos() * MAX_RETRIES;
+		try {
+			while (this.context.isClosed() && this.isRetryScheduled && deadline - System.nanoTime() > 0) {
+				wait(RETRY_DELAY.toMillis());
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	private synchronized void sendQueued() {

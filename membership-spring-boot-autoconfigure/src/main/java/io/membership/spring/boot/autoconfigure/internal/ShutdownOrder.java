@@ -12,16 +12,20 @@ import org.springframework.core.Ordered;
  * keeps running. By default, the web server then finishes its requests.</li>
  * <li>The listeners and request handlers finish ({@link #finishPhase}), followed by
  * Spring's executors and schedulers.</li>
- * <li>The features send what they have queued, and stop batching ({@link #FLUSH_PHASE}).
- * The node waits for the last work, and stops ({@link #STOP_PHASE}).</li>
+ * <li>Work that no phase has waited for finishes ({@link #LAST_WORK_PHASE}).</li>
+ * <li>The features send what they have queued ({@link #FLUSH_PHASE}), and the node stops
+ * ({@link #STOP_PHASE}).</li>
  * </ol>
- * The first step uses listeners of {@code ContextClosedEvent}, because Spring's executors
- * reject tasks before any lifecycle phase.
+ * The first step uses listeners of {@code ContextClosedEvent}, because Spring stops its
+ * schedulers on that event, and its gRPC server in the very first phase.
  */
 public final class ShutdownOrder {
 
-	/** The order of the listeners that give up locks, keys and long-lived connections. */
-	public static final int WITHDRAW = Ordered.HIGHEST_PRECEDENCE;
+	/**
+	 * The order of the listeners that give up locks, keys and long-lived connections.
+	 * Only {@link ContextHierarchyTracker} runs earlier.
+	 */
+	public static final int WITHDRAW = Ordered.HIGHEST_PRECEDENCE + 1;
 
 	/** The order of the listener that waits for callers, while the other work ends. */
 	public static final int DRAIN = WITHDRAW + 1;
@@ -29,6 +33,8 @@ public final class ShutdownOrder {
 	public static final int STOP_PHASE = Integer.MIN_VALUE;
 
 	public static final int FLUSH_PHASE = STOP_PHASE + 1;
+
+	public static final int LAST_WORK_PHASE = FLUSH_PHASE + 1;
 
 	/** The lifecycle phase of Spring's executors and schedulers. */
 	private static final int EXECUTOR_PHASE = Integer.MAX_VALUE / 2;

@@ -41,8 +41,8 @@ import org.springframework.core.Ordered;
  * <p>
  * This bean registers the node as a candidate after all singletons are created, and
  * before the node starts. Other members therefore learn of the node and its jobs
- * together. The node resigns as soon as the context begins to close, because Spring then
- * cancels the scheduled tasks.
+ * together. The node resigns as soon as the context begins to close, so that it begins no
+ * new work.
  */
 final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
 		ApplicationListener<ApplicationContextEvent>, Ordered {

@@ -25,7 +25,7 @@ import org.springframework.web.socket.handler.WebSocketHandlerDecorator;
 /**
  * Closes the connections of all STOMP clients when the context begins to close, so that
  * they reconnect to another instance. Spring would keep them until the web server has
- * stopped, although its executors already reject their messages.
+ * stopped, and a SockJS stream would delay that.
  */
 final class StompClientDisconnector implements ApplicationListener<ContextClosedEvent>, Ordered {
 

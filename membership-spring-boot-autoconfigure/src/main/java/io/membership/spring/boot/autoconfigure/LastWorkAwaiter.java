@@ -3,6 +3,8 @@ package io.membership.spring.boot.autoconfigure;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.RuntimeHints;
@@ -14,24 +16,43 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Waits for the tasks of executors that are set to await their termination. Spring waits
- * for those only when it destroys the beans, which is after the node has stopped. This
- * class waits for no longer than each executor would.
+ * Waits at shutdown for the work that Spring's lifecycle phases leave running: listeners
+ * that began during those phases, and the tasks of executors that are set to await their
+ * termination. Spring waits for these tasks only when it destroys the beans, which is
+ * after the node has stopped. This class waits for no longer than each executor would.
  */
-final class LateExecutorAwaiter {
+final class LastWorkAwaiter extends BeforeOrAfterNodeLifecycle {
 
 	/** The field of an executor that holds its waiting time. It has no getter. */
 	private static final String TIMEOUT_FIELD = "awaitTerminationMillis";
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	private LateExecutorAwaiter() {
+	private final ConfigurableApplicationContext context;
+
+	private final Runnable awaitListeners;
+
+	LastWorkAwaiter(ConfigurableApplicationContext context, Runnable awaitListeners) {
+		super(ShutdownOrder.LAST_WORK_PHASE);
+		this.context = context;
+		this.awaitListeners = awaitListeners;
 	}
 
-	static void awaitTasks(ConfigurableApplicationContext context) {
-		if (!context.isClosed()) {
-			return;
+	@Override
+	public void start() {
+		setRunning(true);
+	}
+
+	@Override
+	public void stop() {
+		setRunning(false);
+		if (this.context.isClosed()) {
+			awaitTasks(this.context);
 		}
+		this.awaitListeners.run();
+	}
+
+	private static void awaitTasks(ConfigurableApplicationContext context) {
 		long startNanos = System.nanoTime();
 		for (String name : context.getBeanFactory()
 			.getBeanNamesForType(ExecutorConfigurationSupport.class, false, false)) {
