@@ -95,6 +95,16 @@ final class MessageCounters {
 		warn("A listener or responder failed: topic={}", topic, error);
 	}
 
+	void threadNotStarted(Throwable cause) {
+		warn("Could not start a thread for messages: {}. Messages and replies wait until a thread is available. Check"
+				+ " the process's limits for threads and memory.", cause.toString());
+	}
+
+	void callbacksBlocked(int threads) {
+		warn("Replies are waiting, because callbacks block all {} threads that complete requests. Do not block in a"
+				+ " callback: use thenCompose, or pass an executor to an asynchronous method.", threads);
+	}
+
 	void rejectedConnection(Throwable cause) {
 		this.rejectedConnections.incrementAndGet();
 		logger.debug("Closed an incoming connection for messages: {}", cause.toString());

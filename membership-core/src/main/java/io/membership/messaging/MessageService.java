@@ -112,7 +112,7 @@ public final class MessageService implements Messages {
 
 	private WorkerPool createWorkers(String suffix, boolean growsWhenStalled) {
 		ClassLoader applicationLoader = Thread.currentThread().getContextClassLoader();
-		return new WorkerPool(MAX_WORKERS, growsWhenStalled, () -> createWorkerThread((task) -> {
+		return new WorkerPool(MAX_WORKERS, growsWhenStalled, this.counters, () -> createWorkerThread((task) -> {
 			Thread thread = new Thread(null, task, threadName(suffix), 0, false);
 			thread.setDaemon(true);
 			thread.setContextClassLoader(applicationLoader);

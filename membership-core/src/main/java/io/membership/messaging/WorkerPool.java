@@ -1,108 +1,155 @@
 package io.membership.messaging;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Runs application code in parallel, on single-threaded executors that the platform
  * provides. The most recently used worker gets the next task, so the threads of the other
- * workers end when they are not needed. Tasks wait while all workers are busy.
- * Thread-safe.
+ * workers end when they are not needed. Tasks wait while all workers are busy, and while
+ * no thread can be started. Thread-safe.
  */
 final class WorkerPool implements Executor {
 
-	private static final long STALL_CHECK_MILLIS = 200;
+	private static final int MAX_GROWTH_FACTOR = 8;
+
+	private static final long CHECK_MILLIS = 200;
+
+	private final int normalWorkers;
 
 	private final int maxWorkers;
 
-	private final boolean growsWhenStalled;
-
 	private final Supplier<ExecutorService> factory;
+
+	private final MessageCounters counters;
 
 	private final Deque<ExecutorService> idle = new ArrayDeque<>(0);
 
-	private final Queue<Runnable> waiting = new ArrayDeque<>(0);
+	private final Deque<Runnable> waiting = new ArrayDeque<>(0);
 
 	private int busy;
 
 	private long finishedTasks;
 
-	private boolean isStallCheckScheduled;
+	private boolean isCheckScheduled;
 
 	private boolean keepsIdleWorkers;
 
 	/**
 	 * Creates a pool.
-	 * @param growsWhenStalled whether the pool exceeds its limit if all workers are
-	 * blocked, because they may wait for the tasks in its queue
+	 * @param normalWorkers the number of busy workers at which tasks begin to wait
+	 * @param growsWhenStalled whether the pool grows to a multiple of that number if all
+	 * workers are blocked, because they may wait for the tasks in its queue
 	 */
-	WorkerPool(int maxWorkers, boolean growsWhenStalled, Supplier<ExecutorService> factory) {
-		this.growsWhenStalled = growsWhenStalled;
-		this.maxWorkers = maxWorkers;
+	WorkerPool(int normalWorkers, boolean growsWhenStalled, MessageCounters counters,
+			Supplier<ExecutorService> factory) {
+		this.normalWorkers = normalWorkers;
+		this.maxWorkers = growsWhenStalled ? normalWorkers * MAX_GROWTH_FACTOR : normalWorkers;
 		this.factory = factory;
+		this.counters = counters;
 	}
 
 	@Override
 	public void execute(Runnable task) {
 		synchronized (this) {
-			if (this.busy >= this.maxWorkers) {
-				this.waiting.add(task);
-				scheduleStallCheck();
-				return;
-			}
-			this.busy++;
+			this.waiting.add(task);
 		}
-		startWorker(task);
+		startWorkers(this.normalWorkers);
 	}
 
-	/** Checks in real time, because threads block in real time even in a simulation. */
-	private synchronized void scheduleStallCheck() {
-		if (this.growsWhenStalled && !this.isStallCheckScheduled && !this.waiting.isEmpty()) {
-			long finished = this.finishedTasks;
-			CompletableFuture.delayedExecutor(STALL_CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-				.execute(() -> growIfStalled(finished));
-			this.isStallCheckScheduled = true;
+	/**
+	 * Starts workers until no task waits, the limit is reached, or one fails to start.
+	 */
+	private void startWorkers(int limit) {
+		Runnable task = claimTask(limit);
+		while (task != null && startWorker(task)) {
+			task = claimTask(limit);
 		}
+		scheduleCheck();
 	}
 
-	private void growIfStalled(long previouslyFinished) {
-		List<Runnable> tasks = new ArrayList<>();
+	private synchronized @Nullable Runnable claimTask(int limit) {
+		if (this.busy >= limit || this.waiting.isEmpty()) {
+			return null;
+		}
+		this.busy++;
+		return this.waiting.remove();
+	}
+
+	/** Returns the task to the queue if the worker's thread cannot start. */
+	private boolean startWorker(Runnable task) {
+		ExecutorService worker;
 		synchronized (this) {
-			while (this.finishedTasks == previouslyFinished && tasks.size() < this.maxWorkers
-					&& !this.waiting.isEmpty()) {
-				tasks.add(this.waiting.remove());
-			}
-			this.busy += tasks.size();
-			this.isStallCheckScheduled = false;
-			scheduleStallCheck();
-		}
-		tasks.forEach(this::startWorker);
-	}
-
-	private void startWorker(Runnable task) {
-		ExecutorService reused;
-		synchronized (this) {
-			reused = this.idle.pollFirst();
+			worker = this.idle.pollFirst();
 		}
 		try {
-			ExecutorService worker = (reused != null) ? reused : this.factory.get();
-			worker.execute(() -> run(task, worker));
+			worker = (worker != null) ? worker : this.factory.get();
+			runOn(worker, task);
+			return true;
 		}
 		catch (RuntimeException | Error ex) {
+			if (worker != null) {
+				// The executor may have queued the task, which must not run twice
+				worker.shutdownNow();
+			}
 			synchronized (this) {
 				this.busy--;
-				this.waiting.add(task);
+				this.waiting.addFirst(task);
 			}
-			throw ex;
+			this.counters.threadNotStarted(ex);
+			return false;
 		}
+	}
+
+	private void runOn(ExecutorService worker, Runnable task) {
+		worker.execute(() -> run(task, worker));
+	}
+
+	/**
+	 * Schedules a check if tasks wait and another worker could take them. Checks in real
+	 * time, because threads block in real time even in a simulation.
+	 */
+	private synchronized void scheduleCheck() {
+		boolean mayStartWorker = this.busy < this.normalWorkers || this.normalWorkers < this.maxWorkers;
+		if (this.isCheckScheduled || this.waiting.isEmpty() || !mayStartWorker) {
+			return;
+		}
+		long finished = this.finishedTasks;
+		try {
+			CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+				.execute(() -> check(finished));
+			this.isCheckScheduled = true;
+		}
+		catch (OutOfMemoryError ex) {
+			// The JDK's timer has no thread yet. The next task tries again.
+			this.counters.threadNotStarted(ex);
+		}
+	}
+
+	/** Replaces workers that failed to start, and grows if no task has finished. */
+	private void check(long previouslyFinished) {
+		int limit = this.normalWorkers;
+		boolean isExhausted;
+		synchronized (this) {
+			this.isCheckScheduled = false;
+			boolean isStalled = this.finishedTasks == previouslyFinished && !this.waiting.isEmpty();
+			if (isStalled) {
+				limit = Math.min(this.busy + this.normalWorkers, this.maxWorkers);
+			}
+			isExhausted = isStalled && this.busy >= this.maxWorkers && this.normalWorkers < this.maxWorkers;
+		}
+		if (isExhausted) {
+			this.counters.callbacksBlocked(this.maxWorkers);
+		}
+		startWorkers(limit);
 	}
 
 	synchronized boolean hasWaitingTasks() {
@@ -132,7 +179,7 @@ final class WorkerPool implements Executor {
 			}
 		}
 		if (next != null) {
-			worker.execute(() -> run(next, worker));
+			runOn(worker, next);
 		}
 		else {
 			worker.shutdown();
