@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts dropped inbound packets and logs their sources at a limited rate. A node with a
- * wrong key retries indefinitely, so each source is logged once an hour. A member of
+ * wrong key retries indefinitely, so each host is logged once an hour. A member of
  * another cluster is logged only once. Confined to the protocol thread.
  */
 public final class DroppedPacketLog {
@@ -28,7 +28,7 @@ public final class DroppedPacketLog {
 	/** The minimum interval between any two log lines. */
 	static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-	/** The minimum interval between two log lines with the same source and reason. */
+	/** The minimum interval between two log lines with the same host and reason. */
 	static final long SOURCE_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
 	/**
@@ -75,7 +75,7 @@ public final class DroppedPacketLog {
 		if (now - this.lastLoggedNanos < MIN_INTERVAL_NANOS) {
 			return;
 		}
-		Source source = new Source(reason, from);
+		Source source = new Source(reason, hostOf(from));
 		Long lastLogged = this.lastLoggedBySource.get(source);
 		if (lastLogged == null || now - lastLogged >= SOURCE_INTERVAL_NANOS) {
 			this.lastLoggedBySource.put(source, now);
@@ -83,9 +83,13 @@ public final class DroppedPacketLog {
 			logger.atWarn()
 				.addKeyValue("membership.source", from::toString)
 				.addKeyValue("membership.reason", reason::displayName)
-				.log("Dropped a packet: from={} reason={}.{} (logged once an hour for each source)", from, reason,
+				.log("Dropped a packet: from={} reason={}.{} (logged once an hour for each host)", from, reason,
 						advice(reason));
 		}
+	}
+
+	private static String hostOf(InetSocketAddress source) {
+		return source.isUnresolved() ? source.getHostString() : source.getAddress().getHostAddress();
 	}
 
 	private static String advice(DropReason reason) {
@@ -127,7 +131,8 @@ public final class DroppedPacketLog {
 		return "'" + name.replace("\r", "\\r").replace("\n", "\\n").replace("\t", "\\t") + "'";
 	}
 
-	private record Source(DropReason reason, InetSocketAddress address) {
+	/** Omits the port, because a sender can use another one for each packet. */
+	private record Source(DropReason reason, String host) {
 
 	}
 

@@ -1,5 +1,6 @@
 package io.membership.node.transport;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -97,6 +98,16 @@ class DroppedPacketLogTests {
 		}
 		assertThat(this.lines.list).hasSize(3);
 		assertThat(this.counted).hasSize(3 * 180);
+	}
+
+	@Test
+	void hostThatSendsFromChangingPortsIsLoggedOnceAnHour() {
+		for (int i = 0; i < 360; i++) {
+			this.log.dropped(DropReason.UNDECRYPTABLE,
+					new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000 + i));
+			this.now += TimeUnit.SECONDS.toNanos(10);
+		}
+		assertThat(this.lines.list).hasSize(1);
 	}
 
 	@Test
