@@ -2,6 +2,7 @@ package io.membership.test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -183,6 +184,31 @@ class DnsSeedTests {
 		sent.clear();
 		this.network.run(Duration.ofMinutes(10));
 		assertThat(sent.stream().filter(MembershipObserver.MessageType.PING::equals).count()).isBetween(590L, 610L);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void lastNodeAfterARolloutAndAScaleDownIsNotIsolated(boolean oldNodeCrashes) {
+		VirtualHost[] hosts = IntStream.range(0, 6)
+			.mapToObj((i) -> this.network.host("n" + i))
+			.toArray(VirtualHost[]::new);
+		for (int i = 0; i < hosts.length; i++) {
+			this.network.name("mesh", Arrays.copyOfRange(hosts, Math.max(0, i - 3), i + 1));
+			start(hosts[i], DNS_SEED);
+			this.network.run(Duration.ofSeconds(10));
+			if (i == 3 && oldNodeCrashes) {
+				this.nodes.get(0).crash();
+			}
+			else if (i >= 3) {
+				this.nodes.get(i - 3).leave();
+			}
+		}
+		Membership last = this.nodes.get(5);
+		this.nodes.subList(3, 5).forEach(Membership::leave);
+		// DNS still returns the addresses of the nodes that have left
+		assertThat(this.network.runUntil(() -> last.state().unanswered(), Duration.ofSeconds(30))).isFalse();
+		this.network.name("mesh", hosts[5]);
+		assertThat(this.network.runUntil(() -> last.state().unanswered(), Duration.ofMinutes(2))).isFalse();
 	}
 
 	private Membership start(VirtualHost host, String... seeds) {

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning when this node gets no responses from any seed node or member. Members
- * that have left gracefully are not expected to respond. This node cannot tell whether it
- * is cut off or all other nodes are down.
+ * that have left gracefully are not expected to respond, nor are members that were
+ * declared dead while others still responded. This node cannot tell whether it is cut off
+ * or all other nodes are down.
  * <p>
  * Isolation is detected from the time since the last response. Waiting until every member
  * has been declared dead would take too long in a large cluster.
@@ -120,11 +121,21 @@ public final class IsolationDetector {
 	/** Returns some of the seeds and members that should respond, for the warning. */
 	private List<MemberUri> expectedResponders() {
 		Stream<MemberUri> contacted = Stream.concat(this.joiner.seeds().stream(), this.joiner.contacts().stream());
-		return Stream.concat(contacted, this.table.all().map(Rumor::uri))
+		return Stream
+			.concat(contacted, this.table.all().map(Rumor::uri).filter((uri) -> !failedBeforeLastResponse(uri)))
 			.filter(this::shouldRespond)
 			.distinct()
 			.limit(MAX_LOGGED_ADDRESSES)
 			.toList();
+	}
+
+	/**
+	 * Returns whether this node has received a response since the member departed. The
+	 * member's silence then says nothing about this node's connection.
+	 */
+	private boolean failedBeforeLastResponse(MemberUri uri) {
+		Long departed = this.table.departed().departedAtNanos(uri);
+		return departed != null && this.lastResponseNanos - departed > 0;
 	}
 
 	/**

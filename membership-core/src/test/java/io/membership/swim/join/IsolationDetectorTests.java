@@ -135,6 +135,34 @@ class IsolationDetectorTests {
 		assertThat(logLines()).isEmpty();
 	}
 
+	@Test
+	void lastMemberAfterAScaleDownIsNotIsolated() {
+		begin(4, MembershipOptions.DEFAULTS);
+		this.nodes.subList(1, 4).forEach((node) -> node.protocol().leave());
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(logLines()).isEmpty();
+	}
+
+	@Test
+	void earlierCrashDoesNotMakeTheLastMemberAfterAScaleDownIsolated() {
+		begin(4, MembershipOptions.DEFAULTS);
+		this.nodes.get(3).crash();
+		this.cluster.advance(Duration.ofMinutes(1));
+		this.nodes.subList(1, 3).forEach((node) -> node.protocol().leave());
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(logLines()).isEmpty();
+		assertThat(isUnanswered(this.nodes.get(0))).isFalse();
+	}
+
+	@Test
+	void nodeStaysIsolatedAfterItHasDeclaredAllMembersDead() {
+		begin(3, MembershipOptions.DEFAULTS);
+		this.nodes.subList(1, 3).forEach(VirtualNode::crash);
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(logLines()).singleElement().asString().startsWith("No member has responded");
+		assertThat(isUnanswered(this.nodes.get(0))).isTrue();
+	}
+
 	private void begin(int size, MembershipOptions options) {
 		this.nodes.addAll(this.cluster.star(size, options));
 		this.cluster.until("all know each other", Duration.ofMinutes(2),
