@@ -172,7 +172,7 @@ public class MembershipKeysEndpoint {
 		return onCluster("remove", fingerprint, () -> this.coordinator.remove(fingerprint, Boolean.TRUE.equals(force)));
 	}
 
-	private static ClusterStepDescriptor onCluster(String step, String fingerprint,
+	private ClusterStepDescriptor onCluster(String step, String fingerprint,
 			Supplier<Map<MemberUri, RotationReply>> operation) {
 		Map<MemberUri, RotationReply> replies;
 		try {
@@ -185,7 +185,10 @@ public class MembershipKeysEndpoint {
 		replies.forEach((member, reply) -> results.put(member.toString(), new MemberResultDescriptor(
 				reply.outcome().displayName(), reply.reason().isEmpty() ? null : reply.reason(), reply.keys())));
 		boolean isComplete = replies.values().stream().allMatch((reply) -> reply.outcome().isSuccess());
-		return new ClusterStepDescriptor(step, fingerprint, isComplete, results);
+		Map<String, String> absent = new LinkedHashMap<>();
+		this.coordinator.absentMembers()
+			.forEach((member, status) -> absent.put(member.toString(), status.displayName()));
+		return new ClusterStepDescriptor(step, fingerprint, isComplete, results, absent);
 	}
 
 	private static EncryptionKey parse(String key) {
@@ -302,12 +305,27 @@ public class MembershipKeysEndpoint {
 	 *
 	 * @param step {@code install}, {@code use} or {@code remove}
 	 * @param fingerprint the key's fingerprint
-	 * @param complete whether the result of every live member is {@code applied} or
-	 * {@code unchanged}
-	 * @param results the result of each live member, by member URI
+	 * @param complete whether every result is {@code applied} or {@code unchanged}
+	 * @param results the result of each member that is live or may still be running, by
+	 * member URI
+	 * @param absent the status of each member that is dead or has left, by member URI.
+	 * Such a member needs the current keys before it starts again.
 	 */
 	public record ClusterStepDescriptor(String step, String fingerprint, boolean complete,
-			Map<String, MemberResultDescriptor> results) implements OperationResponseBody {
+			Map<String, MemberResultDescriptor> results, Map<String, String> absent) implements OperationResponseBody {
+
+		/**
+		 * Creates a description without absent members.
+		 * @param step {@code install}, {@code use} or {@code remove}
+		 * @param fingerprint the key's fingerprint
+		 * @param complete whether every result is {@code applied} or {@code unchanged}
+		 * @param results the result of each member, by member URI
+		 */
+		public ClusterStepDescriptor(String step, String fingerprint, boolean complete,
+				Map<String, MemberResultDescriptor> results) {
+			this(step, fingerprint, complete, results, Map.of());
+		}
+
 	}
 
 	/**

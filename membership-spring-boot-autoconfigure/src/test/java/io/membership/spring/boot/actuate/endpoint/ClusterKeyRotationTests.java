@@ -1,5 +1,8 @@
 package io.membership.spring.boot.actuate.endpoint;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +18,8 @@ import java.util.function.Supplier;
 
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
@@ -24,8 +29,11 @@ import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint.MemberR
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.internal.rotation.KeyRotationResponder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -175,6 +183,78 @@ class ClusterKeyRotationTests {
 		assertThat(first.encryption().keys()).hasSize(2);
 		assertResult(behind, endpoint(first).removeOnCluster(OLD, true), "refused", "primary key");
 		assertThat(first.encryption().keys()).containsExactly(NEW_KEY);
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "LEFT", "DEAD" })
+	@Tag("slow")
+	void memberThatRestartedWithTheOldKeyBlocksTheRemoval(MemberStatus listedAs) {
+		Membership first = startParticipant(NEW_KEY, OLD_KEY);
+		Membership stopped = startParticipant(NEW_KEY, OLD_KEY);
+		awaitCluster();
+		MemberUri member = stopped.myself().uri();
+		if (listedAs == MemberStatus.LEFT) {
+			stopped.leave();
+		}
+		else {
+			stopped.crash();
+		}
+		LoopbackCluster.awaitStatus(first, member, listedAs);
+		Membership restarted = this.cluster.start(builder().port(member.port()));
+		new KeyRotationResponder(restarted, System::nanoTime).register();
+		assertRejected(() -> endpoint(first).removeOnCluster(OLD, null), "may be running", uri(restarted));
+		assertThat(first.encryption().keys()).hasSize(2);
+		ClusterStepDescriptor forced = endpoint(first).removeOnCluster(OLD, true);
+		assertThat(forced.complete()).isFalse();
+		assertResult(restarted, forced, "failed", "port is open");
+		assertThat(first.encryption().keys()).containsExactly(NEW_KEY);
+	}
+
+	@Test
+	void memberThatHasLeftBlocksTheRotationUntilItsPortIsClosed() throws IOException {
+		Membership first = startParticipant();
+		Membership leaving = startParticipant();
+		awaitCluster();
+		MemberUri member = leaving.myself().uri();
+		leaving.close();
+		LoopbackCluster.awaitStatus(first, member, MemberStatus.LEFT);
+		try (ServerSocket stillOpen = new ServerSocket(member.port(), 10, InetAddress.getLoopbackAddress())) {
+			assertThat(endpoint(first).installOnCluster(NEW_TEXT).complete()).isFalse();
+			assertRejected(() -> endpoint(first).useOnCluster(NEW, "use", null), "listed as left", member.toString());
+		}
+		assertThat(endpoint(first).useOnCluster(NEW, "use", null).complete()).isTrue();
+	}
+
+	@Test
+	@Tag("slow")
+	void membersThatLeftOrWereKilledAreNamedAndNeedNoForce() {
+		Membership first = startParticipant();
+		Membership left = startParticipant();
+		Membership killed = startParticipant();
+		awaitCluster();
+		left.leave();
+		killed.crash();
+		LoopbackCluster.awaitStatus(first, left.myself().uri(), MemberStatus.LEFT);
+		LoopbackCluster.awaitStatus(first, killed.myself().uri(), MemberStatus.DEAD);
+		MembershipKeysEndpoint endpoint = endpoint(first);
+		assertThat(List.of(endpoint.installOnCluster(NEW_TEXT), endpoint.useOnCluster(NEW, "use", null),
+				endpoint.removeOnCluster(OLD, null)))
+			.allSatisfy((step) -> {
+				assertThat(step.complete()).isTrue();
+				assertThat(step.results()).containsOnlyKeys(uri(first));
+				assertThat(step.absent()).isEqualTo(Map.of(uri(left), "left", uri(killed), "dead"));
+			});
+	}
+
+	@Test
+	void gossipedKeysDoNotReplaceTheReplyOfAParticipant() {
+		Membership first = startParticipant(NEW_KEY, OLD_KEY);
+		Membership silent = start(builder().encryption(Encryption.of(MembershipCipher.AES_256_GCM, NEW_KEY, OLD_KEY)));
+		silent.messages().respond(TOPIC, (request) -> {
+			throw new IllegalStateException("on purpose");
+		});
+		awaitCluster();
+		assertRejected(() -> endpoint(first).removeOnCluster(OLD, null), "did not report their keys", uri(silent));
 	}
 
 	@Test

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal.rotation;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,10 @@ import io.membership.spring.boot.autoconfigure.internal.rotation.RotationRequest
  * uses and removes a key last, so that even in a forced step, the other members can
  * decrypt its request and it can decrypt their replies.
  * <p>
- * Each step returns the result of each live member, sorted by member, or throws
+ * A member that is listed as dead or left cannot be asked. If it may still be running, it
+ * counts as a member that did not reply.
+ * <p>
+ * Each step returns the result of each of these members, sorted by member, or throws
  * {@link RotationRejectedException}.
  */
 public final class KeyRotationCoordinator {
@@ -34,6 +38,8 @@ public final class KeyRotationCoordinator {
 	private final Membership membership;
 
 	private final RotationClient client;
+
+	private final AbsentMemberCheck absentMemberCheck = new AbsentMemberCheck(AbsentMemberCheck::connect);
 
 	public KeyRotationCoordinator(Membership membership) {
 		this.membership = membership;
@@ -63,6 +69,7 @@ public final class KeyRotationCoordinator {
 		}
 		Map<MemberUri, RotationReply> statuses = statusOfOthers(self);
 		if (!force) {
+			rejectIfAnyDidNotReply(statuses);
 			rejectIfAny(statuses, (keys) -> !keys.contains(fingerprint),
 					"These members lack the key and could not decrypt the packets of the others",
 					"Install the key on them first");
@@ -81,6 +88,7 @@ public final class KeyRotationCoordinator {
 		}
 		Map<MemberUri, RotationReply> statuses = statusOfOthers(self);
 		if (!force) {
+			rejectIfAnyDidNotReply(statuses);
 			rejectIfAny(statuses, (keys) -> keys.isEmpty() || keys.indexOf(fingerprint) == 0,
 					"These members still encrypt with the key, and the others could not decrypt their packets",
 					"Switch them to another key first");
@@ -88,6 +96,17 @@ public final class KeyRotationCoordinator {
 		awaitDataInTransit(ownStatus, statuses);
 		Map<MemberUri, RotationReply> results = send(request, statuses, (keys) -> !keys.contains(fingerprint));
 		return finish(results, self, this.client.ask(self, request));
+	}
+
+	/** Returns the status of each member that is neither alive nor suspect. */
+	public Map<MemberUri, MemberStatus> absentMembers() {
+		Map<MemberUri, MemberStatus> absent = new TreeMap<>();
+		this.membership.members().forEach((uri, member) -> {
+			if (!isLive(member)) {
+				absent.put(uri, member.status());
+			}
+		});
+		return absent;
 	}
 
 	private static RotationRequest request(Operation operation, String argument) {
@@ -111,8 +130,17 @@ public final class KeyRotationCoordinator {
 	 * Asks for the fingerprints, and falls back on gossip for a member that sends none.
 	 */
 	private Map<MemberUri, RotationReply> statusOfOthers(MemberUri self) {
-		List<MemberUri> others = liveMembers().stream().filter((member) -> !member.equals(self)).toList();
-		Map<MemberUri, RotationReply> statuses = this.client.ask(others, RotationRequest.STATUS);
+		List<Member> others = this.membership.members()
+			.values()
+			.stream()
+			.filter((member) -> !member.uri().equals(self))
+			.toList();
+		Map<MemberUri, String> possiblyRunning = this.absentMemberCheck
+			.findPossiblyRunning(others.stream().filter((member) -> !isLive(member)).toList(), Instant.now());
+		Map<MemberUri, RotationReply> statuses = this.client.ask(
+				others.stream().filter(KeyRotationCoordinator::isLive).map(Member::uri).toList(),
+				RotationRequest.STATUS);
+		possiblyRunning.forEach((member, reason) -> statuses.put(member, RotationReply.failed(reason)));
 		Map<MemberUri, List<String>> gossiped = this.membership.keyFingerprints();
 		statuses.replaceAll((member, status) -> status.keys().isEmpty()
 				? status.withKeys(gossiped.getOrDefault(member, List.of())) : status);
@@ -123,9 +151,28 @@ public final class KeyRotationCoordinator {
 		return this.membership.members()
 			.values()
 			.stream()
-			.filter((member) -> member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)
+			.filter(KeyRotationCoordinator::isLive)
 			.map(Member::uri)
 			.toList();
+	}
+
+	private static boolean isLive(Member member) {
+		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
+	}
+
+	/**
+	 * Gossip does not show that a step is safe for such a member, because the member may
+	 * have restarted with other keys.
+	 */
+	private static void rejectIfAnyDidNotReply(Map<MemberUri, RotationReply> statuses) {
+		List<String> members = statuses.entrySet()
+			.stream()
+			.filter((status) -> status.getValue().outcome() == RotationOutcome.FAILED)
+			.map((status) -> status.getKey() + " (" + status.getValue().reason() + ")")
+			.toList();
+		rejectIfAny(members,
+				"These members may be running, but did not report their keys, so the step could lock them out",
+				"Wait until they have stopped or are alive again, or restart them with the current keys");
 	}
 
 	private static void rejectIfAny(Map<MemberUri, RotationReply> statuses, Predicate<List<String>> isUnsafe,
@@ -135,6 +182,10 @@ public final class KeyRotationCoordinator {
 			.filter((status) -> isUnsafe.test(status.getValue().keys()))
 			.map((status) -> status.getKey() + (status.getValue().keys().isEmpty() ? " (keys unknown)" : ""))
 			.toList();
+		rejectIfAny(members, reason, remedy);
+	}
+
+	private static void rejectIfAny(List<String> members, String reason, String remedy) {
 		if (!members.isEmpty()) {
 			String listed = members.stream().limit(MAX_LISTED_MEMBERS).collect(Collectors.joining(", "))
 					+ ((members.size() > MAX_LISTED_MEMBERS) ? " and " + (members.size() - MAX_LISTED_MEMBERS) + " more"
