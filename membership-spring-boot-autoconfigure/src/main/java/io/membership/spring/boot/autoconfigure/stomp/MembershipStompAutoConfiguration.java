@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.stomp;
 
+import java.util.List;
+
 import io.membership.Membership;
 import io.membership.Messages;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
@@ -19,6 +21,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.core.env.Environment;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
@@ -92,6 +95,17 @@ public final class MembershipStompAutoConfiguration {
 	UserReplication membershipStompUserReplication(Membership membership, StompTopics topics, RemoteSessions sessions,
 			DelayedTaskScheduler timer) {
 		return new UserReplication(membership, topics, sessions, timer.delayedExecutors("membership-stomp-users"));
+	}
+
+	@Bean("membership.stompClosedSessionCleaner")
+	ClosedSessionCleaner membershipStompClosedSessionCleaner(LocalSessions sessions, UserReplication replication,
+			@Qualifier(LocalBroker.USER_REGISTRY_BEAN) SimpUserRegistry local) {
+		return new ClosedSessionCleaner(
+				List.of(sessions::onApplicationEvent, replication::onApplicationEvent, (event) -> {
+					if (local instanceof SmartApplicationListener listener) {
+						listener.onApplicationEvent(event);
+					}
+				}));
 	}
 
 	@Bean("membership.stompUserRegistry")

@@ -1,16 +1,23 @@
 package io.membership.spring.boot.autoconfigure.stomp;
 
+import java.security.Principal;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.membership.MemberUri;
+import io.membership.Membership;
 import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.MessageGap;
 import io.membership.Messages;
 import io.membership.ReceivedMessage;
+import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.stomp.BridgedMessage.Target;
 import org.junit.jupiter.api.Test;
@@ -24,11 +31,15 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
+import org.springframework.messaging.simp.SimpAttributes;
+import org.springframework.messaging.simp.SimpAttributesContextHolder;
+import org.springframework.messaging.simp.SimpMessageHeaderAccessor;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
@@ -36,11 +47,17 @@ import org.springframework.messaging.simp.user.DefaultUserDestinationResolver;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.support.AbstractSubscribableChannel;
 import org.springframework.messaging.support.ExecutorChannelInterceptor;
+import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.config.annotation.EnableWebSocketMessageBroker;
 import org.springframework.web.socket.config.annotation.StompEndpointRegistry;
 import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer;
+import org.springframework.web.socket.messaging.SessionConnectEvent;
+import org.springframework.web.socket.messaging.SessionConnectedEvent;
+import org.springframework.web.socket.messaging.SessionDisconnectEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.BDDMockito.given;
@@ -163,6 +180,57 @@ class MembershipStompAutoConfigurationTests {
 		assertThat(output.getAll()).containsOnlyOnce("destination=/topic/a?b members=[other:3301]")
 			.containsOnlyOnce("reaches only local clients")
 			.containsOnlyOnce("sender=other:3301 count=7");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "connect disconnect connected", "connected disconnect connect",
+			"disconnect connect connected", "connect connected disconnect" })
+	void closedSessionLeavesEveryRegistryInAnyOrderOfItsEvents(String events) {
+		this.runner.run((context) -> {
+			RemoteSessions listedByOther = new RemoteSessions(1 << 20);
+			Membership node = context.getBean(Membership.class);
+			try (Membership other = LoopbackCluster.builder()
+				.allowUnprotectedMessages(true)
+				.seeds(node.myself().uri())
+				.start();
+					UserReplication replication = new UserReplication(other, StompTopics.of("shop"), listedByOther,
+							(delay) -> CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS))) {
+				replication.afterSingletonsInstantiated();
+				publishSessionEvents(context, "alice", events);
+				assertThat(context.getBean(LocalSessions.class).contains("alice")).isFalse();
+				assertThat(context.getBean("userRegistry", SimpUserRegistry.class).getUsers()).isEmpty();
+				publishSessionEvents(context, "bob", "connect connected");
+				await().untilAsserted(() -> assertThat(listedByOther.users()).containsExactly("bob"));
+			}
+		});
+	}
+
+	@Test
+	void newSessionWithTheIdOfAClosedOneIsListed() {
+		this.runner.run((context) -> {
+			publishSessionEvents(context, "alice", "connect connected disconnect");
+			publishSessionEvents(context, "alice", "connected connect");
+			assertThat(context.getBean(SimpUserRegistry.class).getUser("alice")).isNotNull();
+		});
+	}
+
+	/** Publishes events as Spring does, for a new session whose id is the user's name. */
+	private void publishSessionEvents(ApplicationContext context, String name, String events) {
+		SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create();
+		headers.setSessionId(name);
+		Message<byte[]> message = MessageBuilder.createMessage(new byte[0], headers.getMessageHeaders());
+		Principal user = () -> name;
+		SimpAttributesContextHolder.setAttributes(new SimpAttributes(name, new HashMap<>()));
+		try {
+			Arrays.stream(events.split(" ")).map((event) -> switch (event) {
+				case "connect" -> new SessionConnectEvent(this, message, user);
+				case "connected" -> new SessionConnectedEvent(this, message, user);
+				default -> new SessionDisconnectEvent(this, message, name, CloseStatus.NORMAL, user);
+			}).forEach(context::publishEvent);
+		}
+		finally {
+			SimpAttributesContextHolder.resetAttributes();
+		}
 	}
 
 	private WebApplicationContextRunner withTransport(Messages messages) {
