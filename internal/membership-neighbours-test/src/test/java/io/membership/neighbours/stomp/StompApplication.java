@@ -9,6 +9,7 @@ import io.membership.spring.boot.autoconfigure.stomp.MembershipStompAutoConfigur
 import jakarta.servlet.Filter;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.security.autoconfigure.web.servlet.SecurityFilterAutoConfiguration;
@@ -29,6 +30,7 @@ import org.springframework.messaging.simp.annotation.SubscribeMapping;
 import org.springframework.messaging.simp.config.ChannelRegistration;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
 import org.springframework.messaging.support.ChannelInterceptor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.authorization.AuthorizationManager;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
@@ -88,7 +90,9 @@ class StompApplication implements WebSocketMessageBrokerConfigurer {
 	@Override
 	public void configureClientInboundChannel(ChannelRegistration registration) {
 		if (!this.preservesReceiveOrder) {
-			registration.taskExecutor().corePoolSize(1);
+			ThreadPoolTaskExecutor oneThread = new ThreadPoolTaskExecutor();
+			oneThread.setCorePoolSize(1);
+			registration.executor(oneThread);
 		}
 	}
 
@@ -102,6 +106,15 @@ class StompApplication implements WebSocketMessageBrokerConfigurer {
 	@Override
 	public void configureWebSocketTransport(WebSocketTransportRegistration registry) {
 		registry.setSendBufferSizeLimit(this.sendBufferBytes);
+	}
+
+	/** Spring Boot offers this executor to the channels. */
+	@Bean
+	@ConditionalOnBooleanProperty("test.executor-bean")
+	static ThreadPoolTaskExecutor applicationTaskExecutor() {
+		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+		executor.setCorePoolSize(8);
+		return executor;
 	}
 
 	/** Takes the user's name from the URL, because some test names contain a colon. */

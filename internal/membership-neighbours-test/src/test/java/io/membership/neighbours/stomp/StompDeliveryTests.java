@@ -41,6 +41,14 @@ class StompDeliveryTests {
 
 	@Test
 	@Tag("slow")
+	void documentedInboundOrderAlsoAppliesBesideAnExecutorBean() {
+		StompInstance instance = this.cluster.start("shop", "test.executor-bean=true");
+		this.cluster.connect(instance, "alice", "/topic/x");
+		assertThat(instance.inboundThreads()).isOne();
+	}
+
+	@Test
+	@Tag("slow")
 	void everyWayOfSendingDeliversEachMessageOnce() {
 		List<StompClient> clients = this.cluster.connectToEach("alice", "/topic/x", "/user/queue/x");
 		List<Integer> calls = this.cluster.all().stream().map(StompInstance::controllerCalls).toList();

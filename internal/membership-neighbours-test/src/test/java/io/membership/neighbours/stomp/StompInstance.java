@@ -14,6 +14,7 @@ import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** A running instance of {@link StompApplication} on loopback. */
 final class StompInstance implements AutoCloseable {
@@ -66,6 +67,10 @@ final class StompInstance implements AutoCloseable {
 			.getSubscriptionRegistry()
 			.findSubscriptions(MessageBuilder.createMessage(new byte[0], headers.getMessageHeaders()))
 			.size();
+	}
+
+	int inboundThreads() {
+		return this.context.getBean("clientInboundChannelExecutor", ThreadPoolTaskExecutor.class).getCorePoolSize();
 	}
 
 	int controllerCalls() {
