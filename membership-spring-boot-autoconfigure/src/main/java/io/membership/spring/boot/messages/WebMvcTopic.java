@@ -23,6 +23,9 @@ public interface WebMvcTopic {
 	 * A controller may send events of its own, such as the current state, before it
 	 * returns the emitter. After that, the emitter writes without blocking, and its
 	 * {@code send} methods throw an {@link IllegalStateException}.
+	 * <p>
+	 * {@link SseEmitter#complete()} returns at once. The response ends after the values
+	 * that the emitter has already received.
 	 * @return an emitter without a timeout, which completes when the application context
 	 * closes
 	 * @throws MessageException if this node's settings do not allow messages

@@ -14,6 +14,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -48,6 +49,17 @@ public final class MembershipMessagesAutoConfiguration {
 	RequestHandlerRegistrar membershipRequestHandlers(ConfigurableApplicationContext context, MessagingSupport support,
 			Membership membership) {
 		return new RequestHandlerRegistrar(context, membership::messages, support::createResponder);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	static class WebFluxConfiguration {
+
+		@Bean("membership.eventStreamWebFilter")
+		EventStreamWebFilter membershipEventStreamWebFilter() {
+			return new EventStreamWebFilter();
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -17,6 +17,9 @@ final class OpenStreams {
 
 	private static final int MAX_THREADS = 4;
 
+	/** How long a shutdown waits for subscribers to take their buffered items. */
+	private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
+
 	private final Set<TopicStream<?>> streams = ConcurrentHashMap.newKeySet();
 
 	private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(MAX_THREADS, (task) -> {
@@ -44,12 +47,16 @@ final class OpenStreams {
 		return !this.isClosed;
 	}
 
-	void remove(TopicStream<?> stream) {
+	synchronized void remove(TopicStream<?> stream) {
 		this.streams.remove(stream);
+		if (this.streams.isEmpty()) {
+			notifyAll();
+		}
 	}
 
+	/** Returns the number of streams that still receive their topic. */
 	int size() {
-		return this.streams.size();
+		return (int) this.streams.stream().filter((stream) -> !stream.isCompleted()).count();
 	}
 
 	ScheduledExecutorService executor() {
@@ -65,10 +72,27 @@ final class OpenStreams {
 		this.drops.add(topic, messages);
 	}
 
-	/** Closes all streams, including those that are opened later. */
+	/**
+	 * Closes all streams, including those that are opened later. Waits briefly until the
+	 * subscribers have taken the items that their streams have received.
+	 */
 	void closeAll() {
 		this.isClosed = true;
-		this.streams.forEach(TopicStream::close);
+		this.streams.forEach(TopicStream::complete);
+		awaitClosed();
+		this.streams.forEach(TopicStream::abandon);
+	}
+
+	private synchronized void awaitClosed() {
+		long deadline = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
+		try {
+			while (!this.streams.isEmpty() && deadline - System.nanoTime() > 0) {
+				TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	/** Ends the threads after they have completed the closed streams. */

@@ -108,6 +108,25 @@ final class ServletEventWriter {
 		return false;
 	}
 
+	/** Returns whether the server has accepted every event that this writer has taken. */
+	boolean isFlushed() {
+		return this.position == this.event.length && !this.needsFlush && isReady();
+	}
+
+	/**
+	 * Gives up the output of an HTTP/2 stream whose client has stopped reading. Tomcat
+	 * cannot end such a stream, and throws an exception at the first attempt. If that
+	 * attempt is its own, it logs the exception as an error.
+	 */
+	void discardStalledOutput() {
+		try {
+			this.output.close();
+		}
+		catch (IOException | IllegalStateException ex) {
+			logger.debug("Could not end a server-sent event stream whose client has stopped reading", ex);
+		}
+	}
+
 	private boolean takeEvent(TopicStream<?> stream) {
 		StreamItem<?> item = stream.poll();
 		this.position = 0;

@@ -52,10 +52,17 @@ final class StreamBuffer<T> {
 		return this.items.isEmpty() ? null : removeFirst();
 	}
 
-	synchronized void clear() {
+	synchronized boolean isEmpty() {
+		return this.items.isEmpty() && !this.startsWithGap;
+	}
+
+	/** Removes all items, and returns the number of messages among them. */
+	synchronized int clear() {
+		int messages = (int) this.items.stream().filter(DecodedMessage.class::isInstance).count();
 		this.items.clear();
 		this.bytes = 0;
 		this.startsWithGap = false;
+		return messages;
 	}
 
 	private StreamItem<T> removeFirst() {

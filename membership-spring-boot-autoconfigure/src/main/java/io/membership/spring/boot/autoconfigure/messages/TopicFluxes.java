@@ -63,7 +63,7 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 				}
 				sink.next(item);
 			}
-			if (stream.isClosed()) {
+			if (stream.isExhausted()) {
 				sink.complete();
 			}
 		}

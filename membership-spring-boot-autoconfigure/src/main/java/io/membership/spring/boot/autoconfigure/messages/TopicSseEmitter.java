@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.messages;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -18,6 +19,8 @@ import org.springframework.http.MediaType;
 import org.springframework.http.server.ServerHttpResponse;
 import org.springframework.http.server.ServletServerHttpResponse;
 import org.springframework.util.Assert;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
@@ -37,6 +40,9 @@ final class TopicSseEmitter<T> extends SseEmitter {
 
 	private static final long LOCK_RETRY_MILLIS = 10;
 
+	/** How long a client may take to read the rest of a completed stream. */
+	private static final Duration COMPLETION_TIMEOUT = Duration.ofSeconds(10);
+
 	private final TopicStream<T> stream;
 
 	private final ScheduledExecutorService executor;
@@ -48,6 +54,8 @@ final class TopicSseEmitter<T> extends SseEmitter {
 	private final AtomicInteger signals = new AtomicInteger();
 
 	private volatile @Nullable HttpServletResponse response;
+
+	private volatile boolean isHttp2;
 
 	private volatile boolean isStarted;
 
@@ -83,6 +91,8 @@ final class TopicSseEmitter<T> extends SseEmitter {
 		super.extendResponse(outputMessage);
 		// Otherwise nginx holds events back until its buffer is full
 		outputMessage.getHeaders().set("X-Accel-Buffering", "no");
+		this.isHttp2 = RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+				&& current.getRequest().getProtocol().startsWith("HTTP/2");
 		this.response = ((ServletServerHttpResponse) outputMessage).getServletResponse();
 	}
 
@@ -106,12 +116,28 @@ final class TopicSseEmitter<T> extends SseEmitter {
 
 	@Override
 	public void complete() {
-		this.stream.close();
+		this.stream.complete();
+		this.stream.schedule(this::abandonSlowClient, COMPLETION_TIMEOUT);
 	}
 
 	@Override
 	public void completeWithError(Throwable error) {
 		this.failure = error;
+		complete();
+	}
+
+	/**
+	 * The Servlet API cannot reset an HTTP/2 stream, so its client would never learn of
+	 * the end. Such a stream stays until the client reads or disconnects.
+	 */
+	private void abandonSlowClient() {
+		if (this.isStarted && !this.isHttp2) {
+			this.stream.abandon();
+		}
+	}
+
+	private void onWriteFailure(Throwable error) {
+		this.failure = disconnected(error);
 		this.stream.close();
 	}
 
@@ -164,23 +190,32 @@ final class TopicSseEmitter<T> extends SseEmitter {
 		}
 		if (!this.stream.isClosed()) {
 			if (this.writer == null) {
-				this.writer = ServletEventWriter.attach(target.getOutputStream(), this::schedule,
-						(error) -> completeWithError(disconnected(error)));
+				this.writer = ServletEventWriter.attach(target.getOutputStream(), this::schedule, this::onWriteFailure);
 			}
-			return this.writer.write(this.stream);
+			boolean hasMore = this.writer.write(this.stream);
+			if (!this.stream.isExhausted() || !this.writer.isFlushed()) {
+				return hasMore;
+			}
 		}
+		finish();
+		return false;
+	}
+
+	private void finish() {
 		Throwable error = this.failure;
-		if (error != null) {
-			abort(error);
+		if (this.writer != null && !this.writer.isReady()) {
+			if (this.isHttp2) {
+				this.writer.discardStalledOutput();
+			}
+			abort((error != null) ? error : new AsyncRequestNotUsableException("The client has stopped reading"));
 		}
-		else if (this.writer != null && !this.writer.isReady()) {
-			abort(new AsyncRequestNotUsableException("The client has stopped reading"));
+		else if (error != null) {
+			abort(error);
 		}
 		else {
 			super.complete();
 			release();
 		}
-		return false;
 	}
 
 	private void abort(Throwable cause) {

@@ -1,14 +1,19 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
+import io.membership.TopicRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The subscription of one browser or {@code Flux} subscriber. The topic only adds to the
- * stream's buffer, and the subscriber takes items at its own pace. Thread-safe.
+ * stream's buffer, and the subscriber takes items at its own pace. A stream ends in two
+ * steps: a <em>completed</em> stream receives nothing more, and its subscriber
+ * <em>closes</em> it after taking the remaining items. Thread-safe.
  */
 final class TopicStream<T> {
 
@@ -25,6 +30,10 @@ final class TopicStream<T> {
 	private volatile Runnable onChange = () -> {
 	};
 
+	private volatile @Nullable TopicRegistration registration;
+
+	private volatile boolean isCompleted;
+
 	private volatile boolean isClosed;
 
 	TopicStream(TopicSettings<T> settings, TopicSubscriptions subscriptions, OpenStreams streams) {
@@ -36,11 +45,13 @@ final class TopicStream<T> {
 
 	/**
 	 * Subscribes to the topic. If the application is closing, the stream closes at once.
-	 * @param listener called after an item was added, and after the stream has closed
+	 * @param listener called after an item was added, and after the stream has completed
+	 * or closed
 	 */
 	void open(Runnable listener) {
 		this.onChange = listener;
-		onClose(this.subscriptions.add(this.settings, this::add, (gap) -> add(new StreamItem.Gap<>()))::close);
+		this.registration = this.subscriptions.add(this.settings, this::add, (gap) -> add(new StreamItem.Gap<>()));
+		onClose(this::unsubscribe);
 		if (!this.streams.add(this)) {
 			close();
 		}
@@ -52,6 +63,12 @@ final class TopicStream<T> {
 		onClose(() -> task.cancel(false));
 	}
 
+	/** Runs a task after a delay, unless the stream has closed by then. */
+	void schedule(Runnable task, Duration delay) {
+		Future<?> scheduled = this.streams.executor().schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+		onClose(() -> scheduled.cancel(false));
+	}
+
 	void addHeartbeat() {
 		add(new StreamItem.Heartbeat<>());
 	}
@@ -60,11 +77,16 @@ final class TopicStream<T> {
 		if (this.isClosed) {
 			return;
 		}
-		int dropped = this.buffer.add(item);
-		if (dropped > 0) {
-			this.streams.countDropped(this.settings.name(), dropped);
+		if (!this.isCompleted) {
+			countDropped(this.buffer.add(item));
 		}
 		this.onChange.run();
+	}
+
+	private void countDropped(int messages) {
+		if (messages > 0) {
+			this.streams.countDropped(this.settings.name(), messages);
+		}
 	}
 
 	@Nullable StreamItem<T> poll() {
@@ -73,6 +95,39 @@ final class TopicStream<T> {
 
 	boolean isClosed() {
 		return this.isClosed;
+	}
+
+	boolean isCompleted() {
+		return this.isCompleted;
+	}
+
+	/** Returns whether the subscriber has taken the last item that it will get. */
+	boolean isExhausted() {
+		return this.isClosed || (this.isCompleted && this.buffer.isEmpty());
+	}
+
+	/** Unsubscribes, and leaves the buffered items for the subscriber. */
+	void complete() {
+		unsubscribe();
+		this.onChange.run();
+	}
+
+	private void unsubscribe() {
+		TopicRegistration active;
+		synchronized (this) {
+			this.isCompleted = true;
+			active = this.registration;
+			this.registration = null;
+		}
+		if (active != null) {
+			active.close();
+		}
+	}
+
+	/** Closes the stream of a subscriber that is too slow, and counts what it misses. */
+	void abandon() {
+		countDropped(this.buffer.clear());
+		close();
 	}
 
 	/** Unsubscribes, and discards the buffer. */

@@ -23,6 +23,8 @@ final class EventStreamClient implements AutoCloseable {
 
 	private final BufferedReader reader;
 
+	private final List<String> headers;
+
 	/** Connects, and waits for the comment that shows that the server has subscribed. */
 	EventStreamClient(ApplicationContext server, String path) throws IOException {
 		this.socket.setReceiveBufferSize(64 << 10);
@@ -35,8 +37,12 @@ final class EventStreamClient implements AutoCloseable {
 				.getBytes(StandardCharsets.UTF_8));
 		this.reader = new BufferedReader(new InputStreamReader(this.socket.getInputStream(), StandardCharsets.UTF_8));
 		assertThat(this.reader.readLine()).contains(" 200");
-		assertThat(this.reader.lines().takeWhile((line) -> !line.startsWith(":")).toList())
-			.anyMatch((header) -> header.contains("text/event-stream"));
+		this.headers = this.reader.lines().takeWhile((line) -> !line.startsWith(":")).toList();
+		assertThat(this.headers).anyMatch((header) -> header.contains("text/event-stream"));
+	}
+
+	List<String> headers() {
+		return this.headers;
 	}
 
 	/**

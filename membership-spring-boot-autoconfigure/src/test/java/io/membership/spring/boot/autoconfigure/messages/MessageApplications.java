@@ -3,12 +3,15 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.TopicRegistration;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.messages.ClusterMessages;
+import io.membership.spring.boot.messages.ClusterTopic;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -51,6 +54,20 @@ final class MessageApplications implements AutoCloseable {
 
 	static void awaitReceiver(ApplicationContext sender, String topic, ApplicationContext receiver) {
 		await().atMost(TIMEOUT).until(() -> node(sender).messages().receivers(topic).contains(uri(receiver)));
+	}
+
+	/** Publishes values, and waits until the earlier local subscribers have them. */
+	static void publishAndAwait(ClusterTopic<String> topic, List<String> values) {
+		Semaphore received = new Semaphore(0);
+		try (TopicRegistration last = topic.subscribe((value, sender) -> received.release())) {
+			for (String value : values) {
+				topic.publish(value);
+				await().pollDelay(Duration.ZERO)
+					.pollInterval(Duration.ofMillis(1))
+					.atMost(TIMEOUT)
+					.until(received::tryAcquire);
+			}
+		}
 	}
 
 	ConfigurableApplicationContext start(Class<?>... sources) {

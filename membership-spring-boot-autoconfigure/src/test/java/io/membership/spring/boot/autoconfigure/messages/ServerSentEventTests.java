@@ -152,6 +152,12 @@ class ServerSentEventTests {
 	}
 
 	@Test
+	@Order(2)
+	void responseAsksNginxNotToBufferIt() throws IOException {
+		assertThat(connect("text", "proxied").headers()).containsOnlyOnce("X-Accel-Buffering: no");
+	}
+
+	@Test
 	@Order(3)
 	void indentedJsonHasOnlyTheDeclaredPropertiesAndFollowsTheInitialEvent() throws IOException {
 		EventStreamClient client = connect("prices", "prices");

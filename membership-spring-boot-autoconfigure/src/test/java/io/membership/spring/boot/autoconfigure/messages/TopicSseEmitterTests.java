@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,8 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.membership.spring.boot.autoconfigure.internal.trace.MessageTracing;
 import io.membership.spring.boot.messages.ClusterTopic;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.test.web.servlet.MvcResult;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -41,6 +45,29 @@ class TopicSseEmitterTests {
 				.withMessageContaining("Publish them");
 			emitter.complete();
 			assertThat(context.getBean(MessagingSupport.class).openStreams()).isZero();
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void completionWritesTheReceivedValuesFirst(boolean withError) {
+		runner().run((context) -> {
+			ClusterTopic<String> topic = messages(context).topic("news", String.class);
+			SseEmitter emitter = topic.webMvc().sseEmitter();
+			MessageApplications.publishAndAwait(topic, List.of("half", "done"));
+			if (withError) {
+				emitter.completeWithError(new IllegalStateException("on purpose"));
+			}
+			else {
+				emitter.complete();
+			}
+			MessageApplications.publishAndAwait(topic, List.of("too late"));
+			MvcResult result = MockMvcBuilders.standaloneSetup(new Controller(emitter))
+				.build()
+				.perform(MockMvcRequestBuilders.get("/"))
+				.andReturn();
+			assertThat(result.getAsyncResult(30_000) instanceof IllegalStateException).isEqualTo(withError);
+			assertThat(result.getResponse().getContentAsString()).isEqualTo(":\n\ndata: half\n\ndata: done\n\n");
 		});
 	}
 
