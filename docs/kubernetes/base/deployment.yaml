@@ -20,6 +20,8 @@ spec:
     spec:
       # Otherwise a Service named membership would set MEMBERSHIP_PORT
       enableServiceLinks: false
+      # Members find each other through DNS, and do not call the Kubernetes API
+      automountServiceAccountToken: false
       # Longer than the preStop pause plus the graceful shutdown of the web server (30 s)
       terminationGracePeriodSeconds: 45
       securityContext:

@@ -181,6 +181,11 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
+	void podsMountNoServiceAccountToken() {
+		assertThat(this.pod.getSpec().getAutomountServiceAccountToken()).isFalse();
+	}
+
+	@Test
 	void memoryLimitCoversBuildpackReservation() {
 		Quantity memory = this.container.getResources().getLimits().get("memory");
 		assertThat(memory).isEqualTo(this.container.getResources().getRequests().get("memory"));
