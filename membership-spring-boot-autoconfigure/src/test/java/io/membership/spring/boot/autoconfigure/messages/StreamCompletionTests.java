@@ -102,6 +102,19 @@ class StreamCompletionTests {
 	}
 
 	@Test
+	void stalledHttp2ClientThatDisconnectsIsReleased(CapturedOutput output) throws Exception {
+		ConfigurableApplicationContext server = start(Server.MVC);
+		CompletableFuture<Boolean> released = new CompletableFuture<>();
+		try (InputStream unread = openAndFill(server, HttpClient.Version.HTTP_2)) {
+			SseEmitter emitter = server.getBean(MvcController.class).emitter.join();
+			emitter.onCompletion(() -> released.complete(true));
+			emitter.complete();
+		}
+		await().atMost(MessageApplications.TIMEOUT).until(released::isDone);
+		assertThat(output).doesNotContain("ERROR");
+	}
+
+	@Test
 	void shutdownLetsASubscriberTakeTheReceivedValues() {
 		ConfigurableApplicationContext application = this.applications.start();
 		ClusterTopic<String> topic = topic(messages(application));
