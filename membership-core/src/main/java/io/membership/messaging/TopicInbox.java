@@ -25,7 +25,7 @@ import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
 import io.membership.messaging.Frame.ReplyStatus;
-import io.membership.support.Threads;
+import io.membership.net.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 import io.membership.MembershipObserver;
+import io.membership.net.Threads;
 import io.membership.node.state.ErrorReporter;
 import io.membership.node.state.Uninterruptibles;
-import io.membership.support.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

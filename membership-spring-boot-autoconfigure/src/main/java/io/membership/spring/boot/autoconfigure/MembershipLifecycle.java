@@ -109,7 +109,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	private void awaitJoinAttempt() {
 		if (!(this.platform instanceof SeededPlatform) && NodeState.isRunning(this.membership)
 				&& !this.membership.awaitJoinAttempt(JOIN_TIMEOUT)) {
-			logger.info("This node has not joined the cluster within {} s. The startup continues, and the node keeps "
+			logger.debug("This node has not joined the cluster within {} s. The startup continues, and the node keeps "
 					+ "trying.", JOIN_TIMEOUT.toSeconds());
 		}
 	}

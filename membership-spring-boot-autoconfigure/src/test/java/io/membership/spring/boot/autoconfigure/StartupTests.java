@@ -48,10 +48,9 @@ class StartupTests {
 	}
 
 	@Test
-	void startupContinuesIfTheSeedLookupHangs(CapturedOutput output) {
+	void startupContinuesIfTheSeedLookupHangs() {
 		try (ShopInstance started = new ShopInstance(WebApplicationType.NONE, null, slowSeed(60_000))) {
 			assertThat(started.node().members()).hasSize(1);
-			assertThat(output).contains("has not joined the cluster within 2 s");
 		}
 	}
 

@@ -109,7 +109,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 			}
 			isLate = this.hasStopped;
 		}
-		if (isLate) {
+		if (isLate && NodeState.hasLeft(node())) {
 			flush();
 			reportUnsent(cache::equals);
 		}
@@ -205,7 +205,10 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		}
 	}
 
-	/** Publishes the last batch. Later evictions are published without batching. */
+	/**
+	 * Publishes the last batch. Once the node has left, later evictions are published
+	 * without batching.
+	 */
 	@Override
 	public void stop() {
 		synchronized (this) {

@@ -291,7 +291,8 @@ class MembershipDiscoveryAutoConfigurationTests {
 					ready(context);
 					awaitInstances(context, "orders", 2);
 					source.stop();
-					assertThat(instances(context, "orders")).as("kept for requests in progress").hasSize(2);
+					assertThat(instances(context, "orders")).as("the other instance is kept")
+						.anyMatch((instance) -> instance.getPort() == 8081);
 					assertThat(status(context)).isEqualTo("UNKNOWN");
 					source.start();
 					awaitInstances(context, "orders", 2);

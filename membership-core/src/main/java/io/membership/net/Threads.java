@@ -1,4 +1,4 @@
-package io.membership.support;
+package io.membership.net;
 
 import java.util.stream.Stream;
 

@@ -1,4 +1,4 @@
-package io.membership.support;
+package io.membership.net;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
