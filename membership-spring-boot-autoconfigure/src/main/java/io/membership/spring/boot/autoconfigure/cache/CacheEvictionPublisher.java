@@ -3,12 +3,12 @@ package io.membership.spring.boot.autoconfigure.cache;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.membership.EventRejectedException;
@@ -24,8 +24,9 @@ import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracin
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -33,7 +34,7 @@ import org.springframework.util.function.SingletonSupplier;
  * the node rejects, for example because it has not started yet, is retried later.
  * Thread-safe.
  */
-final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
+final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle implements DisposableBean {
 
 	/**
 	 * Name of the event, which maps cache names to lists of encoded keys. An empty list
@@ -66,7 +67,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private final Function<Duration, Executor> delayedExecutor;
 
-	private final BeanFactory beans;
+	private final ConfigurableApplicationContext context;
 
 	private final ClusterEventTracing tracing;
 
@@ -76,22 +77,20 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private boolean isScheduled;
 
-	private boolean hasStopped;
-
 	private final RateLimitedWarning unsentWarning = new RateLimitedWarning(logger);
 
 	/**
 	 * Creates a publisher.
 	 * @param membership publishes the events
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
-	 * @param beans provides the meters
+	 * @param context the context that runs this publisher, and provides the meters
 	 */
 	CacheEvictionPublisher(ObjectProvider<Membership> membership, Function<Duration, Executor> delayedExecutor,
-			BeanFactory beans, ClusterEventTracing tracing) {
+			ConfigurableApplicationContext context, ClusterEventTracing tracing) {
 		super(ShutdownOrder.FLUSH_PHASE);
 		this.membership = SingletonSupplier.of((Supplier<Membership>) membership::getObject);
 		this.delayedExecutor = delayedExecutor;
-		this.beans = beans;
+		this.context = context;
 		this.tracing = tracing;
 	}
 
@@ -107,11 +106,11 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 			if (!this.isScheduled) {
 				schedule(BATCH_DELAY);
 			}
-			isLate = this.hasStopped;
+			isLate = !isRunning() && this.context.isClosed();
 		}
-		if (isLate && NodeState.hasLeft(node())) {
+		if (isLate) {
 			flush();
-			reportUnsent(cache::equals);
+			discardPending();
 		}
 	}
 
@@ -159,7 +158,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		try {
 			publishKeys(keys,
 					batch.values().stream().map(StaleCacheKeys::causes).reduce(List.of(), CapturedTraceContext::merge));
-			keys.keySet().forEach((cache) -> EVENT_COUNTER.increment(this.beans, cache, "sent"));
+			keys.keySet().forEach((cache) -> EVENT_COUNTER.increment(this.context.getBeanFactory(), cache, "sent"));
 		}
 		catch (EventRejectedException ex) {
 			logger.debug("The eviction event for the caches {} was rejected and will be retried", keys.keySet(), ex);
@@ -198,7 +197,6 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	@Override
 	public synchronized void start() {
-		this.hasStopped = false;
 		setRunning(true);
 		if (!this.pending.isEmpty()) {
 			schedule(BATCH_DELAY);
@@ -206,36 +204,38 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	/**
-	 * Publishes the last batch. Once the node has left, later evictions are published
-	 * without batching.
+	 * Publishes the last batch. Later evictions wait for a restart, or are published one
+	 * by one if the context is closing.
 	 */
 	@Override
 	public void stop() {
 		synchronized (this) {
-			this.hasStopped = true;
 			setRunning(false);
 		}
 		Membership node = node();
 		flush();
-		for (int i = 0; i < LAST_BATCH_RETRIES && !pendingCaches().isEmpty() && NodeState.isRunning(node); i++) {
+		for (int i = 0; i < LAST_BATCH_RETRIES && hasPending() && NodeState.isRunning(node); i++) {
 			LockSupport.parkNanos(LAST_BATCH_RETRY_DELAY.toNanos());
 			flush();
 		}
-		reportUnsent((cache) -> true);
 	}
 
-	private synchronized List<String> pendingCaches() {
-		return List.copyOf(this.pending.keySet());
+	private synchronized boolean hasPending() {
+		return !this.pending.isEmpty();
 	}
 
-	/** Reports pending evictions, which only a restart of the context would send. */
-	private void reportUnsent(Predicate<String> isAffected) {
-		List<String> caches = pendingCaches().stream().filter(isAffected).toList();
+	@Override
+	public void destroy() {
+		discardPending();
+	}
+
+	private void discardPending() {
+		Set<String> caches = drainPending().keySet();
 		if (!caches.isEmpty()) {
 			this.unsentWarning.log("Evictions from the caches {} were not sent, because this instance has stopped or "
-					+ "the cluster has too many events. Other instances may keep stale values. Evict before beans are destroyed.",
-					caches);
-			caches.forEach((cache) -> EVENT_COUNTER.increment(this.beans, cache, "unsent"));
+					+ "the cluster has too many events. Other instances may keep stale values. Evict before beans "
+					+ "are destroyed.", caches);
+			caches.forEach((cache) -> EVENT_COUNTER.increment(this.context.getBeanFactory(), cache, "unsent"));
 		}
 	}
 

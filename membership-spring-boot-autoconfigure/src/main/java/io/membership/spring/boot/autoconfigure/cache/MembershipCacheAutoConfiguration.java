@@ -71,8 +71,9 @@ public final class MembershipCacheAutoConfiguration {
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
 	CacheEvictionPublisher membershipEvictionMail(DelayedTaskScheduler timer, ObjectProvider<Membership> membership,
-			BeanFactory beans, ClusterEventTracing tracing) {
-		return new CacheEvictionPublisher(membership, timer.delayedExecutors("membership-cache-mail"), beans, tracing);
+			AbstractApplicationContext context, ClusterEventTracing tracing) {
+		return new CacheEvictionPublisher(membership, timer.delayedExecutors("membership-cache-mail"), context,
+				tracing);
 	}
 
 	@Bean("membership.evictions")

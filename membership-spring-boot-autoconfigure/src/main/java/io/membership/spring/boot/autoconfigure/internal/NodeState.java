@@ -1,7 +1,5 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
-import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipState;
 
@@ -15,12 +13,6 @@ public final class NodeState {
 	public static boolean isRunning(Membership node) {
 		MembershipState state = node.state();
 		return state != null && state.running();
-	}
-
-	/** Returns whether a node has announced its leave, or is stopped. */
-	public static boolean hasLeft(Membership node) {
-		Member self = node.myself();
-		return self != null && self.status() == MemberStatus.LEFT;
 	}
 
 }
