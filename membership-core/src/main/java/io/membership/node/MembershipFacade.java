@@ -13,12 +13,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -229,19 +229,10 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public boolean awaitJoinAttempt(Duration timeout) {
-		return awaitProtocol(timeout, SwimProtocol::hasJoinAttemptEnded);
-	}
-
-	/** Waits until a condition holds on the protocol thread, or the node has stopped. */
-	private boolean awaitProtocol(Duration timeout, Predicate<SwimProtocol> condition) {
-		return ConditionWaiter.await(this.platform, timeout, () -> {
-			try {
-				return callIfRunningOrElse(condition::test, () -> true);
-			}
-			catch (RejectedExecutionException ex) {
-				return true;
-			}
-		});
+		// A blocking call would exceed the timeout if the protocol thread is overloaded
+		AtomicBoolean hasEnded = new AtomicBoolean();
+		return ConditionWaiter.await(this.platform, timeout, () -> hasEnded.get()
+				|| !submit((protocol) -> hasEnded.compareAndSet(false, protocol.hasJoinAttemptEnded())));
 	}
 
 	@Override
@@ -271,8 +262,18 @@ public final class MembershipFacade implements Membership {
 	/** Gives the other members time to request the last events of a finishing node. */
 	private void awaitEventRequests() {
 		if (isFinishing()) {
-			awaitProtocol(this.options.protocolPeriod(),
-					(protocol) -> !protocol.hasAlivePeer() || !EventBroadcaster.of(protocol).hasRecentEvents());
+			ConditionWaiter.await(this.platform, this.options.protocolPeriod(), () -> !mayGetEventRequests());
+		}
+	}
+
+	private boolean mayGetEventRequests() {
+		try {
+			return callIfRunningOrElse(
+					(protocol) -> protocol.hasAlivePeer() && EventBroadcaster.of(protocol).hasRecentEvents(),
+					() -> false);
+		}
+		catch (RejectedExecutionException ex) {
+			return false;
 		}
 	}
 

@@ -29,8 +29,8 @@ class JoinAttemptTests {
 
 	@Test
 	void nodeWithoutOtherSeedsDoesNotWait() {
-		assertThat(start(builder("alone")).awaitJoinAttempt(Duration.ofMillis(10))).isTrue();
-		assertThat(start(builder("own-seed").seeds("own-seed:3301")).awaitJoinAttempt(Duration.ofMillis(10))).isTrue();
+		assertThat(start(builder("alone")).awaitJoinAttempt(Duration.ofMillis(20))).isTrue();
+		assertThat(start(builder("own-seed").seeds("own-seed:3301")).awaitJoinAttempt(Duration.ofMillis(20))).isTrue();
 	}
 
 	@Test

@@ -46,12 +46,9 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class GracefulShutdownTests {
 
-	private static final Consumer<GenericApplicationContext> NO_SET_UP = (context) -> {
-	};
-
 	private final List<ShopInstance> instances = new ArrayList<>();
 
-	private final ShopInstance staying = start(WebApplicationType.NONE, NO_SET_UP);
+	private final ShopInstance staying = start(WebApplicationType.NONE);
 
 	@AfterEach
 	void stop() {
@@ -70,7 +67,7 @@ class GracefulShutdownTests {
 	}
 
 	private void runningRequestReachesOtherInstances(WebApplicationType type) {
-		ShopInstance stopping = start(type, NO_SET_UP);
+		ShopInstance stopping = start(type);
 		CompletableFuture<HttpResponse<String>> response = stopping.post();
 
 		closeDuringWork(stopping);
@@ -81,7 +78,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void runningRequestHandlerFinishesAndReplies() {
-		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP);
+		ShopInstance stopping = start(WebApplicationType.NONE);
 		CompletableFuture<String> reply = this.staying.context.getBean(ClusterMessages.class)
 			.request(stopping.uri(), "change", "tea", String.class, Duration.ofMinutes(1));
 
@@ -93,7 +90,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void runningEventListenerFinishes() {
-		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP);
+		ShopInstance stopping = start(WebApplicationType.NONE);
 		this.staying.context.publishEvent(new ChangeOrdered("tea"));
 
 		closeDuringWork(stopping);
@@ -102,7 +99,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void runningMessageListenerFinishes() {
-		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP);
+		ShopInstance stopping = start(WebApplicationType.NONE);
 		this.staying.context.getBean(ClusterMessages.class).topic("orders", String.class).publish("tea");
 
 		closeDuringWork(stopping);
@@ -138,7 +135,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void finishingInstanceFollowsTheOtherInstances() {
-		ShopInstance stopping = start(WebApplicationType.SERVLET, NO_SET_UP);
+		ShopInstance stopping = start(WebApplicationType.SERVLET);
 		DiscoveryClient discovery = stopping.context.getBean(DiscoveryClient.class);
 		CompletableFuture<HttpResponse<String>> response = stopping.post();
 		CompletableFuture<Void> closed = beginClosing(stopping);
@@ -146,7 +143,7 @@ class GracefulShutdownTests {
 		this.staying.shop.change();
 		stopping.awaitChange("event", "message");
 		await().until(() -> discovery.getInstances("shop").size() == 1);
-		start(WebApplicationType.NONE, NO_SET_UP);
+		start(WebApplicationType.NONE);
 		await().until(() -> discovery.getInstances("shop").size() == 2);
 
 		stopping.shop.mayContinue.complete(true);
@@ -157,7 +154,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void instanceGivesUpItsRolesBeforeItWaitsForCallers() {
-		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP, "membership.ownership.roles=leader");
+		ShopInstance stopping = start(WebApplicationType.NONE, "membership.ownership.roles=leader");
 		Membership node = stopping.node();
 		await().until(() -> node.ownership("leader").isMine());
 		List<Object> whileClosing = new ArrayList<>();
@@ -175,8 +172,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void listenerThatDoesNotFinishIsReported(CapturedOutput output) {
-		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP,
-				"spring.lifecycle.timeout-per-shutdown-phase=100ms");
+		ShopInstance stopping = start(WebApplicationType.NONE, "spring.lifecycle.timeout-per-shutdown-phase=100ms");
 		this.staying.context.getBean(ClusterMessages.class).topic("orders", String.class).publish("tea");
 		stopping.shop.awaitBegin();
 
@@ -188,7 +184,7 @@ class GracefulShutdownTests {
 	@Test
 	@Tag("slow")
 	void changeWhileBeansAreDestroyedIsReported(CapturedOutput output) {
-		ShopInstance stopping = start(WebApplicationType.NONE, NO_SET_UP);
+		ShopInstance stopping = start(WebApplicationType.NONE);
 		stopping.shop.changesWhenDestroyed = true;
 
 		stopping.close();
@@ -241,6 +237,11 @@ class GracefulShutdownTests {
 		}).start();
 		LoopbackCluster.awaitStatus(this.staying.node(), uri, MemberStatus.LEFT);
 		return closed;
+	}
+
+	private ShopInstance start(WebApplicationType type, String... properties) {
+		return start(type, (context) -> {
+		}, properties);
 	}
 
 	private ShopInstance start(WebApplicationType type, Consumer<GenericApplicationContext> setUp,
