@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure.discovery;
+package io.membership.spring.boot.autoconfigure.deployment;
 
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -7,20 +7,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.membership.Membership;
+import io.membership.shop.Load;
 import io.membership.spring.boot.autoconfigure.grpc.NumberedGrpcService;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -43,32 +37,24 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Replaces the instances of a service one after the other, while a caller sends POST
- * requests or gRPC calls without retries. All applications run in this process and use
- * the default protocol options. Each instance has only one server, because the graceful
- * shutdown of a gRPC server would delay that of the web server.
+ * A deployment whose applications all run in this process, with discovery as their only
+ * feature and with the default protocol options. The caller sends POST requests or gRPC
+ * calls. Each instance has only one server, because the graceful shutdown of a gRPC
+ * server would delay that of the web server.
  * <p>
  * With a round-trip time, a relay delays each call by that whole time. This stands for
  * the way of the instance's update to the caller plus the way of the call back.
  */
-final class RollingDeployment implements AutoCloseable {
+final class InProcessDeployment implements RollingDeployment {
 
 	private static final String[] COMMON = { "membership.address=127.0.0.1", "membership.advertise.host=127.0.0.1",
 			"membership.port=0", "server.address=127.0.0.1", "server.port=0", "test.needs=cloud,balancer,grpc",
 			"spring.mvc.servlet.load-on-startup=1" };
 
-	final LongAdder calls = new LongAdder();
-
-	/**
-	 * The number of failed calls, by exception and duration in whole seconds. On an
-	 * overloaded machine, a call can take longer than the drain delay to reach its
-	 * server.
-	 */
-	final Map<String, Integer> failures = new ConcurrentHashMap<>();
+	private final Ledger ledger = new Ledger();
 
 	private final Server server;
 
@@ -85,53 +71,55 @@ final class RollingDeployment implements AutoCloseable {
 
 	private final List<DelayingRelay> relays = new ArrayList<>();
 
-	RollingDeployment(Server server, Duration roundTrip, int size, String... instanceProperties) throws IOException {
+	private final DefaultGrpcChannelFactory<?> channels = NumberedGrpcService.channels(this.caller);
+
+	private @Nullable Load load;
+
+	InProcessDeployment(Server server, Duration roundTrip, String... instanceProperties) {
 		this.server = server;
 		this.roundTrip = roundTrip;
 		this.instanceProperties = List.of(instanceProperties);
-		for (int i = 0; i < size; i++) {
+	}
+
+	@Override
+	public Ledger ledger() {
+		return this.ledger;
+	}
+
+	@Override
+	public void scaleTo(int size) throws IOException {
+		while (this.instances.size() < size) {
 			startInstance();
+		}
+		while (this.instances.size() > size) {
+			this.instances.remove().close();
 		}
 	}
 
-	/**
-	 * Replaces instances under load. Each new instance starts before an old one stops.
-	 */
-	void replaceInstances(int replacements, int callsPerSecond) throws Exception {
+	@Override
+	public void rollOut() throws IOException {
+		int size = this.instances.size();
+		for (int i = 0; i < size; i++) {
+			scaleTo(size + 1);
+			scaleTo(size);
+		}
+	}
+
+	@Override
+	public void startLoad(int callsPerSecond) {
 		RestClient http = this.caller.getBean(RestClient.Builder.class).baseUrl("http://orders").build();
-		DefaultGrpcChannelFactory<?> channels = NumberedGrpcService.channels(this.caller);
-		Channel grpc = channels.createChannel("membership:///orders",
+		Channel grpc = this.channels.createChannel("membership:///orders",
 				ChannelBuilderOptions.defaults().withCustomizer((target, builder) -> builder.disableRetry()));
 		Runnable call = (this.server == Server.GRPC) ? () -> NumberedGrpcService.call(grpc, CallOptions.DEFAULT)
 				: () -> http.post().body("order").retrieve().toBodilessEntity();
 		call.run();
-		ExecutorService users = Executors.newCachedThreadPool();
-		ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-		try {
-			Future<?> unused = clock.scheduleAtFixedRate(() -> users.execute(() -> count(call)), 0,
-					TimeUnit.SECONDS.toNanos(1) / callsPerSecond, TimeUnit.NANOSECONDS);
-			for (int i = 0; i < replacements; i++) {
-				startInstance();
-				this.instances.remove().close();
-			}
-		}
-		finally {
-			clock.shutdown();
-			users.shutdown();
-			assertThat(users.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-			channels.destroy();
-		}
+		this.load = new Load(callsPerSecond, (number) -> call.run(), (entry) -> this.ledger.add("caller", entry));
 	}
 
-	private void count(Runnable call) {
-		this.calls.increment();
-		long start = System.nanoTime();
-		try {
-			call.run();
-		}
-		catch (RuntimeException ex) {
-			long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-			this.failures.merge(ex.getClass().getSimpleName() + " after " + seconds + " s", 1, Integer::sum);
+	@Override
+	public void stopLoad() {
+		if (this.load != null) {
+			this.load.close();
 		}
 	}
 
@@ -167,6 +155,8 @@ final class RollingDeployment implements AutoCloseable {
 
 	@Override
 	public void close() throws IOException {
+		stopLoad();
+		this.channels.destroy();
 		this.caller.close();
 		this.instances.parallelStream().forEach(ConfigurableApplicationContext::close);
 		for (DelayingRelay relay : this.relays) {

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure.discovery;
+package io.membership.spring.boot.autoconfigure.deployment;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
