@@ -28,6 +28,8 @@ final class ObservedProcess {
 	ObservedProcess(List<String> command, Path log, Consumer<String> listener) throws IOException {
 		Files.createDirectories(log.getParent());
 		this.process = new ProcessBuilder(command).redirectErrorStream(true).start();
+		// An interrupted build must not leave the process running
+		Runtime.getRuntime().addShutdownHook(new Thread(this.process::destroyForcibly));
 		this.reader = new Thread(() -> read(log, listener), log.getFileName().toString());
 		this.reader.setDaemon(true);
 		this.reader.start();
