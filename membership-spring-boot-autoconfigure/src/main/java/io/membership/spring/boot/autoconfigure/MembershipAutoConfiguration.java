@@ -123,4 +123,10 @@ public final class MembershipAutoConfiguration {
 		return new NodeStopper(lifecycle::getObject);
 	}
 
+	@Bean("membership.nodeStopDeferrer")
+	@ConditionalOnMissingBean
+	NodeStopDeferrer membershipNodeStopDeferrer(MembershipLifecycle lifecycle, NodeStopper stopper) {
+		return new NodeStopDeferrer(lifecycle, stopper);
+	}
+
 }

@@ -185,9 +185,9 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Announces the leave, synchronously on the thread that closes the context. The node
-	 * keeps running until the last lifecycle phase or {@link #stop()}. Without the
-	 * auto-configuration, it stops at once.
+	 * Stops the node synchronously, on the calling thread. While the whole context stops,
+	 * this method only announces the leave, and the node stops in the last lifecycle
+	 * phase.
 	 * <p>
 	 * Stopping on another thread could deadlock. Suppose that a membership listener
 	 * closes the context. The listener then waits for the node to stop, while the

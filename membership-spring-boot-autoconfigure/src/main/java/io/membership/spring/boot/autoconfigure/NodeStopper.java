@@ -5,8 +5,6 @@ import java.util.function.Supplier;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 
-import org.springframework.util.function.SingletonSupplier;
-
 /**
  * Stops the node in the last lifecycle phase, long after {@link MembershipLifecycle} has
  * announced the leave. See {@link ShutdownOrder}.
@@ -21,12 +19,11 @@ final class NodeStopper extends BeforeOrAfterNodeLifecycle {
 	 */
 	NodeStopper(Supplier<MembershipLifecycle> lifecycle) {
 		super(ShutdownOrder.STOP_PHASE);
-		this.lifecycle = SingletonSupplier.of(lifecycle)::obtain;
+		this.lifecycle = lifecycle;
 	}
 
 	@Override
 	public void start() {
-		this.lifecycle.get().setStopDeferred(true);
 		setRunning(true);
 	}
 

@@ -179,6 +179,8 @@ class GracefulShutdownTests {
 		stopping.context.close();
 
 		assertThat(output).containsOnlyOnce("has not finished within 100 ms");
+		stopping.shop.mayContinue.complete(true);
+		await().untilAsserted(() -> assertThat(output).contains("were not sent", "A listener or responder failed"));
 	}
 
 	@Test
