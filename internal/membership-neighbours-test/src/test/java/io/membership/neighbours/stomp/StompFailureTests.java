@@ -66,14 +66,14 @@ class StompFailureTests {
 
 	@Test
 	void clientsOfAStoppingInstanceAreToldToReconnect() {
-		StompInstance stopping = this.cluster.start("shop", "membership.discovery.drain-delay=2s");
+		StompInstance stopping = this.cluster.start("shop");
 		StompClient webSocket = StompClient.overWebSocket(stopping, "ann");
 		StompClient sockJs = StompClient.overSockJs(stopping, "bob");
 
 		stopping.close();
 
-		assertThat(List.of(webSocket.awaitClosed().getCode(), sockJs.awaitClosed().getCode()))
-			.containsOnly(CloseStatus.SERVICE_RESTARTED.getCode());
+		assertThat(List.of(webSocket.awaitClosed(), sockJs.awaitClosed()))
+			.containsOnly(CloseStatus.GOING_AWAY.withReason("This instance is shutting down. Reconnect."));
 	}
 
 	static List<Boolean> publishOrders() {

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
@@ -33,6 +34,12 @@ final class StompClientDisconnector implements ApplicationListener<ContextClosed
 
 	/** Closing blocks while a client does not read, which must not delay the others. */
 	private static final int THREADS = 8;
+
+	/** Tomcat's client would report 1012 (service restart) as a protocol error. */
+	private static final CloseStatus RECONNECT = CloseStatus.GOING_AWAY
+		.withReason("This instance is shutting down. Reconnect.");
+
+	private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
 	private final ApplicationContext context;
 
@@ -64,12 +71,24 @@ final class StompClientDisconnector implements ApplicationListener<ContextClosed
 					(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-stomp-close"));
 			this.sessions.forEach((session) -> closers.execute(() -> close(session)));
 			closers.shutdown();
+			awaitClosed(closers);
+		}
+	}
+
+	private static void awaitClosed(ExecutorService closers) {
+		try {
+			if (!closers.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+				logger.debug("The shutdown continues while the sessions of slow clients are being closed");
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
 		}
 	}
 
 	private static void close(WebSocketSession session) {
 		try {
-			session.close(CloseStatus.SERVICE_RESTARTED);
+			session.close(RECONNECT);
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.debug("Failed to close the session {}. The web server will close it", session.getId(), ex);
