@@ -56,6 +56,9 @@ public final class TestMesh {
 
 	private static final int TIMEOUT_PERIODS = 100;
 
+	/** The protocol periods after which a node has dropped what it queued for a peer. */
+	private static final int QUEUE_EXPIRY_PERIODS = 2;
+
 	/**
 	 * How long a node searches for other members after startup. If it finds none in this
 	 * time, it takes ownership of its jobs.
@@ -379,15 +382,23 @@ public final class TestMesh {
 		if (this.wasRunning) {
 			this.application.start();
 		}
+		removeOtherMembers();
+		// Queued messages name the old peers. They must expire before a new peer reuses a
+		// URI.
+		run(this.application.options().protocolPeriod().multipliedBy(QUEUE_EXPIRY_PERIODS));
+		removeOtherMembers();
+		this.application.setPayload(payloadRestoringChanges());
+		allowExclusiveWork(true);
+		awaitListeners();
+	}
+
+	private void removeOtherMembers() {
 		MemberUri self = applicationUri();
 		this.application.members()
 			.keySet()
 			.stream()
 			.filter((uri) -> !uri.equals(self))
 			.forEach(this.application::removeMember);
-		this.application.setPayload(payloadRestoringChanges());
-		allowExclusiveWork(true);
-		awaitListeners();
 	}
 
 	private Map<String, @Nullable Object> payloadRestoringChanges() {
