@@ -1,5 +1,7 @@
 package io.membership;
 
+import org.jspecify.annotations.Nullable;
+
 /** Reports that a message was not accepted, or that a request got no reply. */
 public class MessageException extends MembershipException {
 
@@ -14,7 +16,17 @@ public class MessageException extends MembershipException {
 	 * @param message the detail message
 	 */
 	public MessageException(MessageFailure reason, String message) {
-		super(message, null);
+		this(reason, message, null);
+	}
+
+	/**
+	 * Creates an exception with a cause.
+	 * @param reason the reason for the failure
+	 * @param message the detail message
+	 * @param cause the cause, or {@code null}
+	 */
+	public MessageException(MessageFailure reason, String message, @Nullable Throwable cause) {
+		super(message, cause);
 		this.reason = reason;
 	}
 

@@ -5,7 +5,8 @@ public enum MessageFailure {
 
 	/**
 	 * This node's settings do not allow messages. It lacks AES-GCM, uses only UDP, or has
-	 * all protocol extensions disabled.
+	 * all protocol extensions disabled. A node also cannot receive messages if its TCP
+	 * port cannot be bound, or its metadata has no room for its topics.
 	 */
 	DISABLED,
 
@@ -31,7 +32,10 @@ public enum MessageFailure {
 	/** The receiver accepts messages, but has no listener or responder for the topic. */
 	NO_HANDLER,
 
-	/** The TCP connection to the receiver could not be opened, or broke. */
+	/**
+	 * The TCP connection to the receiver could not be opened, or broke. The cause may be
+	 * that this process has no threads or file descriptors left.
+	 */
 	UNREACHABLE,
 
 	/** The reply did not arrive in time. */

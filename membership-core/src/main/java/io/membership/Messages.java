@@ -121,7 +121,8 @@ public interface Messages {
 	 * characters
 	 * @param listener the listener
 	 * @return a handle that removes the listener
-	 * @throws MessageException if this node's settings do not allow messages
+	 * @throws MessageException if this node's settings do not allow messages, or it
+	 * cannot receive them
 	 * @throws IllegalStateException if this node already has {@value #MAX_TOPICS} topics
 	 */
 	TopicRegistration subscribe(String topic, TopicListener listener);
@@ -131,7 +132,8 @@ public interface Messages {
 	 * @param topic the topic
 	 * @param responder the responder
 	 * @return a handle that removes the responder
-	 * @throws MessageException if this node's settings do not allow messages
+	 * @throws MessageException if this node's settings do not allow messages, or it
+	 * cannot receive them
 	 * @throws IllegalStateException if the topic already has a responder, or this node
 	 * already has {@value #MAX_TOPICS} topics
 	 */

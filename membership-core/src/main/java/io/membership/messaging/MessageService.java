@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 
 import io.membership.AskResult;
 import io.membership.Encryption;
+import io.membership.InvalidPayloadException;
 import io.membership.MemberUri;
 import io.membership.MembershipException;
 import io.membership.MessageException;
@@ -145,7 +146,8 @@ public final class MessageService implements Messages {
 	}
 
 	public void start(MessageNetwork network, Consumer<Throwable> onError) {
-		MessageThread thread = new MessageThread(() -> createMessageThread(threadName("-messages"), onError));
+		MessageThread thread = new MessageThread(() -> createMessageThread(threadName("-messages"), onError),
+				this.counters);
 		this.handlerWorkers.keepIdleWorkers(true);
 		this.replyWorkers.keepIdleWorkers(true);
 		this.router.set(new MessageRouter(new MessageContext(thread, network, this.members, this.directory, this::keys,
@@ -329,14 +331,21 @@ public final class MessageService implements Messages {
 
 	private void requireEnabled() {
 		if (!ConnectionKeys.allowMessages(this.node.encryption(), this.allowsUnprotected)) {
-			throw new MessageException(MessageFailure.DISABLED, "Messages between members require encryption with "
-					+ "aes-256-gcm. Set membership.encryption.key, or set membership.messages.allow-unprotected=true "
-					+ "if every host that can reach this node's port is trusted");
+			throw new MessageException(MessageFailure.DISABLED,
+					"Messages between members require encryption with " + "aes-256-gcm"
+							+ adviceFor(this.node.encryption()) + " set membership.messages.allow-unprotected=true "
+							+ "if every host that can reach this node's port is trusted");
 		}
 		if (!this.node.usesTcp()) {
 			throw new MessageException(MessageFailure.DISABLED, "Messages between members require TCP. Set "
 					+ "membership.transport to tcp, or to auto with at least one protocol extension enabled");
 		}
+	}
+
+	private static String adviceFor(Encryption encryption) {
+		return encryption.key().isEmpty() ? ". Set membership.encryption.key, or"
+				: ", but membership.encryption.cipher is " + encryption.cipher()
+						+ ". Change the cipher if the cluster has no Tarantool nodes, or";
 	}
 
 	// Receiving
@@ -394,8 +403,14 @@ public final class MessageService implements Messages {
 		}
 		this.node.runExclusively(() -> {
 			long filter = this.topicFilter | bits;
-			this.node.requireTcpPort();
-			this.node.setPayload(PAYLOAD_KEY, ReceiverDirectory.toPayload(filter));
+			try {
+				this.node.requireTcpPort();
+				this.node.setPayload(PAYLOAD_KEY, ReceiverDirectory.toPayload(filter));
+			}
+			catch (MembershipException | InvalidPayloadException ex) {
+				throw new MessageException(MessageFailure.DISABLED,
+						"This node cannot receive messages. " + ex.getMessage(), ex);
+			}
 			this.topicFilter = filter;
 		});
 	}

@@ -7,6 +7,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import io.membership.MessageException;
+import io.membership.MessageFailure;
 import io.membership.net.ProtocolThread;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +24,17 @@ final class MessageThread {
 
 	private final Supplier<ProtocolThread> factory;
 
+	private final MessageCounters counters;
+
 	private final AtomicReference<@Nullable ProtocolThread> loop = new AtomicReference<>();
 
 	private volatile boolean isClosed;
 
 	private @Nullable Buffers buffers;
 
-	MessageThread(Supplier<ProtocolThread> factory) {
+	MessageThread(Supplier<ProtocolThread> factory, MessageCounters counters) {
 		this.factory = factory;
+		this.counters = counters;
 	}
 
 	boolean isStarted() {
@@ -60,16 +65,26 @@ final class MessageThread {
 		if (isStarted() || this.isClosed) {
 			return;
 		}
-		ProtocolThread created = this.factory.get();
-		try {
-			created.start();
-		}
-		catch (RuntimeException | Error ex) {
-			created.close();
-			throw ex;
-		}
+		ProtocolThread created = startThread();
 		if (!this.loop.compareAndSet(null, created) || this.isClosed) {
 			created.close();
+		}
+	}
+
+	private ProtocolThread startThread() {
+		ProtocolThread created = null;
+		try {
+			created = this.factory.get();
+			created.start();
+			return created;
+		}
+		catch (RuntimeException | OutOfMemoryError ex) {
+			if (created != null) {
+				created.close();
+			}
+			this.counters.failed(MessageFailure.UNREACHABLE, 1);
+			throw new MessageException(MessageFailure.UNREACHABLE, "This node cannot start its thread for messages: "
+					+ ex + ". Check the process's limits for open files, threads and memory", ex);
 		}
 	}
 

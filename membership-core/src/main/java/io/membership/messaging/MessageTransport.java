@@ -130,7 +130,14 @@ final class MessageTransport {
 	}
 
 	void accept(ByteStream stream) {
-		this.context.thread().startIfNeeded();
+		try {
+			this.context.thread().startIfNeeded();
+		}
+		catch (MessageException ex) {
+			this.context.counters().threadNotStarted(ex);
+			stream.close();
+			return;
+		}
 		if (!this.acceptPermits.tryAcquire()) {
 			this.context.counters().rejectedConnection(new IOException("Too many connections wait to be accepted"));
 			stream.close();

@@ -60,6 +60,7 @@ import io.membership.node.transport.PeerAddressLearner;
 import io.membership.node.transport.PeerAddressVerifier;
 import io.membership.node.transport.ProtocolScheduler;
 import io.membership.node.transport.RejectedSenderTracker;
+import io.membership.node.transport.SendFailureLogger;
 import io.membership.node.transport.TcpDemandTracker;
 import io.membership.node.transport.TcpFallback;
 import io.membership.node.transport.TcpPortBinder;
@@ -179,7 +180,7 @@ final class RunningNode {
 					memberList::contains);
 			this.sender = new PacketSender(this::encode, this::maxPacketSize, this::isTarantoolMode, this.addressBook,
 					this.tcpFallback, observer, lossDetector, this.sourceFilter, memberList::isAlive,
-					(to, result) -> protocol().undeliverable(to, result));
+					(to, result) -> protocol().undeliverable(to, result), new SendFailureLogger(platform::nanoTime));
 			this.addressVerifier = new PeerAddressVerifier(scheduler, this.addressBook,
 					(member, callback) -> protocol().ping(member, callback));
 			this.lifelines = new LifelineHandshake(scheduler, this.sender::send, this.addressBook::cachedAddress,

@@ -9,10 +9,13 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.gossip.DeadJavaMemberReporter;
 import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
@@ -59,10 +62,17 @@ public final class MessageReceiver {
 
 	private final MessageDispatcher dispatcher;
 
+	private final CapabilityNegotiator capabilities;
+
+	private final TarantoolMessageHandler tarantoolHandler;
+
+	private final DeadJavaMemberReporter deadJavaMembers;
+
 	MessageReceiver(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, LocalHealth health,
 			MemberTable table, FinishingMembers finishing, AmplificationLimiter limiter, ProtocolRunState runState,
 			PauseRecovery pauseRecovery, ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicateDetector,
-			GossipHandler gossip, MessageDispatcher dispatcher) {
+			GossipHandler gossip, MessageDispatcher dispatcher, CapabilityNegotiator capabilities,
+			TarantoolMessageHandler tarantoolHandler, DeadJavaMemberReporter deadJavaMembers) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.options = options;
@@ -76,6 +86,9 @@ public final class MessageReceiver {
 		this.duplicateDetector = duplicateDetector;
 		this.gossip = gossip;
 		this.dispatcher = dispatcher;
+		this.capabilities = capabilities;
+		this.tarantoolHandler = tarantoolHandler;
+		this.deadJavaMembers = deadJavaMembers;
 	}
 
 	/**
@@ -142,7 +155,9 @@ public final class MessageReceiver {
 			this.health.onPacketReceived();
 		}
 		this.duplicateDetector.inspect(message);
-		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
+		MemberUri sender = message.sender();
+		Rumor senderBefore = this.table.get(sender);
+		Evidence evidence = Evidence.reported(Cause.RUMOR, sender);
 		for (Rumor rumor : message.rumors()) {
 			if (message instanceof Message.Leave leave && isOwnLeave(rumor, leave)) {
 				receiveLeave(rumor, leave.finishing());
@@ -152,6 +167,17 @@ public final class MessageReceiver {
 			}
 		}
 		this.dispatcher.dispatch(message);
+		if (sender != null && this.capabilities.isAliveTarantoolNode(sender)) {
+			this.tarantoolHandler.receive(sender, senderBefore, message);
+		}
+		else if (sender != null && hasNewBootId(sender, senderBefore)) {
+			this.deadJavaMembers.onJavaMemberStarted(sender);
+		}
+	}
+
+	private boolean hasNewBootId(MemberUri member, @Nullable Rumor before) {
+		Rumor known = this.table.get(member);
+		return known != null && known.bootId() != ((before != null) ? before.bootId() : RumorExtensionFields.UNKNOWN);
 	}
 
 	/**

@@ -11,6 +11,7 @@ import io.membership.ProbeResult;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.gossip.DeadJavaMemberReporter;
 import io.membership.swim.gossip.DeathVerifier;
 import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
@@ -21,9 +22,12 @@ import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.gossip.RumorDisseminator;
-import io.membership.swim.gossip.TarantoolSuspicionVerifier;
+import io.membership.swim.gossip.TarantoolIntroducer;
+import io.membership.swim.gossip.TarantoolPayloadLimit;
+import io.membership.swim.gossip.TarantoolRumorFilter;
 import io.membership.swim.join.ClusterJoiner;
 import io.membership.swim.join.DeadMemberReaper;
+import io.membership.swim.join.HostNameWarning;
 import io.membership.swim.join.IsolationDetector;
 import io.membership.swim.join.LeaveAnnouncer;
 import io.membership.swim.probe.AckHandler;
@@ -161,10 +165,10 @@ final class ProtocolWiring {
 		FinishingMembers finishing = new FinishingMembers(environment, options, this.clock);
 		this.capabilities = new CapabilityNegotiator(environment, environment, environment, options, this.table);
 
-		TarantoolSuspicionVerifier suspicionVerifier = new TarantoolSuspicionVerifier(options, this.clock,
-				this::pingDirectly);
+		TarantoolPayloadLimit payloadLimit = new TarantoolPayloadLimit(environment, options, this.table,
+				this.capabilities);
 		this.limiter = new AmplificationLimiter(environment, environment, options, this.clock, this.health, this.table,
-				this.capabilities, members, suspicionVerifier, this::validate);
+				members, new TarantoolRumorFilter(this.table, this.capabilities, payloadLimit)::apply, this::validate);
 		this.disseminator = new RumorDisseminator(environment, environment, environment, options, this.clock,
 				this.health, this.table, this.capabilities, this.limiter);
 		this.piggyback = new PiggybackSender(this.health, this.table, this.capabilities, this.limiter,
@@ -190,13 +194,16 @@ final class ProtocolWiring {
 		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
 				this.capabilities, this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
 		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.disseminator, this.announcer,
-				this.verifier, this.refutations, clusterFilter, this.admission);
+				this.verifier, this.refutations, clusterFilter, this.admission, payloadLimit);
+		HostNameWarning hostNameWarning = new HostNameWarning(environment, options, this.table);
 
-		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner);
-		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip,
-				this.joiner);
+		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner, hostNameWarning);
+		DeadJavaMemberReporter deadJavaMembers = new DeadJavaMemberReporter(this.table, this.capabilities,
+				this.disseminator);
+		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip, this.joiner,
+				deadJavaMembers::onReaped);
 		this.leaveAnnouncer = new LeaveAnnouncer(environment, options, this.clock, this.table, finishing,
-				this.capabilities, this.gossip, this.joiner);
+				this.capabilities, this.gossip, this.joiner, payloadLimit);
 
 		this.pushPull = new PushPullExchange(environment, environment, environment, options, this.clock, this.health,
 				this.table, this.capabilities, this.limiter);
@@ -239,9 +246,13 @@ final class ProtocolWiring {
 					this.limiter, this.runState, this.disseminator, replayProtection));
 		MessageDispatcher dispatcher = new MessageDispatcher(environment, this.table, this.capabilities,
 				this.pingHandler, ackHandler, this.antiEntropy, replayProtection, this.eventProtocol);
+		TarantoolIntroducer introducer = new TarantoolIntroducer(environment, options, this.clock, this.table,
+				this.capabilities, this.pinger::pingVia);
 		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, finishing,
 				this.limiter, this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip,
-				dispatcher);
+				dispatcher, this.capabilities,
+				new TarantoolMessageHandler(this.table, this.gossip, introducer, deadJavaMembers, hostNameWarning),
+				deadJavaMembers);
 	}
 
 	private Probe newProbe(Probe.Reason reason, ProbeData data, Probe.Listener listener) {
@@ -262,10 +273,6 @@ final class ProtocolWiring {
 
 	private void ping(MemberUri uri, Consumer<ProbeResult> callback) {
 		this.pinger.ping(uri, callback);
-	}
-
-	private void pingDirectly(MemberUri member, Runnable onAnswered) {
-		this.pinger.pingVia(member, member, onAnswered);
 	}
 
 	private void validate(MemberUri address) {

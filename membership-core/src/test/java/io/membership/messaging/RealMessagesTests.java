@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
-import io.membership.MembershipException;
 import io.membership.MessageException;
 import io.membership.Messages;
 import io.membership.ReceivedMessage;
@@ -174,7 +173,7 @@ class RealMessagesTests {
 		Membership node = this.nodes.start(LoopbackNodes.builder().deferTcpPortUntil(() -> false), (messages) -> {
 		});
 		try (ServerSocket other = new ServerSocket(node.myself().uri().port(), 1, InetAddress.getLoopbackAddress())) {
-			assertThatExceptionOfType(MembershipException.class)
+			assertThatExceptionOfType(MessageException.class)
 				.isThrownBy(() -> node.messages().respond("echo", ReceivedMessage::content))
 				.withMessageContaining("TCP port " + other.getLocalPort());
 			assertThat(node.myself().payload()).isEmpty();

@@ -109,6 +109,7 @@ class MaxMembersTests {
 		void isNotGossiped() {
 			fillTable(MemberStatus.ALIVE);
 			gossip(alive(99));
+			gossiper().introduceTo(node());
 			gossiper().ping(node().uri(), gossiper().alive(1));
 			run();
 			assertThat(gossiper().last(Message.Ack.class).rumors()).extracting(Rumor::uri)

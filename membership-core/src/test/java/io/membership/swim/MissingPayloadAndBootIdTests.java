@@ -257,6 +257,7 @@ class MissingPayloadAndBootIdTests {
 
 	/** Returns the rumor about the owner that the node sends to other members. */
 	private Rumor gossipedRumorOfOwner() {
+		this.gossiper.introduceTo(this.node);
 		this.gossiper.ping(this.node.uri());
 		run(MOMENT);
 		return this.gossiper.last(Message.Ack.class)

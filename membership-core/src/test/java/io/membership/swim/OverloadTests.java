@@ -68,8 +68,10 @@ class OverloadTests {
 		this.cluster.advance(Duration.ofMillis(5050));
 		this.peers.forEach(FakePeer::clearReceived);
 		List<FakePeer> unvalidated = this.peers.subList(3, 100);
-		unvalidated
-			.forEach((peer) -> this.parts.gossip().applyAndGossip(peer.alive(1).withTimeToLive(0), RUMOR_EVIDENCE));
+		unvalidated.forEach((peer) -> this.parts.gossip()
+			.applyAndGossip(
+					peer.alive(1).with(RumorExtensionFields.ofSelf(RumorExtensionFields.UNKNOWN, 1)).withTimeToLive(0),
+					RUMOR_EVIDENCE));
 		this.cluster.advance(Duration.ofMillis(900));
 		assertThat(this.peers).filteredOn((peer) -> !peer.received().isEmpty()).hasSizeGreaterThanOrEqualTo(3);
 		assertThat(unvalidated).allSatisfy((peer) -> assertThat(peer.received()).isEmpty());

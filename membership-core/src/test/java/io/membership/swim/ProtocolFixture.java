@@ -24,7 +24,7 @@ import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.gossip.RumorDisseminator;
-import io.membership.swim.gossip.TarantoolSuspicionVerifier;
+import io.membership.swim.gossip.TarantoolPayloadLimit;
 import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.probe.IcmpRefusalFilter;
 import io.membership.swim.probe.InflightProbes;
@@ -75,9 +75,7 @@ public final class ProtocolFixture {
 		this.capabilities = new CapabilityNegotiator(this.environment, this.environment, this.environment, this.options,
 				this.table);
 		this.addresses = new AmplificationLimiter(this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.capabilities, members,
-				new TarantoolSuspicionVerifier(options, this.clock, (member, onAnswered) -> {
-				}), listeners);
+				this.health, this.table, members, (to, message) -> message, listeners);
 	}
 
 	/** Returns the components of a complete protocol, for tests in any package. */
@@ -175,7 +173,8 @@ public final class ProtocolFixture {
 	public GossipHandler newGossipHandler(RumorDisseminator dissemination, LocalMemberAnnouncer self,
 			DeathVerifier verifier, ForeignClusterFilter foreignClusterFilter, MemberAdmission admission) {
 		return new GossipHandler(this.clock, this.table, this.capabilities, dissemination, self, verifier,
-				new RefutationMonitor(this.environment, this.options), foreignClusterFilter, admission);
+				new RefutationMonitor(this.environment, this.options), foreignClusterFilter, admission,
+				new TarantoolPayloadLimit(this.environment, this.options, this.table, this.capabilities));
 	}
 
 	LifelineMonitor newLifelineMonitor() {

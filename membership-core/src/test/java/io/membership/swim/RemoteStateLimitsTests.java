@@ -121,6 +121,7 @@ class RemoteStateLimitsTests {
 		receive(rumor(uri(5), MemberStatus.DEAD, 1), rumor(uri(6), MemberStatus.DEAD, 1),
 				rumor(uri(5), MemberStatus.ALIVE, 2));
 		this.node.protocol().remember(List.of(rumor(uri(7), MemberStatus.LEFT, 1)));
+		FakePeer.introduce(uri(7), this.node);
 		int pending = this.node.protocol().state().pendingRumors();
 		receive(rumor(uri(6), MemberStatus.ALIVE, 2));
 		assertThat(this.node.protocol().state().pendingRumors()).isEqualTo(pending);

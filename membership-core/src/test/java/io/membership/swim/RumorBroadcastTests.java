@@ -95,8 +95,8 @@ class RumorBroadcastTests {
 	@ParameterizedTest
 	@CsvSource({ "true, 5", "false, 15" })
 	void gossipAfterABroadcastIsShorterIfAllRecipientsForwardRumors(boolean forward, int gossiped) {
-		this.peers.forEach(
-				(peer) -> this.parts.table().updateMeasurements(peer.uri(), forward ? Capability.GOSSIP.bit() : 0));
+		this.peers.forEach((peer) -> this.parts.table()
+			.updateMeasurements(peer.uri(), forward ? Capability.GOSSIP.bit() : Capability.NEGATIVE_ACKS.bit()));
 		Rumor update = update();
 		this.cluster.advance(Duration.ofSeconds(5));
 		assertThat(transmissionsOf(update)).isEqualTo(3 + gossiped);
@@ -105,8 +105,8 @@ class RumorBroadcastTests {
 	@ParameterizedTest
 	@CsvSource({ "true, 5", "false, 15" })
 	void gossipOfAVerifiedCrashAlsoDependsOnTheRecipientsOfItsBroadcast(boolean forward, int gossiped) {
-		this.peers.forEach(
-				(peer) -> this.parts.table().updateMeasurements(peer.uri(), forward ? Capability.GOSSIP.bit() : 0));
+		this.peers.forEach((peer) -> this.parts.table()
+			.updateMeasurements(peer.uri(), forward ? Capability.GOSSIP.bit() : Capability.NEGATIVE_ACKS.bit()));
 		Rumor crash = crashReport(successor(5).uri(), 1);
 		// The death of a member without extensions would be withheld from these peers
 		this.parts.table().updateMeasurements(crash.uri(), Capability.GOSSIP.bit());

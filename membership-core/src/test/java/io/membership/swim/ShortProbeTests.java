@@ -291,7 +291,9 @@ class ShortProbeTests {
 		void isSentOnlyToMembersThatCannotCompareDigests() {
 			beginWithCapablePeer();
 			FakePeer other = cluster().peer(7);
-			other.gossip(node().uri(), other.alive(1), alive(5), alive(6));
+			other.gossip(node().uri(), other.alive(1), SwimTestData.aliveJavaMember(5),
+					SwimTestData.aliveJavaMember(6));
+			node().parts().table().updateMeasurements(peer().uri(), Capability.VIEW_DIGEST.bit());
 			run(1);
 			exhaustRumors();
 			other.ping(node().uri());

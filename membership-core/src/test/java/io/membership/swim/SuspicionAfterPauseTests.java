@@ -100,6 +100,7 @@ class SuspicionAfterPauseTests {
 	/** Returns a node that has just begun to suspect a peer. */
 	private VirtualNode suspectingNode(MembershipOptions options) {
 		VirtualNode node = this.cluster.node(1, options).begin(this.suspect, this.other);
+		this.suspect.introduceTo(node);
 		this.cluster.until("suspect", Duration.ofSeconds(10), () -> node.sees(this.suspect, MemberStatus.SUSPECT));
 		this.cluster.advance(MOMENT);
 		return node;

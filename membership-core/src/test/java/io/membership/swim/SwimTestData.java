@@ -12,9 +12,11 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
+import io.membership.message.Message.Capability;
 import io.membership.message.Payload;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.message.RumorExtensionFields;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.wire.PacketCipher;
@@ -47,6 +49,11 @@ public final class SwimTestData {
 
 	public static Rumor alive(int number) {
 		return rumor(uri(number), MemberStatus.ALIVE, 1);
+	}
+
+	/** Returns a member with a boot id, which Tarantool nodes may be told about. */
+	public static Rumor aliveJavaMember(int number) {
+		return alive(number).with(RumorExtensionFields.ofSelf(Capability.NEGATIVE_ACKS.bit(), 1));
 	}
 
 	public static Payload payload(String key, Object value) {

@@ -108,6 +108,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		this.checkers.add(new FalseDeathChecker(this));
 		if (scenario.has(FaultScenarioSetting.TARANTOOL)) {
 			this.checkers.add(new TarantoolTimeoutChecker(this));
+			this.checkers.add(new TarantoolStateChecker(this));
 		}
 		if (scenario.has(FaultScenarioSetting.LIFELINES)) {
 			this.checkers.add(new LifelineChecker(this));

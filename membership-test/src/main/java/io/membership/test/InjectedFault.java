@@ -52,7 +52,9 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		// The application changes payloads, encryption keys, options or the member list
 		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD,
 		// Some nodes share a processor or an uplink that is slow for a while
-		SLOW_CPU, SLOW_LINK
+		SLOW_CPU, SLOW_LINK,
+		// Some or all Tarantool members restart with low incarnations
+		RESTART_TARANTOOL
 
 	}
 
@@ -129,6 +131,7 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 			case ADD -> targets.forEach((node) -> cluster.addStopped(node, random));
 			case SLOW_CPU -> cluster.overload().slowProcessor(random);
 			case SLOW_LINK -> cluster.overload().slowUplink(random);
+			case RESTART_TARANTOOL -> new TarantoolRestartInjector(cluster).restart(random);
 		}
 	}
 

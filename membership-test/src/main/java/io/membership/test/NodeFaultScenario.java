@@ -130,6 +130,21 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 		return new NodeFaultScenario(this.seed, this.size, this.settings, List.copyOf(extended));
 	}
 
+	/**
+	 * Returns this scenario with Tarantool members, which restart at a random position
+	 * among its faults.
+	 */
+	NodeFaultScenario withTarantoolRestart() {
+		SplittableRandom random = new SplittableRandom(~this.seed);
+		Set<FaultScenarioSetting> mixed = EnumSet.of(FaultScenarioSetting.TARANTOOL);
+		mixed.addAll(this.settings);
+		mixed.removeAll(List.of(FaultScenarioSetting.HALF, FaultScenarioSetting.SOME));
+		List<InjectedFault> extended = new ArrayList<>(this.faults);
+		extended.add(random.nextInt(extended.size() + 1),
+				randomFault(List.of(InjectedFault.Kind.RESTART_TARANTOOL), random));
+		return new NodeFaultScenario(this.seed, this.size, List.copyOf(mixed), List.copyOf(extended));
+	}
+
 	private static int logUniform(int min, int max, SplittableRandom random) {
 		return (int) Math.round(min * Math.pow((double) max / min, random.nextDouble()));
 	}

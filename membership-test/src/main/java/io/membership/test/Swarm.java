@@ -97,6 +97,9 @@ public final class Swarm {
 			if (seed % ONE_OVERLOAD_IN == 0) {
 				run(scenario.withOverload());
 			}
+			else {
+				run(scenario.withTarantoolRestart());
+			}
 		}
 		this.out.printf("%d scenarios, %d failures; time to converge: %s%n", this.scenarios, this.failures.size(),
 				distribution());

@@ -23,6 +23,7 @@ import static io.membership.test.MessageCluster.key;
 import static io.membership.test.MessageCluster.uri;
 import static io.membership.test.MessageDeliveryTests.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests which settings allow messages, and key rotation. The random seed is 3. */
 class MessageEncryptionTests {
@@ -49,6 +50,18 @@ class MessageEncryptionTests {
 		sender.messages().publish("t", bytes(2));
 		this.cluster.run(1);
 		assertThat(received).containsExactly("2");
+	}
+
+	@Test
+	void refusalNamesTheSettingThatIsWrong() {
+		Membership withoutKey = this.cluster.start((builder) -> builder.encryption(Encryption.NONE));
+		Membership besideTarantool = this.cluster
+			.start((builder) -> builder.encryption(Encryption.of(MembershipCipher.AES_256_CBC, KEY)));
+		assertThatThrownBy(() -> this.cluster.record(withoutKey, "t"))
+			.hasMessageContaining("membership.encryption.key");
+		assertThatThrownBy(() -> this.cluster.record(besideTarantool, "t"))
+			.hasMessageContaining("membership.encryption.cipher is aes-256-cbc")
+			.hasMessageNotContaining("membership.encryption.key");
 	}
 
 	@Test

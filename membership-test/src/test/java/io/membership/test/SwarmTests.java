@@ -99,6 +99,13 @@ class SwarmTests {
 	 * the cluster must recover under a moderate limit.
 	 */
 	@ParameterizedTest
+	@MethodSource("seeds")
+	@Tag(TestSeeds.SWEEP)
+	void javaMembersSpreadNoStateOfAFormerTarantoolProcess(long seed) {
+		FaultScenario.parse("nodes/%d/6/tarantool/restart_tarantool:%d+0".formatted(vary(seed), seed)).run();
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0", "slow_link:6+0" })
 	@Tag("slow")
 	void guaranteesHoldAfterAnOverload(String fault) {

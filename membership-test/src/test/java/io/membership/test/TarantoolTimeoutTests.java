@@ -130,6 +130,50 @@ class TarantoolTimeoutTests {
 		}
 	}
 
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aGracefulRestartOfAllTarantoolNodesDisturbsNoneOfThem(long seed) {
+		SimulatedMesh cluster = start(3, 2, CARTRIDGE_TIMEOUT, seed);
+		for (int member = 1; member <= 3; member++) {
+			for (int change = 0; change < 20; change++) {
+				cluster.setPayload(member, "changes", change);
+			}
+		}
+		cluster.run(Duration.ofSeconds(15));
+		cluster.leave(1).leave(2).leave(3).run(Duration.ofSeconds(10));
+		cluster.start(1, 4).start(2, 1).start(3, 1);
+		Outcome outcome = cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(6));
+		assertThat(outcome.changes((change) -> change.observer() <= 3 && change.status() != ALIVE)).as("%s", cluster)
+			.isEmpty();
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void tarantoolNodesStopProbingAJavaMemberThatWasReaped(long seed) {
+		SimulatedMesh cluster = start(3, 2, CARTRIDGE_TIMEOUT, seed);
+		cluster.call(4,
+				(java) -> java.setOptions(java.options().toBuilder().forgetAfter(Duration.ofMinutes(1)).build()));
+		cluster.crash(5).run(Duration.ofSeconds(50));
+		assertThat(cluster.views().status(1, 5)).as("%s", cluster).isEqualTo(DEAD);
+		cluster.network().isolate(List.of(3));
+		cluster.after(Duration.ofSeconds(18), (healing) -> healing.network().heal());
+		Outcome outcome = cluster.run(Duration.ofSeconds(40));
+		assertThat(outcome.times(5, MemberStatus.LEFT)).as("%s", cluster).containsOnlyKeys(1, 2, 3);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aJavaMemberThatJoinedAfterTheCrashAlsoEndsTheProbing(long seed) {
+		SimulatedMesh cluster = start(3, 3, CARTRIDGE_TIMEOUT, seed);
+		cluster.crash(6).leave(5).run(Duration.ofSeconds(30));
+		cluster.start(5, 1).run(Duration.ofSeconds(30));
+		cluster.leave(4).run(Duration.ofSeconds(1));
+		cluster.call(5,
+				(java) -> java.setOptions(java.options().toBuilder().forgetAfter(Duration.ofMinutes(1)).build()));
+		cluster.run(Duration.ofSeconds(60));
+		assertThat(cluster.views().status(1, 6)).as("%s", cluster).isEqualTo(MemberStatus.LEFT);
+	}
+
 	/** Asserts that no Tarantool node even suspects another one. */
 	private static void assertThatHealingIsSilent(SimulatedMesh cluster, int tarantools, List<Integer> isolated,
 			Duration duration) {

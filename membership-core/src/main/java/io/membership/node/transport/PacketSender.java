@@ -48,6 +48,8 @@ public final class PacketSender {
 
 	private final PacketSourceFilter sourceFilter;
 
+	private final SendFailureLogger failureLogger;
+
 	private final Predicate<MemberUri> isAlive;
 
 	private final BiConsumer<MemberUri, SendResult> onUndeliverable;
@@ -74,7 +76,8 @@ public final class PacketSender {
 	public PacketSender(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize,
 			BooleanSupplier isTarantoolMode, AddressBook addressBook, TcpFallback tcpFallback,
 			MembershipObserver observer, LargePacketLossDetector lossDetector, PacketSourceFilter sourceFilter,
-			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> onUndeliverable) {
+			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> onUndeliverable,
+			SendFailureLogger failureLogger) {
 		this.encode = encode;
 		this.maxPacketSize = maxPacketSize;
 		this.isTarantoolMode = isTarantoolMode;
@@ -83,6 +86,7 @@ public final class PacketSender {
 		this.observer = observer;
 		this.lossDetector = lossDetector;
 		this.sourceFilter = sourceFilter;
+		this.failureLogger = failureLogger;
 		this.isAlive = isAlive;
 		this.onUndeliverable = onUndeliverable;
 	}
@@ -202,6 +206,8 @@ public final class PacketSender {
 		/** Whether the message was reported as sent before its result was known. */
 		private boolean wasReportedSent;
 
+		private @Nullable Runnable logFailure;
+
 		Delivery(MemberUri to, Message message, byte[] packet) {
 			super(to, message, packet);
 		}
@@ -234,6 +240,7 @@ public final class PacketSender {
 				PacketSender.this.observer.dropped(DropReason.SEND_FAILED);
 				PacketSender.this.lossDetector.sendFailed(this.to, this.packet.length);
 				logger.debug("Sending to {} failed", address, ex);
+				this.logFailure = () -> PacketSender.this.failureLogger.log(this.to, address, ex);
 				return false;
 			}
 			PacketSender.this.observer.sent(this.message.type(), this.packet.length);
@@ -245,6 +252,12 @@ public final class PacketSender {
 			if (this.result == null) {
 				PacketSender.this.observer.dropped(DropReason.UNRESOLVABLE);
 				this.result = SendResult.UNRESOLVABLE;
+			}
+			// A large packet may have failed because of its size, which the loss detector
+			// reports
+			if (this.result == SendResult.FAILED && this.logFailure != null
+					&& this.packet.length <= LargePacketLossDetector.SAFE_BYTES) {
+				this.logFailure.run();
 			}
 			complete(this.result);
 			if (this.wasReportedSent && this.result != SendResult.SENT) {

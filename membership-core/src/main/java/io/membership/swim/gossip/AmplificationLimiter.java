@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 import io.membership.DropReason;
@@ -17,7 +18,6 @@ import io.membership.message.Message;
 import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
-import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.CompactMemberStorage;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  * Addresses that the application supplies need no validation. Validation is disabled if
  * all protocol extensions are off, because Tarantool has no such limit.
  * <p>
- * This class also applies the {@link TarantoolDeathRumorFilter}. A queued message is
- * filtered when it is finally sent, so that the filter uses the latest knowledge about
- * the recipient.
+ * This class also applies the {@link TarantoolRumorFilter}. A queued message is filtered
+ * when it is finally sent, so that the filter uses the latest knowledge about the
+ * recipient.
  */
 public final class AmplificationLimiter {
 
@@ -99,7 +99,7 @@ public final class AmplificationLimiter {
 
 	private final CompactMemberStorage storage;
 
-	private final TarantoolDeathRumorFilter deathRumorFilter;
+	private final BiFunction<MemberUri, Message, Message> tarantoolFilter;
 
 	private final Listener listener;
 
@@ -113,8 +113,8 @@ public final class AmplificationLimiter {
 	private boolean validationDisabled;
 
 	public AmplificationLimiter(Transport transport, ProtocolOutput output, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, LocalHealth health, MemberTable table, CapabilityNegotiator capabilities,
-			CompactMemberStorage storage, TarantoolSuspicionVerifier verifier, Listener listener) {
+			PauseAwareClock clock, LocalHealth health, MemberTable table, CompactMemberStorage storage,
+			BiFunction<MemberUri, Message, Message> tarantoolFilter, Listener listener) {
 		this.transport = transport;
 		this.output = output;
 		this.options = options;
@@ -122,7 +122,7 @@ public final class AmplificationLimiter {
 		this.health = health;
 		this.table = table;
 		this.storage = storage;
-		this.deathRumorFilter = new TarantoolDeathRumorFilter(table, capabilities, verifier, this::send);
+		this.tarantoolFilter = tarantoolFilter;
 		this.listener = listener;
 	}
 
@@ -230,7 +230,7 @@ public final class AmplificationLimiter {
 	 * its rumors.
 	 */
 	private SendResult transmit(MemberUri to, Message message) {
-		Message filtered = this.deathRumorFilter.apply(to, message);
+		Message filtered = this.tarantoolFilter.apply(to, message);
 		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
 				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
 		return isEmptyGossip ? SendResult.SENT : this.transport.send(to, filtered);
@@ -242,7 +242,7 @@ public final class AmplificationLimiter {
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		Message part = isValidated(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
-		this.transport.probeRefusal(to, this.deathRumorFilter.apply(to, part), onRefused);
+		this.transport.probeRefusal(to, this.tarantoolFilter.apply(to, part), onRefused);
 	}
 
 	/**

@@ -55,6 +55,8 @@ public final class GossipHandler {
 
 	private final MemberAdmission admission;
 
+	private final TarantoolPayloadLimit payloadLimit;
+
 	private final PauseAwareClock.Timer leaveRepeatTimer;
 
 	/**
@@ -66,7 +68,8 @@ public final class GossipHandler {
 
 	public GossipHandler(PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities,
 			RumorDisseminator disseminator, LocalMemberAnnouncer announcer, DeathVerifier verifier,
-			RefutationMonitor refutations, ForeignClusterFilter clusterFilter, MemberAdmission admission) {
+			RefutationMonitor refutations, ForeignClusterFilter clusterFilter, MemberAdmission admission,
+			TarantoolPayloadLimit payloadLimit) {
 		this.table = table;
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
@@ -75,11 +78,13 @@ public final class GossipHandler {
 		this.refutations = refutations;
 		this.clusterFilter = clusterFilter;
 		this.admission = admission;
+		this.payloadLimit = payloadLimit;
 		this.leaveRepeatTimer = clock.timer();
 	}
 
 	/** Handles a rumor received from another node. */
-	public void receive(Rumor rumor, Evidence evidence) {
+	public void receive(Rumor received, Evidence evidence) {
+		Rumor rumor = this.payloadLimit.withoutOutdatedPayload(received, evidence.reporter());
 		if (this.announcer.rejectsAsImplausible(rumor)) {
 			return;
 		}

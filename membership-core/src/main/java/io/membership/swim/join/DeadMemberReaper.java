@@ -1,6 +1,7 @@
 package io.membership.swim.join;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.membership.Evidence;
@@ -45,15 +46,18 @@ public final class DeadMemberReaper {
 
 	private final ClusterJoiner joiner;
 
+	private final Consumer<Rumor> onReaped;
+
 	private final PauseAwareClock.Timer timer;
 
 	public DeadMemberReaper(Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table,
-			CapabilityNegotiator capabilities, GossipHandler gossip, ClusterJoiner joiner) {
+			CapabilityNegotiator capabilities, GossipHandler gossip, ClusterJoiner joiner, Consumer<Rumor> onReaped) {
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.gossip = gossip;
 		this.joiner = joiner;
+		this.onReaped = onReaped;
 		this.timer = clock.timer();
 	}
 
@@ -86,6 +90,7 @@ public final class DeadMemberReaper {
 				boolean hadExtensions = this.capabilities.hasExtensions(lastState.uri());
 				this.gossip.removeMember(lastState.uri(), Evidence.own(Cause.FORGOTTEN));
 				this.table.departed().addTombstone(lastState, hadExtensions);
+				this.onReaped.accept(lastState);
 			}
 		}
 		this.table.departed().expireTombstones(retention);

@@ -53,6 +53,8 @@ public final class IsolationDetector {
 
 	private final ClusterJoiner joiner;
 
+	private final HostNameWarning hostNameWarning;
+
 	/**
 	 * The time at which this node last received a response. While no response is expected
 	 * from any node, each protocol period resets this field to the current time. That
@@ -64,11 +66,13 @@ public final class IsolationDetector {
 
 	private boolean isolated;
 
-	public IsolationDetector(Scheduler scheduler, AddressResolver resolver, MemberTable table, ClusterJoiner joiner) {
+	public IsolationDetector(Scheduler scheduler, AddressResolver resolver, MemberTable table, ClusterJoiner joiner,
+			HostNameWarning hostNameWarning) {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
 		this.table = table;
 		this.joiner = joiner;
+		this.hostNameWarning = hostNameWarning;
 		this.lastResponseNanos = scheduler.nanoTime();
 	}
 
@@ -105,6 +109,7 @@ public final class IsolationDetector {
 				&& (this.consecutiveFailures >= FAILURE_THRESHOLD || isAlone) && expectsResponse();
 		if (this.isolated && !wasIsolated) {
 			warn(now);
+			this.hostNameWarning.onIsolated();
 		}
 	}
 

@@ -16,6 +16,7 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 import io.membership.swim.gossip.GossipHandler;
+import io.membership.swim.gossip.TarantoolPayloadLimit;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.MemberTable;
@@ -64,13 +65,15 @@ public final class LeaveAnnouncer {
 
 	private final ClusterJoiner joiner;
 
+	private final TarantoolPayloadLimit payloadLimit;
+
 	private final FinishingMembers finishing;
 
 	private final PauseAwareClock.Timer repeatTimer;
 
 	public LeaveAnnouncer(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			MemberTable table, FinishingMembers finishing, CapabilityNegotiator capabilities, GossipHandler gossip,
-			ClusterJoiner joiner) {
+			ClusterJoiner joiner, TarantoolPayloadLimit payloadLimit) {
 		this.finishing = finishing;
 		this.repeatTimer = clock.timer();
 		this.transport = transport;
@@ -79,6 +82,7 @@ public final class LeaveAnnouncer {
 		this.capabilities = capabilities;
 		this.gossip = gossip;
 		this.joiner = joiner;
+		this.payloadLimit = payloadLimit;
 	}
 
 	/**
@@ -142,7 +146,8 @@ public final class LeaveAnnouncer {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
 		List<Message> messages = messages(left, currentPayload(leaver), isFinishing && !this.table.isTarantoolMode());
 		for (MemberUri recipient : recipients(leaver.uri())) {
-			messages.forEach((message) -> this.transport.send(recipient, message));
+			messages.forEach((message) -> this.transport.send(recipient,
+					message.withRumors(this.payloadLimit.apply(recipient, message.rumors()))));
 		}
 		return left;
 	}

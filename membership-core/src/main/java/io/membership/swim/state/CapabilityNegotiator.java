@@ -3,6 +3,7 @@ package io.membership.swim.state;
 import java.util.Objects;
 import java.util.function.Supplier;
 
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
@@ -185,6 +186,26 @@ public final class CapabilityNegotiator {
 		}
 		return (known.bootId() != RumorExtensionFields.UNKNOWN) ? !this.table.flags(member).isBootIdOutdated()
 				: this.table.measurements(member).capabilities() > 0;
+	}
+
+	/**
+	 * Returns whether Java members with this node's options can be told from Tarantool
+	 * nodes, because they send a boot id or announce a capability.
+	 */
+	public boolean recognizesTarantoolNodes() {
+		return usesBootIds() || ownCapabilities() != 0;
+	}
+
+	/**
+	 * Returns whether a member shows no sign of protocol extensions. A Java member
+	 * without extensions cannot be told from a Tarantool node.
+	 */
+	public boolean isTarantoolNode(MemberUri member) {
+		return !hasAnyCapability(member) && !hasExtensions(member) && recognizesTarantoolNodes();
+	}
+
+	public boolean isAliveTarantoolNode(MemberUri member) {
+		return isTarantoolNode(member) && this.table.hasStatus(member, MemberStatus.ALIVE);
 	}
 
 	/**

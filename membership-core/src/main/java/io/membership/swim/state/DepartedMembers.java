@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.support.BoundedMap;
@@ -108,16 +109,6 @@ public final class DepartedMembers {
 	}
 
 	/**
-	 * Returns whether a member's departure may be at least the given time ago. The result
-	 * is always true for a member that had already departed when this node learned of it.
-	 * The departure time of such a member is unknown.
-	 */
-	boolean mayBeDepartedFor(MemberUri uri, Duration time) {
-		Absence absence = absence(uri);
-		return absence != null && (this.secondhand.containsKey(uri) || absence.nanos() >= time.toNanos());
-	}
-
-	/**
 	 * Returns the latest period in which a member was departed or unknown, or {@code
 	 * null} if that record has been evicted.
 	 */
@@ -195,7 +186,9 @@ public final class DepartedMembers {
 	 */
 	public boolean rejectIfTombstoned(Rumor rumor) {
 		Rumor last = tombstoneOf(rumor.uri());
-		if (last == null || rumor.supersedes(last)) {
+		// Tarantool nodes repeat a reaped member as left, see DeadJavaMemberReporter
+		if (last == null || (rumor.supersedes(last)
+				&& (rumor.status() != MemberStatus.LEFT || rumor.incarnation() > last.incarnation()))) {
 			return false;
 		}
 		addTombstone(last, hadExtensions(last.uri()));

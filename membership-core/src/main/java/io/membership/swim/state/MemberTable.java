@@ -257,15 +257,6 @@ public final class MemberTable {
 		return hasStatus(uri, MemberStatus.DEAD) ? this.departed.departedAtNanos(uri) : null;
 	}
 
-	/**
-	 * Returns whether other members may already have removed a departed member from their
-	 * member lists. Members do so once the departure is older than the option {@code
-	 * forgetAfter}.
-	 */
-	public boolean mayBeReaped(MemberUri uri) {
-		return this.departed.mayBeDepartedFor(uri, this.options.get().forgetAfter());
-	}
-
 	/** Returns the members that have left gracefully since the given time. */
 	public List<Rumor> leftSince(long nanos) {
 		return this.departed.members()

@@ -220,16 +220,6 @@ class AddressValidationCreditTests {
 		assertThat(dropped()).containsExactly(DropReason.FORWARD_LIMITED);
 	}
 
-	@Test
-	void onlyGossipThatTheVerdictFilterEmptiedIsOmitted() {
-		this.addresses.markValidated(PEER);
-		List<Rumor> withheld = List.of(SwimTestData.rumor(uri(9), MemberStatus.DEAD, 1));
-		Message emptyLeave = new Message.Leave(SELF, List.of());
-		List.of(new Message.Gossip(SELF, withheld), new Message.Leave(SELF, withheld), ping(withheld), emptyLeave)
-			.forEach((message) -> this.addresses.send(PEER, message));
-		assertThat(this.sent).containsExactly(ping(List.of()), emptyLeave);
-	}
-
 	private void hold() {
 		this.addresses.onPacketReceived(PEER, 10);
 		this.addresses.send(PEER, gossip(500));

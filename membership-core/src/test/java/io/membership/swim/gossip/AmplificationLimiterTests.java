@@ -243,7 +243,8 @@ class AmplificationLimiterTests {
 	private VirtualNode nodeWithLargeState(MembershipOptions options) {
 		VirtualNode node = this.cluster.node(1, options).begin();
 		node.protocol().setPayload(Map.of("long", LONG));
-		IntStream.range(100, 200).forEach((number) -> this.sender.gossip(node.uri(), SwimTestData.alive(number)));
+		IntStream.range(100, 200)
+			.forEach((number) -> this.sender.gossip(node.uri(), SwimTestData.aliveJavaMember(number)));
 		this.cluster.advance(MOMENT);
 		return node;
 	}

@@ -187,7 +187,7 @@ class DeadMemberReaperTests {
 		}
 
 		@ParameterizedTest
-		@CsvSource({ "ALIVE, 6", "DEAD, 6", "LEFT, 5" })
+		@CsvSource({ "ALIVE, 6", "DEAD, 6", "LEFT, 6" })
 		void areDistinguishedFromNewerRumors(MemberStatus status, long incarnation) {
 			reapPeer(MemberStatus.DEAD, 5);
 			gossip(peerRumor(status, incarnation));

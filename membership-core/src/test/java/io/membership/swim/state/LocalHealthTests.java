@@ -56,6 +56,7 @@ class LocalHealthTests {
 		FakePeer silent = this.cluster.peer(2);
 		FakePeer other = this.cluster.peer(3);
 		VirtualNode node = this.cluster.node(1, WITH_LOCAL_HEALTH).begin(silent, other);
+		silent.introduceTo(node);
 		this.cluster.advance(WITH_LOCAL_HEALTH.protocolPeriod().multipliedBy(2).plusMillis(1));
 		silent.clearReceived();
 		other.clearReceived();

@@ -30,7 +30,7 @@ class TombstonesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "ALIVE, 5, true", "SUSPECT, 5, true", "DEAD, 5, true", "LEFT, 4, true", "ALIVE, 1, true",
-			"LEFT, 5, false", "NON_DECRYPTABLE, 5, false", "ALIVE, 6, false", "DEAD, 6, false" })
+			"LEFT, 5, true", "LEFT, 6, false", "NON_DECRYPTABLE, 5, false", "ALIVE, 6, false", "DEAD, 6, false" })
 	void onlyNewerRumorsAreAccepted(MemberStatus status, long incarnation, boolean refused) {
 		at(0).addTombstone(rumor(uri(2), MemberStatus.DEAD, 5));
 		assertThat(at(0).rejectIfTombstoned(rumor(uri(2), status, incarnation))).isEqualTo(refused);

@@ -1,0 +1,80 @@
+package io.membership.swim.gossip;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.MemberTable;
+
+/**
+ * Removes every rumor about a Tarantool node from the messages to other Tarantool nodes.
+ * <p>
+ * A restarted Tarantool node begins with a low incarnation and has no boot id. Whatever
+ * this node remembers of the former process would therefore override the current state,
+ * and Cartridge fails over when it sees a master as dead or left. The
+ * {@link TarantoolIntroducer} instead makes the nodes ask each other.
+ * <p>
+ * A member counts as a Tarantool node unless it is
+ * {@linkplain CapabilityNegotiator#hasExtensions known to have protocol extensions}.
+ */
+public final class TarantoolRumorFilter {
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final TarantoolPayloadLimit payloadLimit;
+
+	public TarantoolRumorFilter(MemberTable table, CapabilityNegotiator capabilities,
+			TarantoolPayloadLimit payloadLimit) {
+		this.table = table;
+		this.capabilities = capabilities;
+		this.payloadLimit = payloadLimit;
+	}
+
+	/** Returns the part of a message that the recipient may receive. */
+	public Message apply(MemberUri to, Message message) {
+		// A Tarantool node may have taken over the address of a Java member that is not
+		// alive
+		boolean isJavaMember = this.table.hasStatus(to, MemberStatus.ALIVE) && this.capabilities.hasExtensions(to);
+		if (isJavaMember || this.table.isTarantoolMode()) {
+			return message;
+		}
+		Message filtered = message.rumors().isEmpty() ? message
+				: message.withRumors(filter(to, message.rumors(), true));
+		return message.entries().isEmpty() ? filtered : filtered.withEntries(filter(to, message.entries(), false));
+	}
+
+	/**
+	 * Returns the rumors that may be sent.
+	 * @param isRefutable whether the recipient refutes a wrong rumor about itself. A
+	 * Tarantool node does not refute push-pull entries, but accepts and gossips them
+	 */
+	private List<Rumor> filter(MemberUri to, List<Rumor> rumors, boolean isRefutable) {
+		List<Rumor> allowed = new ArrayList<>(rumors.size());
+		for (Rumor rumor : rumors) {
+			if (this.capabilities.hasExtensions(rumor.uri()) || cannotBeRecognized(rumor)) {
+				allowed.add(rumor);
+			}
+			else if (isRefutable && rumor.uri().equals(to)) {
+				allowed.add(rumor.isGone() ? rumor.as(MemberStatus.SUSPECT).withTimeToLive(rumor.timeToLive()) : rumor);
+			}
+		}
+		return this.payloadLimit.apply(to, allowed);
+	}
+
+	/**
+	 * Returns whether a rumor passes because this node's extensions leave no trace in its
+	 * packets. The members of such a cluster all look like Tarantool nodes to each other,
+	 * and would not gossip at all. They only withhold deaths.
+	 */
+	private boolean cannotBeRecognized(Rumor rumor) {
+		return !this.capabilities.recognizesTarantoolNodes()
+				&& (!rumor.isGone() || rumor.status() == MemberStatus.LEFT);
+	}
+
+}

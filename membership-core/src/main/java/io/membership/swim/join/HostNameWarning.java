@@ -1,0 +1,66 @@
+package io.membership.swim.join;
+
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.WireFormat;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.Transport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns once that this member advertises a host name to Tarantool nodes. They resolve the
+ * name in their receive loop, so a slow DNS server makes them declare each other dead.
+ */
+public final class HostNameWarning {
+
+	private static final Logger logger = LoggerFactory.getLogger(HostNameWarning.class);
+
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private boolean hasWarned;
+
+	public HostNameWarning(Transport transport, Supplier<MembershipOptions> options, MemberTable table) {
+		this.transport = transport;
+		this.options = options;
+		this.table = table;
+	}
+
+	/** Warns if a member has answered a ping without announcing any extension. */
+	public void onMessageFrom(MemberUri tarantoolNode) {
+		if (this.table.measurements(tarantoolNode).capabilities() == 0) {
+			warnOnce();
+		}
+	}
+
+	/**
+	 * Warns if this node uses Tarantool's cipher. A Tarantool node that cannot resolve
+	 * the name never answers, so this node would not meet it.
+	 */
+	void onIsolated() {
+		WireFormat format = this.transport.format();
+		int packetSize = this.options.get().maxPacketSize();
+		if (format.capacity(packetSize) < packetSize && !format.isAuthenticated()) {
+			warnOnce();
+		}
+	}
+
+	private void warnOnce() {
+		MemberUri self = this.table.selfUri();
+		boolean needsDns = self.ipv4Address() == null && !self.host().contains(":") && !self.host().equals("localhost");
+		if (needsDns && !this.hasWarned) {
+			this.hasWarned = true;
+			logger.warn("This member advertises the host name {}, and the cluster appears to have Tarantool nodes. "
+					+ "They resolve the name in their receive loop, so a slow DNS server can make them declare each "
+					+ "other dead. Set membership.advertise.host to an IP address", self.host());
+		}
+	}
+
+}
