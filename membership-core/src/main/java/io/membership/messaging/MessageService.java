@@ -332,8 +332,8 @@ public final class MessageService implements Messages {
 	private void requireEnabled() {
 		if (!ConnectionKeys.allowMessages(this.node.encryption(), this.allowsUnprotected)) {
 			throw new MessageException(MessageFailure.DISABLED,
-					"Messages between members require encryption with " + "aes-256-gcm"
-							+ adviceFor(this.node.encryption()) + " set membership.messages.allow-unprotected=true "
+					"Messages between members require encryption with aes-256-gcm. " + adviceFor(this.node.encryption())
+							+ " Alternatively, set membership.messages.allow-unprotected=true "
 							+ "if every host that can reach this node's port is trusted");
 		}
 		if (!this.node.usesTcp()) {
@@ -343,9 +343,9 @@ public final class MessageService implements Messages {
 	}
 
 	private static String adviceFor(Encryption encryption) {
-		return encryption.key().isEmpty() ? ". Set membership.encryption.key, or"
-				: ", but membership.encryption.cipher is " + encryption.cipher()
-						+ ". Change the cipher if the cluster has no Tarantool nodes, or";
+		return encryption.key().isEmpty() ? "Set membership.encryption.key."
+				: "Change the cipher if the cluster has no Tarantool nodes: membership.encryption.cipher is "
+						+ encryption.cipher() + ".";
 	}
 
 	// Receiving

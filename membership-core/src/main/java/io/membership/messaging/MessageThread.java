@@ -78,7 +78,7 @@ final class MessageThread {
 			created.start();
 			return created;
 		}
-		catch (RuntimeException | OutOfMemoryError ex) {
+		catch (RuntimeException | Error ex) {
 			if (created != null) {
 				created.close();
 			}

@@ -141,6 +141,8 @@ final class ProtocolWiring {
 
 	private final EventProtocolBridge.EventProtocol eventProtocol;
 
+	private final TarantoolIntroducer introducer;
+
 	private final MessageReceiver receiver;
 
 	/**
@@ -246,12 +248,12 @@ final class ProtocolWiring {
 					this.limiter, this.runState, this.disseminator, replayProtection));
 		MessageDispatcher dispatcher = new MessageDispatcher(environment, this.table, this.capabilities,
 				this.pingHandler, ackHandler, this.antiEntropy, replayProtection, this.eventProtocol);
-		TarantoolIntroducer introducer = new TarantoolIntroducer(environment, options, this.clock, this.table,
-				this.capabilities, this.pinger::pingVia);
+		this.introducer = new TarantoolIntroducer(this.limiter, options, this.clock, this.table, this.capabilities,
+				this.pinger::pingVia);
 		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, finishing,
 				this.limiter, this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip,
 				dispatcher, this.capabilities,
-				new TarantoolMessageHandler(this.table, this.gossip, introducer, deadJavaMembers, hostNameWarning),
+				new TarantoolMessageHandler(this.table, this.gossip, this.introducer, deadJavaMembers, hostNameWarning),
 				deadJavaMembers);
 	}
 
@@ -426,6 +428,7 @@ final class ProtocolWiring {
 		@Override
 		public void onRumorApplied(Rumor known) {
 			ProtocolWiring.this.limiter.onMemberUpdated(known);
+			ProtocolWiring.this.introducer.onMemberUpdated(known);
 			ProtocolWiring.this.pushPull.recordUpdate(known.uri());
 			if (ProtocolWiring.this.table.isSelf(known.uri())) {
 				ProtocolWiring.this.leaveAnnouncer.onOwnStateChanged(known);

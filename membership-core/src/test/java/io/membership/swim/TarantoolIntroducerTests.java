@@ -95,7 +95,7 @@ class TarantoolIntroducerTests {
 		this.subject.answering();
 		report(this.subject.alive(2));
 		assertThat(this.subject.last(Message.Ping.class).rumors()).contains(rumor(uri(3), SUSPECT, 9));
-		assertThat(rumorsAboutSubject()).isEmpty();
+		assertThat(rumorsAboutSubject()).allMatch((rumor) -> rumor.isAlive() && rumor.incarnation() == 1);
 	}
 
 	@Test
@@ -175,6 +175,26 @@ class TarantoolIntroducerTests {
 		finishCheck();
 		finishCheck();
 		assertThat(rumorsAboutSubject()).isEmpty();
+	}
+
+	@Test
+	void aReportThatWaitedDuringAPauseStartsNoCheck() {
+		adopt(this.subject.rumor(DEAD, 9));
+		this.reporter.gossip(uri(1), this.subject.alive(2));
+		this.cluster.time().freeze(OPTIONS.protocolPeriod().multipliedBy(2));
+		finishCheck();
+		finishCheck();
+		assertThat(rumorsAboutSubject()).isEmpty();
+	}
+
+	@Test
+	void aThirdNodeRelaysIfTheReporterCannotReachTheSubject() {
+		FakePeer third = this.cluster.peer(4);
+		adopt(third.alive(1));
+		adopt(this.subject.answering().alive(9));
+		report(this.subject.rumor(SUSPECT, 8));
+		assertThat(third.received(Message.Ping.class)).extracting((ping) -> ping.data().target())
+			.contains(uri(2), uri(3));
 	}
 
 	@Test

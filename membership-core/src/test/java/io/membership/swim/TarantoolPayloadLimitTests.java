@@ -62,7 +62,7 @@ class TarantoolPayloadLimitTests {
 
 	@Test
 	void aPayloadThatFitsBesideTheStateOfATarantoolNodeIsSent() {
-		join(200, 1100);
+		join(200, 1000);
 		assertThat(subjectsWithPayload(this.tarantool)).contains(uri(1));
 		assertThat(this.log.list).isEmpty();
 	}
@@ -88,6 +88,11 @@ class TarantoolPayloadLimitTests {
 		this.java.gossip(uri(1), member);
 		this.java.gossip(uri(1), rumor(uri(4), ALIVE, 1, payloadOfSize(700)));
 		this.cluster.advance(Duration.ofSeconds(5));
+		this.node.parts().limiter().send(uri(2), new Message.Leave(uri(1), List.of(member)));
+		this.cluster.advance(MOMENT);
+		assertThat(this.tarantool.last(Message.Leave.class).rumors()).as("member 4 may be a Java member")
+			.containsExactly(member);
+		this.node.parts().table().updateMeasurements(uri(4), 0);
 		this.node.parts().limiter().send(uri(2), new Message.Leave(uri(1), List.of(member)));
 		this.cluster.advance(MOMENT);
 		assertThat(this.tarantool.last(Message.Leave.class).rumors()).containsExactly(member.withoutPayload());
@@ -121,6 +126,8 @@ class TarantoolPayloadLimitTests {
 		this.tarantool.gossip(uri(1), rumor(uri(2), ALIVE, 1, payloadOfSize(tarantoolBytes)));
 		this.java.gossip(uri(1), SwimTestData.aliveJavaMember(3));
 		this.cluster.advance(Duration.ofSeconds(5));
+		this.node.protocol().greet(uri(2));
+		this.cluster.advance(MOMENT);
 		this.tarantool.clearReceived();
 		this.node.protocol().setPayload(Map.of("p", "x".repeat(ownBytes)));
 		this.cluster.advance(Duration.ofSeconds(5));

@@ -64,13 +64,14 @@ class TarantoolRumorFilterTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void everyExtensionWithholdsADeath(MembershipExtension extension) {
+	void everyExtensionWithholdsDeathsAndLeaves(MembershipExtension extension) {
 		this.node.protocol().setOptions(with(extension));
 		assertThat(reported(DEAD)).isEmpty();
+		assertThat(reported(LEFT)).isEmpty();
 	}
 
 	@ParameterizedTest
-	@EnumSource(names = { "ALIVE", "SUSPECT", "LEFT" })
+	@EnumSource(names = { "ALIVE", "SUSPECT" })
 	void membersThatCannotRecognizeEachOtherStillGossip(MemberStatus status) {
 		this.node.protocol().setOptions(with(MembershipExtension.LOCAL_HEALTH));
 		assertThat(reported(status)).containsOnly(status);
@@ -141,11 +142,13 @@ class TarantoolRumorFilterTests {
 	}
 
 	@Test
-	void markLeftReachesTarantoolNodes() {
-		adopt(rumor(uri(3), ALIVE, 1));
+	void markLeftReachesTarantoolNodesWithoutAPayload() {
+		adopt(rumor(uri(3), ALIVE, 1, payloadOfSize(50)));
 		this.node.protocol().markLeft(uri(3));
 		this.cluster.advance(MOMENT);
 		assertThat(received()).containsOnly(LEFT);
+		assertThat(this.recipient.received()).flatMap(Message::rumors)
+			.noneMatch((rumor) -> rumor.content().containsKey("p"));
 	}
 
 	// Identifying Java members

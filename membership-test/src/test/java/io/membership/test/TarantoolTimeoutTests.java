@@ -81,6 +81,8 @@ class TarantoolTimeoutTests {
 	@Tag("slow")
 	void tarantoolNodesInALargeJavaClusterLearnOfACrashPromptly(long seed) {
 		SimulatedMesh cluster = start(3, 37, CARTRIDGE_TIMEOUT, seed);
+		IntStream.rangeClosed(4, 40).forEach((member) -> cluster.setPayload(member, "p", "x".repeat(900)));
+		cluster.run(Duration.ofSeconds(60));
 		Outcome outcome = cluster.crash(SUBJECT).run(Duration.ofSeconds(5));
 		assertThat(outcome.times(SUBJECT, MemberStatus.SUSPECT)).as("%s", cluster).containsKeys(1, 3);
 	}

@@ -225,6 +225,13 @@ public final class AmplificationLimiter {
 		return result;
 	}
 
+	/** Sends a message that the filter would change, if the credit covers it. */
+	void sendUnfiltered(MemberUri to, Message message) {
+		if (hasCreditFor(to, message)) {
+			this.transport.send(to, isValidated(to) ? message : charge(to, message));
+		}
+	}
+
 	/**
 	 * Filters and sends a message. A gossip message is skipped if the filter removes all
 	 * its rumors.

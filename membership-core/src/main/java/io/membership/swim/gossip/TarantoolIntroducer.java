@@ -14,7 +14,6 @@ import io.membership.message.Rumor;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.Transport;
 
 /**
  * Keeps Tarantool nodes informed about each other, although the
@@ -38,7 +37,14 @@ public final class TarantoolIntroducer {
 	/** The protocol periods after which a check expires, and may be repeated. */
 	public static final int CHECK_PERIODS = 2;
 
-	private final Transport transport;
+	private static final int RELAYS = 3;
+
+	private static final int POLLS = 5;
+
+	/** The number of members that poll in one protocol period, on average. */
+	private static final int MAX_POLLERS = 100;
+
+	private final AmplificationLimiter limiter;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -50,23 +56,26 @@ public final class TarantoolIntroducer {
 
 	private final Pinger pinger;
 
+	private final PauseAwareClock.Timer pollTimer;
+
 	/** The recipient and the subject of each check that has not expired. */
 	private final Set<List<MemberUri>> checks = new HashSet<>(0);
 
 	private int recentIntroductions;
 
-	public TarantoolIntroducer(Transport transport, Supplier<MembershipOptions> options, PauseAwareClock clock,
+	public TarantoolIntroducer(AmplificationLimiter limiter, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			MemberTable table, CapabilityNegotiator capabilities, Pinger pinger) {
-		this.transport = transport;
+		this.limiter = limiter;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.pinger = pinger;
+		this.pollTimer = clock.timer();
 	}
 
 	/**
-	 * Introduces a node that has just reported a change of its own state to the others.
+	 * Introduces a node that has just sent a packet to the others.
 	 * @param max the maximum number of other nodes
 	 */
 	public void introduce(MemberUri node, int max) {
@@ -74,7 +83,8 @@ public final class TarantoolIntroducer {
 			.take(max, (other) -> !other.uri().equals(node) && this.capabilities.isAliveTarantoolNode(other.uri()));
 		for (Rumor other : others) {
 			if (tryAcquire()) {
-				// A Java member without extensions forwards pings only to its members
+				// The other node may be a Java member without extensions, which forwards
+				// pings only to its members
 				tell(other.uri(), new Rumor(node, MemberStatus.ALIVE, 1, null, 1));
 				this.pinger.ping(node, other.uri(), () -> {
 				});
@@ -88,12 +98,41 @@ public final class TarantoolIntroducer {
 		boolean disagree = known != null && (known.isAlive() || reported.isAlive())
 				&& (known.supersedes(reported) || reported.supersedes(known));
 		List<MemberUri> pair = List.of(reporter, reported.uri());
-		if (disagree && this.capabilities.isTarantoolNode(reported.uri()) && !this.checks.contains(pair)
+		boolean mayBeOld = this.clock.maxQueueDelayNanos() > 0;
+		if (disagree && !mayBeOld && this.capabilities.isTarantoolNode(reported.uri()) && !this.checks.contains(pair)
 				&& tryAcquire()) {
 			Duration lifetime = this.options.get().protocolPeriod().multipliedBy(CHECK_PERIODS);
 			this.checks.add(pair);
 			this.clock.timer().schedule(lifetime, () -> this.checks.remove(pair));
 			new Check(reporter, reported, this.clock.nanoTime() + lifetime.toNanos()).start();
+		}
+	}
+
+	/**
+	 * Pings Tarantool nodes for some periods after one of them has failed. Their ACKs
+	 * name random members, and a check needs such a report about the failed node.
+	 */
+	public void onMemberUpdated(Rumor known) {
+		if (known.status() == MemberStatus.SUSPECT && this.capabilities.isTarantoolNode(known.uri())) {
+			this.pollTimer.schedule(Duration.ZERO, () -> poll(known.uri(), POLLS));
+		}
+	}
+
+	private void poll(MemberUri failed, int remaining) {
+		if (this.table.hasStatus(failed, MemberStatus.ALIVE)) {
+			return;
+		}
+		if (this.table.sample()
+			.take(MAX_POLLERS, (any) -> true)
+			.stream()
+			.anyMatch((member) -> this.table.isSelf(member.uri()))) {
+			this.table.sample()
+				.take(1, (member) -> this.capabilities.isAliveTarantoolNode(member.uri()))
+				.forEach((node) -> this.pinger.ping(node.uri(), node.uri(), () -> {
+				}));
+		}
+		if (remaining > 1) {
+			this.pollTimer.schedule(this.options.get().protocolPeriod(), () -> poll(failed, remaining - 1));
 		}
 	}
 
@@ -105,7 +144,7 @@ public final class TarantoolIntroducer {
 	}
 
 	private void tell(MemberUri to, Rumor rumor) {
-		this.transport.send(to, new Message.Leave(this.table.selfUri(), List.of(rumor)));
+		this.limiter.sendUnfiltered(to, new Message.Leave(this.table.selfUri(), List.of(rumor)));
 	}
 
 	/** Sends pings that change no member's status if they stay unanswered. */
@@ -129,7 +168,9 @@ public final class TarantoolIntroducer {
 
 		private final long deadlineNanos;
 
-		private boolean subjectAnswered;
+		private boolean answeredDirectly;
+
+		private boolean answeredThroughReporter;
 
 		Check(MemberUri reporter, Rumor reported, long deadlineNanos) {
 			this.reporter = reporter;
@@ -140,12 +181,18 @@ public final class TarantoolIntroducer {
 		void start() {
 			pingReporter(() -> {
 				MemberUri subject = this.reported.uri();
-				TarantoolIntroducer.this.pinger.ping(subject, subject, () -> this.subjectAnswered = true);
-				TarantoolIntroducer.this.pinger.ping(subject, this.reporter, () -> this.subjectAnswered = true);
+				TarantoolIntroducer.this.pinger.ping(subject, subject, () -> this.answeredDirectly = true);
+				TarantoolIntroducer.this.pinger.ping(subject, this.reporter, () -> this.answeredThroughReporter = true);
 				TarantoolIntroducer.this.clock.responseTimer()
 					.schedule(TarantoolIntroducer.this.options.get().ackTimeout(), () -> {
 						if (justifiesSuspicion()) {
 							pingReporter(this::finish);
+						}
+						else if (this.answeredDirectly && !this.answeredThroughReporter) {
+							// The link between the two may be broken, so third nodes must
+							// relay the state
+							introduce(subject, RELAYS);
+							introduce(this.reporter, RELAYS);
 						}
 					});
 			});
@@ -157,7 +204,7 @@ public final class TarantoolIntroducer {
 
 		/** The reporter may have restarted during a check that took too long. */
 		private boolean justifiesSuspicion() {
-			return !this.subjectAnswered && this.reported.isAlive()
+			return !this.answeredDirectly && !this.answeredThroughReporter && this.reported.isAlive()
 					&& !TarantoolIntroducer.this.table.hasStatus(this.reported.uri(), MemberStatus.ALIVE)
 					&& TarantoolIntroducer.this.clock.nanoTime() - this.deadlineNanos < 0;
 		}

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class TarantoolPayloadLimit {
 
 	/**
-	 * The size of a Cartridge instance's state, assumed until a node's state is known.
+	 * The size of a Cartridge instance's state. A smaller state may be unknown yet, or
+	 * still grow.
 	 */
 	private static final int TYPICAL_STATE_BYTES = 256;
 
@@ -58,13 +59,11 @@ public final class TarantoolPayloadLimit {
 				|| rumors.stream().allMatch((rumor) -> rumor.payload() == null)) {
 			return rumors;
 		}
-		Rumor recipient = this.table.get(to);
-		boolean isKnown = recipient != null && recipient.payload() != null;
-		int room = room(isKnown ? 0 : TYPICAL_STATE_BYTES);
+		int room = room(to);
 		List<Rumor> limited = new ArrayList<>(rumors.size());
 		for (Rumor rumor : rumors) {
 			int excess = sizeOf(rumor) - room;
-			if (excess > 0 && isKnown && this.table.isSelf(rumor.uri())) {
+			if (excess > 0 && this.capabilities.isConfirmedTarantoolNode(to) && this.table.isSelf(rumor.uri())) {
 				warnOnce(to, excess);
 			}
 			limited.add((excess > 0) ? rumor.withoutPayload() : rumor);
@@ -83,7 +82,7 @@ public final class TarantoolPayloadLimit {
 		}
 		Rumor known = this.table.get(rumor.uri());
 		boolean isWithheld = known != null && known.bootId() != RumorExtensionFields.UNKNOWN
-				&& Payload.hashOf(known.payload()) != Payload.hashOf(rumor.payload()) && sizeOf(known) > room(0);
+				&& Payload.hashOf(known.payload()) != Payload.hashOf(rumor.payload()) && sizeOf(known) > room(reporter);
 		return isWithheld ? rumor.withoutPayload() : rumor;
 	}
 
@@ -96,11 +95,11 @@ public final class TarantoolPayloadLimit {
 	 * Returns the bytes that are left in the largest ACK between two Tarantool nodes. All
 	 * nodes count, because they pass an update on to each other.
 	 */
-	private int room(int minStateBytes) {
+	private int room(MemberUri peer) {
 		MemberUri longest = this.table.selfUri();
-		int stateBytes = minStateBytes;
+		int stateBytes = TYPICAL_STATE_BYTES;
 		for (Rumor node : this.table.all()
-			.filter((member) -> !member.isGone() && this.capabilities.isTarantoolNode(member.uri()))
+			.filter((member) -> member.uri().equals(peer) || this.capabilities.isConfirmedTarantoolNode(member.uri()))
 			.toList()) {
 			longest = (node.uri().length() > longest.length()) ? node.uri() : longest;
 			stateBytes = Math.max(stateBytes, sizeOf(node));

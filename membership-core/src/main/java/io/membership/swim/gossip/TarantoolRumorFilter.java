@@ -55,9 +55,13 @@ public final class TarantoolRumorFilter {
 	 * Tarantool node does not refute push-pull entries, but accepts and gossips them
 	 */
 	private List<Rumor> filter(MemberUri to, List<Rumor> rumors, boolean isRefutable) {
+		// If this node's extensions leave no trace in its packets, its Java peers look
+		// like
+		// Tarantool nodes too. Such a cluster would not gossip at all.
+		boolean isAnonymous = !this.capabilities.recognizesTarantoolNodes();
 		List<Rumor> allowed = new ArrayList<>(rumors.size());
 		for (Rumor rumor : rumors) {
-			if (this.capabilities.hasExtensions(rumor.uri()) || cannotBeRecognized(rumor)) {
+			if (this.capabilities.hasExtensions(rumor.uri()) || (isAnonymous && !rumor.isGone())) {
 				allowed.add(rumor);
 			}
 			else if (isRefutable && rumor.uri().equals(to)) {
@@ -65,16 +69,6 @@ public final class TarantoolRumorFilter {
 			}
 		}
 		return this.payloadLimit.apply(to, allowed);
-	}
-
-	/**
-	 * Returns whether a rumor passes because this node's extensions leave no trace in its
-	 * packets. The members of such a cluster all look like Tarantool nodes to each other,
-	 * and would not gossip at all. They only withhold deaths.
-	 */
-	private boolean cannotBeRecognized(Rumor rumor) {
-		return !this.capabilities.recognizesTarantoolNodes()
-				&& (!rumor.isGone() || rumor.status() == MemberStatus.LEFT);
 	}
 
 }

@@ -1,11 +1,9 @@
 package io.membership.swim.join;
 
-import java.util.Set;
 import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.WireFormat;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Transport;
 import org.slf4j.Logger;
@@ -45,11 +43,15 @@ public final class HostNameWarning {
 	 * the name never answers, so this node would not meet it.
 	 */
 	void onIsolated() {
-		WireFormat format = this.transport.format();
-		int packetSize = this.options.get().maxPacketSize();
-		if (format.capacity(packetSize) < packetSize && !format.isAuthenticated()) {
+		if (usesTarantoolCipher()) {
 			warnOnce();
 		}
+	}
+
+	/** Tarantool's cipher is the only one that encrypts without authenticating. */
+	private boolean usesTarantoolCipher() {
+		int packetSize = this.options.get().maxPacketSize();
+		return this.transport.format().capacity(packetSize) < packetSize && !this.transport.format().isAuthenticated();
 	}
 
 	private void warnOnce() {

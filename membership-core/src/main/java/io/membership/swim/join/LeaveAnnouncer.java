@@ -158,7 +158,10 @@ public final class LeaveAnnouncer {
 	 * be sent, because recipients would treat it as current.
 	 */
 	private @Nullable Payload currentPayload(Rumor leaver) {
-		return this.table.flags(leaver.uri()).isPayloadOutdated() ? null : leaver.payload();
+		// The payload of a Tarantool node may be that of a former process
+		boolean mayBeOutdated = this.table.flags(leaver.uri()).isPayloadOutdated()
+				|| this.capabilities.isTarantoolNode(leaver.uri());
+		return mayBeOutdated ? null : leaver.payload();
 	}
 
 	/**

@@ -204,6 +204,14 @@ public final class CapabilityNegotiator {
 		return !hasAnyCapability(member) && !hasExtensions(member) && recognizesTarantoolNodes();
 	}
 
+	/**
+	 * Returns whether a member has answered a ping without announcing an extension. Until
+	 * then, it may be a Java member of which only Tarantool nodes have told this node.
+	 */
+	public boolean isConfirmedTarantoolNode(MemberUri member) {
+		return this.table.measurements(member).capabilities() == 0 && isTarantoolNode(member);
+	}
+
 	public boolean isAliveTarantoolNode(MemberUri member) {
 		return isTarantoolNode(member) && this.table.hasStatus(member, MemberStatus.ALIVE);
 	}

@@ -249,6 +249,7 @@ class LeaveAnnouncerTests {
 		@Test
 		void isGossiped() {
 			markPeerLeft();
+			peer().introduceTo(node());
 			other().ping(node().uri());
 			cluster().advance(MOMENT);
 			assertThat(other().last(Message.Ack.class).rumors())

@@ -10,6 +10,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
+import io.membership.message.Message.Capability;
 import io.membership.message.Rumor;
 import io.membership.swim.FakePeer;
 import io.membership.swim.VirtualNode;
@@ -84,6 +85,7 @@ class PauseRecoveryTests {
 	@ParameterizedTest
 	@EnumSource(names = { "ALIVE", "SUSPECT", "DEAD", "LEFT" })
 	void staleMemberThatOthersMentionIsGossipedAgain(MemberStatus status) {
+		this.observer.announcing(Capability.GOSSIP.bit()).introduceTo(this.node);
 		this.peer.stopAnswering();
 		suspendFor(FORGET_AFTER);
 		run(RESUME_TIME);

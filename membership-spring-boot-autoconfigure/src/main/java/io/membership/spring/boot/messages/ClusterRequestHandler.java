@@ -29,7 +29,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * overlap, but the next call does not wait for a returned stage.
  * <p>
  * The method is called only after the application context has been refreshed, and until
- * the context begins to close. Its bean is created at startup, even if the bean is lazy.
+ * the node stops. Its bean is created at startup, even if the bean is lazy.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

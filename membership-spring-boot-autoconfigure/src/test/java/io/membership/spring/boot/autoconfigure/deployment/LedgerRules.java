@@ -69,7 +69,7 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed, Se
 		}
 		List<String> violations = new ArrayList<>();
 		for (String receiver : this.receivers) {
-			boolean hasJoined = call - JOINING_CALLS >= firstCalls.getOrDefault(receiver, Integer.MAX_VALUE);
+			boolean hasJoined = hasJoined(receiver, call, firstCalls);
 			for (Kind kind : List.of(Kind.EVICTION, Kind.EVENT, Kind.MESSAGE)) {
 				long count = this.ledger.count(receiver, kind, call);
 				if (count > 1 || (count == 0 && hasJoined && !mayBeLost)) {
@@ -80,11 +80,17 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed, Se
 		for (Line line : this.ledger.about(Kind.UNANSWERED, call)) {
 			String[] memberAndReason = line.entry().detail().split(" ", 2);
 			String member = this.ledger.instanceAt(memberAndReason[0]);
-			if (!this.killed.contains(member) && !this.released.contains(member)) {
+			// An instance joins the cluster before its request handlers are registered
+			boolean isStarting = memberAndReason[1].equals("NO_HANDLER") && !hasJoined(member, call, firstCalls);
+			if (!isStarting && !this.killed.contains(member) && !this.released.contains(member)) {
 				violations.add("the request to " + member + " failed with " + memberAndReason[1]);
 			}
 		}
 		return violations;
+	}
+
+	private static boolean hasJoined(String instance, int call, Map<String, Integer> firstCalls) {
+		return call - JOINING_CALLS >= firstCalls.getOrDefault(instance, Integer.MAX_VALUE);
 	}
 
 	/** Returns the violations among the ascending trigger times of committed runs. */
