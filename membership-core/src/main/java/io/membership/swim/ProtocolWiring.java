@@ -192,7 +192,7 @@ final class ProtocolWiring {
 		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
 				this.clock, this.table, this.capabilities, this.disseminator, this::contact);
 		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
-				this::broadcast);
+				this::broadcast, this.capabilities::isConfirmedTarantoolNode);
 		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
 				this.capabilities, this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
 		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.disseminator, this.announcer,

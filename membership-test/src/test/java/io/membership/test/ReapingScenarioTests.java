@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 import io.membership.Evidence.Cause;
 import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.Tag;
@@ -104,7 +105,7 @@ class ReapingScenarioTests {
 		for (int member = 1; member <= SIZE; member++) {
 			if (cluster.isRunning(member)) {
 				assertThat(cluster.views().status(member, 9)).as("%d in %s", member, cluster)
-					.isEqualTo(kind.reaps(member) ? null : DEAD);
+					.isEqualTo(kind.reaps(member) ? null : MemberStatus.LEFT);
 				assertThat(removals.getOrDefault(member, 0)).as("%d in %s", member, cluster)
 					.isEqualTo(kind.reaps(member) ? 1 : 0);
 			}

@@ -151,6 +151,20 @@ class TarantoolTimeoutTests {
 
 	@ParameterizedTest
 	@MethodSource("seeds")
+	void aJavaMemberFindsItsTarantoolSeedWithinSecondsOfALateRestart(long seed) {
+		SimulatedMesh cluster = start(2, 1, CARTRIDGE_TIMEOUT, seed);
+		for (int outage = 60; outage < 100; outage += 7) {
+			cluster.leave(1).leave(2).run(Duration.ofSeconds(outage));
+
+			cluster.start(1).start(2, 1);
+
+			cluster.runUntil(allSeeAll()).within(Duration.ofSeconds(6));
+			cluster.run(Duration.ofSeconds(10));
+		}
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
 	void tarantoolNodesStopProbingAJavaMemberThatWasReaped(long seed) {
 		SimulatedMesh cluster = start(3, 2, CARTRIDGE_TIMEOUT, seed);
 		cluster.call(4,

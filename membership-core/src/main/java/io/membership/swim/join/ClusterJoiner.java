@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -76,6 +77,9 @@ public final class ClusterJoiner {
 
 	private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
+	/** The longest backoff, in protocol periods, for a Tarantool seed that is down. */
+	private static final int TARANTOOL_RESTART_PERIODS = 3;
+
 	/**
 	 * The largest fraction by which the delay between seed rounds is randomly shortened.
 	 * A large value spreads the retries of the members over time, so one of them soon
@@ -103,6 +107,8 @@ public final class ClusterJoiner {
 	private final Consumer<MemberUri> ping;
 
 	private final IntConsumer broadcast;
+
+	private final Predicate<MemberUri> isTarantoolNode;
 
 	private final MissingMemberPinger seedPinger;
 
@@ -134,7 +140,8 @@ public final class ClusterJoiner {
 	 * @param broadcast broadcasts a ping to a UDP port on the local networks
 	 */
 	public ClusterJoiner(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, Consumer<MemberUri> ping, IntConsumer broadcast) {
+			PauseAwareClock clock, MemberTable table, Consumer<MemberUri> ping, IntConsumer broadcast,
+			Predicate<MemberUri> isTarantoolNode) {
 		this.scheduler = scheduler;
 		this.resolver = resolver;
 		this.table = table;
@@ -144,11 +151,12 @@ public final class ClusterJoiner {
 			ping.accept(uri);
 		};
 		this.broadcast = broadcast;
+		this.isTarantoolNode = isTarantoolNode;
 		this.seedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
 				this::needsContact, this.ping);
 		this.contactPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.ONE_BY_ONE,
 				table::isUnknown, this.ping);
-		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), () -> MAX_BACKOFF);
+		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), this::maxSeedBackoff);
 	}
 
 	// Seeds
@@ -208,6 +216,17 @@ public final class ClusterJoiner {
 			this.lastBroadcastNanos = this.scheduler.nanoTime();
 			this.broadcast.accept(this.broadcastPort);
 		}
+	}
+
+	/**
+	 * Keeps the delay short while a seed that is a Tarantool node is down. Such a node
+	 * restarts with an empty member list, and does not know this node as its seed.
+	 */
+	private Duration maxSeedBackoff() {
+		boolean awaitsTarantoolNode = this.seeds.stream()
+			.anyMatch((seed) -> !isAlive(seed) && this.isTarantoolNode.test(seed));
+		return awaitsTarantoolNode ? this.options.get().protocolPeriod().multipliedBy(TARANTOOL_RESTART_PERIODS)
+				: MAX_BACKOFF;
 	}
 
 	/**

@@ -74,6 +74,13 @@ public final class DepartedMembers {
 	void onMemberUpdated(Rumor known, boolean wasKnown) {
 		MemberUri uri = known.uri();
 		Map<MemberUri, DepartureRecord> entries = wasKnown ? entriesContaining(uri) : this.secondhand;
+		DepartureRecord before = entries.get(uri);
+		if (before != null && known.status() == MemberStatus.LEFT
+				&& known.incarnation() == before.last().incarnation()) {
+			// A node that has reaped the member earlier reports it as left
+			entries.put(uri, new DepartureRecord(known.withoutPayload(), before.nanos(), before.restarted(), false));
+			return;
+		}
 		Absence absence = wasKnown ? absence(uri) : new Absence(Long.MAX_VALUE, this.nanoTime.getAsLong());
 		remove(uri);
 		if (known.isGone()) {
