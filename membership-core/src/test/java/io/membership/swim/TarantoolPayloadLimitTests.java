@@ -121,6 +121,24 @@ class TarantoolPayloadLimitTests {
 		assertThat(this.node.myself().incarnation()).isEqualTo(incarnation);
 	}
 
+	@Test
+	void aPayloadThatATarantoolNodeRepeatsWithANewIncarnationIsStillReplaced() {
+		join(300, 10);
+		Rumor small = SwimTestData.aliveJavaMember(5).withPayload(payloadOfSize(10));
+		this.java.gossip(uri(1), small);
+		this.cluster.advance(MOMENT);
+		for (int repetition = 0; repetition < 2; repetition++) {
+			this.tarantool.gossip(uri(1), rumor(uri(5), ALIVE, 2, small.payload()));
+			this.cluster.advance(MOMENT);
+		}
+		Rumor large = rumor(uri(5), ALIVE, 2, payloadOfSize(1100)).withBootId(small.bootId());
+
+		this.java.gossip(uri(1), large);
+		this.cluster.advance(MOMENT);
+
+		assertThat(this.node.member(uri(5)).payload()).isEqualTo(large.content());
+	}
+
 	private void join(int tarantoolBytes, int ownBytes) {
 		this.cluster.advance(MOMENT);
 		this.tarantool.gossip(uri(1), rumor(uri(2), ALIVE, 1, payloadOfSize(tarantoolBytes)));

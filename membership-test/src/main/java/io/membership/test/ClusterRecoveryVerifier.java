@@ -131,11 +131,12 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 
 	/** Returns the payload length of each running member. */
 	private IntStream payloadLengths() {
-		return this.cluster.running()
-			.stream()
-			.mapToInt((node) -> String
-				.valueOf(node.membership().myself().payload().getOrDefault(FaultScenarioCluster.PAYLOAD, ""))
-				.length());
+		return this.cluster.running().stream().mapToInt(ClusterRecoveryVerifier::payloadLength);
+	}
+
+	private static int payloadLength(FaultScenarioNode node) {
+		return String.valueOf(node.membership().myself().payload().getOrDefault(FaultScenarioCluster.PAYLOAD, ""))
+			.length();
 	}
 
 	private int largestPayload() {
@@ -150,7 +151,20 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 			.max()
 			.orElse(0);
 		return NodeFaultScenario.convergenceTimeout(slowest, knownMembers)
-			.plus(extraTimeWithoutAntiEntropy(slowest, knownMembers));
+			.plus(extraTimeWithoutAntiEntropy(slowest, knownMembers))
+			.plus(extraTimeForLargeTarantoolPayloads(slowest));
+	}
+
+	/**
+	 * A Tarantool member cannot gossip about another one if their payloads do not fit
+	 * into one packet. Each pair then has to meet, which takes random push-pull requests.
+	 */
+	private Duration extraTimeForLargeTarantoolPayloads(MembershipOptions slowest) {
+		long large = this.cluster.running()
+			.stream()
+			.filter((node) -> node.isTarantool() && 2 * payloadLength(node) > slowest.maxPacketSize() - 400)
+			.count();
+		return slowest.antiEntropyPeriod().multipliedBy(8 * Math.max(0, large - 1));
 	}
 
 	Agreement agreement() {

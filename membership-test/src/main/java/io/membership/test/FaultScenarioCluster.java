@@ -677,7 +677,10 @@ final class FaultScenarioCluster implements AutoCloseable {
 	void markLeft(FaultScenarioNode node, SplittableRandom random) {
 		sample(this.running, 1 + random.nextInt(3), random).stream()
 			.filter((other) -> other != node)
-			.forEach((other) -> node.membership().markLeft(other.uri()));
+			.forEach((other) -> {
+				this.checkers.forEach((checker) -> checker.onMarkedAsLeft(other));
+				node.membership().markLeft(other.uri());
+			});
 	}
 
 	void addStopped(FaultScenarioNode node, SplittableRandom random) {

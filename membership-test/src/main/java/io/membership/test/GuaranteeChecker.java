@@ -33,6 +33,10 @@ interface GuaranteeChecker {
 	default void onExtensionsEnabled(FaultScenarioNode node) {
 	}
 
+	/** Called before a member announces that another one has left. */
+	default void onMarkedAsLeft(FaultScenarioNode node) {
+	}
+
 	/**
 	 * Calls the API of the checked feature, for example to publish an event. Called
 	 * immediately before and after each injected fault.

@@ -1,6 +1,9 @@
 package io.membership.test;
 
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 import io.membership.Member;
@@ -29,6 +32,9 @@ final class TarantoolStateChecker implements GuaranteeChecker {
 
 	private final Set<MemberUri> withoutBootId = new HashSet<>();
 
+	/** The incarnations for which the application has called {@code markLeft}. */
+	private final Map<MemberUri, Long> markedIncarnations = new HashMap<>();
+
 	/**
 	 * The first violation. A listener cannot throw it, because the node would catch it.
 	 */
@@ -50,12 +56,21 @@ final class TarantoolStateChecker implements GuaranteeChecker {
 		(node.isTarantool() ? this.tarantoolUris : this.javaUris).add(node.uri());
 	}
 
+	@Override
+	public void onMarkedAsLeft(FaultScenarioNode node) {
+		this.markedIncarnations.put(node.uri(), node.membership().myself().incarnation());
+	}
+
 	private void onEvent(FaultScenarioNode observer, MembershipEvent event) {
 		MemberUri reporter = event.evidence().reporter();
 		Member seen = event.member();
 		if (!this.javaUris.contains(reporter) || this.tarantoolUris.contains(reporter)
 				|| this.withoutBootId.contains(reporter) || this.javaUris.contains(seen.uri())
 				|| this.javaUris.contains(observer.uri()) || this.violation != null) {
+			return;
+		}
+		if (seen.status() == MemberStatus.LEFT
+				&& Objects.equals(this.markedIncarnations.get(seen.uri()), seen.incarnation())) {
 			return;
 		}
 		for (FaultScenarioNode subject : this.cluster.running(seen.uri())) {

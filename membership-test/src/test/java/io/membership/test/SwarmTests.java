@@ -94,10 +94,6 @@ class SwarmTests {
 		FaultScenario.parse("nodes/1/6/lifelines,tarantool/" + fault + ",heal:1+9000").run();
 	}
 
-	/**
-	 * With the fault seed 1, the limit ends when the network is healed. With the seed 6,
-	 * the cluster must recover under a moderate limit.
-	 */
 	@ParameterizedTest
 	@MethodSource("seeds")
 	@Tag(TestSeeds.SWEEP)
@@ -105,6 +101,10 @@ class SwarmTests {
 		FaultScenario.parse("nodes/%d/6/tarantool/restart_tarantool:%d+0".formatted(vary(seed), seed)).run();
 	}
 
+	/**
+	 * With the fault seed 1, the limit ends when the network is healed. With the seed 6,
+	 * the cluster must recover under a moderate limit.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "slow_cpu:1+0", "slow_cpu:6+0", "slow_link:1+0", "slow_link:6+0" })
 	@Tag("slow")

@@ -81,9 +81,13 @@ public final class TarantoolPayloadLimit {
 			return rumor;
 		}
 		Rumor known = this.table.get(rumor.uri());
-		boolean isWithheld = known != null && known.bootId() != RumorExtensionFields.UNKNOWN
-				&& Payload.hashOf(known.payload()) != Payload.hashOf(rumor.payload()) && sizeOf(known) > room(reporter);
-		return isWithheld ? rumor.withoutPayload() : rumor;
+		if (known == null || known.bootId() == RumorExtensionFields.UNKNOWN) {
+			return rumor;
+		}
+		// A payload that seems unchanged may have been replaced by one that is withheld
+		boolean mayBeWithheld = Payload.hashOf(known.payload()) == Payload.hashOf(rumor.payload())
+				|| sizeOf(known) > room(reporter);
+		return mayBeWithheld ? rumor.withoutPayload() : rumor;
 	}
 
 	/** Tarantool does not support authenticated encryption. */
