@@ -190,7 +190,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		int number = this.started.size();
 		String freeAddress = isTaken(address, port) ? nextHost() : address;
 		VirtualHost host = this.network.host(freeAddress);
-		host.callListenersInline();
+		host.useDeterministicListeners();
 		MembershipBuilder builder = Membership.builder()
 			.platform(host)
 			.port(port)
@@ -478,7 +478,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 	void runDuplicateUri(SplittableRandom random) {
 		FaultScenarioNode node = sample(this.running, 1, random).get(0);
 		VirtualHost host = this.network.host(nextHost());
-		host.callListenersInline();
+		host.useDeterministicListeners();
 		Membership duplicate = Membership.builder()
 			.platform(host)
 			.advertisedHost(node.uri().host())

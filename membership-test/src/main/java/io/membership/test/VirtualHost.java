@@ -239,7 +239,7 @@ public final class VirtualHost implements MessagePlatform, SeededPlatform {
 	 * Makes this host call listeners on the thread that advances virtual time, instead of
 	 * on a separate thread. This saves threads and time in large simulations.
 	 */
-	void callListenersInline() {
+	void useDeterministicListeners() {
 		this.callsListenersInline = true;
 	}
 

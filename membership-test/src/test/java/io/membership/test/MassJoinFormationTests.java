@@ -66,7 +66,7 @@ class MassJoinFormationTests {
 	private void start(IntUnaryOperator seedOf) {
 		for (int member = 0; member < MEMBERS; member++) {
 			VirtualHost host = this.network.host(address(member));
-			host.callListenersInline();
+			host.useDeterministicListeners();
 			host.runOn(this.processors.get(member % 2));
 			StatusCounter counter = new StatusCounter();
 			this.counters.add(counter);

@@ -135,7 +135,7 @@ enum OverloadScenario {
 		try {
 			for (int i = 0; i < MEMBERS; i++) {
 				VirtualHost host = network.host("10.0.0." + (i + 1));
-				host.callListenersInline();
+				host.useDeterministicListeners();
 				hosts.add(host);
 				nodes.add(Membership.builder().platform(host).seeds("10.0.0.1:3301").observer(counters).start());
 				configure(nodes.get(i));

@@ -175,7 +175,7 @@ class TcpPortBindingTests {
 
 	private VirtualHost host(String address) {
 		VirtualHost host = this.network.host(address);
-		host.callListenersInline();
+		host.useDeterministicListeners();
 		return host;
 	}
 

@@ -57,7 +57,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 	UdpBlockedTransportTests() {
 		for (int i = 1; i <= 8; i++) {
 			VirtualHost host = this.network.host("10.0.0." + i);
-			host.callListenersInline();
+			host.useDeterministicListeners();
 			this.hosts.add(host);
 		}
 	}

@@ -59,7 +59,7 @@ final class VirtualCluster implements AutoCloseable {
 		int first = this.hosts.size();
 		for (int i = 0; i < members; i++) {
 			VirtualHost host = this.network.host(addresses.apply(i));
-			host.callListenersInline();
+			host.useDeterministicListeners();
 			this.uris.add(MemberUri.of(addresses.apply(i), 3301 + this.hosts.size()));
 			this.hosts.add(host);
 		}
