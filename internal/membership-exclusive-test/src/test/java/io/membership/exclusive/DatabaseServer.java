@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -47,15 +49,21 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private final int port;
 
-	private Process process;
+	private @Nullable Process process;
+
+	private @Nullable Process standby;
+
+	private int standbyPort;
+
+	private @Nullable Process pgBouncer;
+
+	private int clientPort;
 
 	/** Initializes a server for the given listen address, without starting it. */
 	public DatabaseServer(Product product, String address) throws IOException {
 		this.product = product;
 		this.address = address;
-		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			this.port = free.getLocalPort();
-		}
+		this.port = freePort();
 		Files.setPosixFilePermissions(this.folder, PosixFilePermissions.fromString("rwxrwxrwx"));
 		Files.setPosixFilePermissions(Files.writeString(this.folder.resolve("init.sql"), INIT_FILE),
 				PosixFilePermissions.fromString("rw-r--r--"));
@@ -65,27 +73,110 @@ public final class DatabaseServer implements AutoCloseable {
 				"mariadb-install-db --no-defaults --datadir=./data --innodb-log-file-size=8M --skip-name-resolve";
 			case MYSQL -> mySql() + " --initialize-insecure";
 		});
-		if (creation.onExit().join().exitValue() != 0) {
-			throw new IOException(Files.readString(this.folder.resolve("log")));
-		}
+		await(creation);
 	}
 
 	public DatabaseServer start() throws IOException {
 		String options = " --bind-address=%s --port=%d --socket=socket --init-file=%s/init.sql --skip-name-resolve"
 			.formatted(this.address, this.port, this.folder) + " --log-bin=commits";
 		this.process = launch(switch (this.product) {
-			case POSTGRESQL ->
-				"postgres -h %s -p %d -D %s/data -F -N 300 --unix_socket_directories= --wal_level=logical"
-					.formatted(this.address, this.port, this.folder);
+			case POSTGRESQL -> postgres("data", this.port);
 			case MARIADB -> "mariadbd --no-defaults --datadir=" + this.folder + "/data --innodb-log-file-size=8M"
 					+ " --innodb-flush-log-at-trx-commit=0 --binlog-format=ROW" + options;
-			case MYSQL -> mySql() + " --mysqlx=OFF --sync-binlog=0" + options;
+			case MYSQL -> mySql() + " --mysqlx=OFF --sync-binlog=0 --binlog-rows-query-log-events" + options;
 		});
+		connect(this.port);
+		return this;
+	}
+
+	private String postgres(String data, int listenPort) {
+		return "postgres -h %s -p %d -D %s/%s -F -N 300 --unix_socket_directories= --wal_level=logical"
+			.formatted(this.address, listenPort, this.folder, data);
+	}
+
+	/** Waits until the server on a port answers. */
+	private JdbcTemplate connect(int listenPort) {
+		JdbcTemplate jdbc = new JdbcTemplate(
+				new DriverManagerDataSource(url("127.0.0.1").replace(":" + this.port, ":" + listenPort)));
 		Awaitility.await()
 			.atMost(Duration.ofMinutes(1))
 			.ignoreExceptions()
-			.untilAsserted(() -> new JdbcTemplate(new DriverManagerDataSource(url("127.0.0.1"))).execute("SELECT 1"));
-		return this;
+			.untilAsserted(() -> jdbc.execute("SELECT 1"));
+		return jdbc;
+	}
+
+	/** Makes each commit of this PostgreSQL server wait for a standby. */
+	public void addSynchronousStandby() throws IOException {
+		JdbcTemplate jdbc = connect(this.port);
+		jdbc.execute("ALTER SYSTEM SET synchronous_standby_names = '*'");
+		jdbc.execute("SELECT pg_reload_conf()");
+		startStandby();
+	}
+
+	private void startStandby() throws IOException {
+		await(launch("pg_basebackup -h 127.0.0.1 -p " + this.port + " -U root -D standby -R -N -c fast"));
+		this.standbyPort = freePort();
+		this.standby = launch(postgres("standby", this.standbyPort));
+		connect(this.standbyPort);
+	}
+
+	/**
+	 * Crashes the primary, and lets the standby take over its port. The new primary gets
+	 * a new standby.
+	 * @param inspection receives the former and the new primary, before clients can reach
+	 * either
+	 */
+	public void promoteStandby(BiConsumer<JdbcTemplate, JdbcTemplate> inspection) throws IOException {
+		end(this.process, "-QUIT");
+		JdbcTemplate promoted = connect(this.standbyPort);
+		promoted.execute("SELECT pg_promote()");
+		int formerPort = freePort();
+		Process former = launch(postgres("data", formerPort) + " --synchronous_standby_names=");
+		inspection.accept(connect(formerPort), promoted);
+		end(former, "-QUIT");
+		end(this.standby, "-INT");
+		FileSystemUtils.deleteRecursively(this.folder.resolve("data"));
+		Files.move(this.folder.resolve("standby"), this.folder.resolve("data"));
+		start().startStandby();
+	}
+
+	/**
+	 * Puts PgBouncer with transaction pooling between this server and {@link #clientUrl}.
+	 */
+	public void addPgBouncer() throws IOException {
+		this.clientPort = freePort();
+		Files.writeString(this.folder.resolve("pgbouncer.ini"), """
+				[databases]
+				postgres = host=127.0.0.1 port=%d user=root
+				[pgbouncer]
+				listen_addr = %s
+				listen_port = %d
+				unix_socket_dir =
+				auth_type = any
+				pool_mode = transaction
+				max_client_conn = 1000
+				default_pool_size = 100
+				ignore_startup_parameters = extra_float_digits
+				""".formatted(this.port, this.address, this.clientPort));
+		this.pgBouncer = launch("pgbouncer pgbouncer.ini");
+		connect(this.clientPort);
+	}
+
+	public String clientUrl(String host) {
+		return (this.pgBouncer != null)
+				? url(host).replace(":" + this.port, ":" + this.clientPort) + "&prepareThreshold=0" : url(host);
+	}
+
+	private static int freePort() throws IOException {
+		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			return free.getLocalPort();
+		}
+	}
+
+	private void await(Process program) throws IOException {
+		if (program.onExit().join().exitValue() != 0) {
+			throw new IOException(Files.readString(this.folder.resolve("log")));
+		}
 	}
 
 	private String mySql() {
@@ -102,7 +193,7 @@ public final class DatabaseServer implements AutoCloseable {
 		}
 		return new ProcessBuilder(command).directory(this.folder.toFile())
 			.redirectErrorStream(true)
-			.redirectOutput(this.folder.resolve("log").toFile())
+			.redirectOutput(ProcessBuilder.Redirect.appendTo(this.folder.resolve("log").toFile()))
 			.start();
 	}
 
@@ -151,18 +242,22 @@ public final class DatabaseServer implements AutoCloseable {
 
 	/** Stops the server, and disconnects all clients. */
 	public void stop() throws IOException {
-		if (this.process != null) {
-			new ProcessBuilder("kill", (this.product == Product.POSTGRESQL) ? "-INT" : "-TERM",
-					String.valueOf(this.process.pid()))
-				.start();
-			this.process.onExit().join();
-			this.process = null;
+		end(this.process, (this.product == Product.POSTGRESQL) ? "-INT" : "-TERM");
+		this.process = null;
+	}
+
+	private static void end(@Nullable Process program, String signal) throws IOException {
+		if (program != null) {
+			new ProcessBuilder("kill", signal, String.valueOf(program.pid())).start();
+			program.onExit().join();
 		}
 	}
 
 	@Override
 	public void close() throws IOException {
+		end(this.pgBouncer, "-KILL");
 		stop();
+		end(this.standby, "-INT");
 		FileSystemUtils.deleteRecursively(this.folder);
 	}
 

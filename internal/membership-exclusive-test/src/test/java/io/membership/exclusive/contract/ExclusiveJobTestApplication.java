@@ -16,6 +16,7 @@ import jakarta.persistence.EntityManagerFactory;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -85,6 +86,10 @@ final class ExclusiveJobTestApplication implements AutoCloseable {
 	 */
 	Lifecycle lifecycle() {
 		return (Lifecycle) this.context.getBean(this.version.load(ExclusiveWork.class));
+	}
+
+	void beginShutdown() {
+		this.context.publishEvent(new ContextClosedEvent(this.context));
 	}
 
 	void awaitHeartbeat() {

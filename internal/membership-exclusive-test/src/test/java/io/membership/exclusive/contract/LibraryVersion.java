@@ -15,15 +15,11 @@ import org.springframework.util.ClassUtils;
  */
 enum LibraryVersion {
 
-	/**
-	 * An older release of this library, which does not record runs. Its jars are in the
-	 * directory {@code compatibility}.
-	 */
-	RELEASED(
-			new URLClassLoader(
-					new URL[] { jar("membership-core"), jar("membership-spring-boot-autoconfigure"),
-							LibraryVersion.class.getProtectionDomain().getCodeSource().getLocation() },
-					new LibrariesOnly())),
+	/** The release {@code 3414fb0f}, which does not record runs. */
+	WITHOUT_RUN_HISTORY(loader("engines/03-3414fb0", "autoconfigure-3414fb0")),
+
+	/** The latest release. */
+	RELEASED(loader("membership-core", "membership-spring-boot-autoconfigure")),
 
 	CURRENT(LibraryVersion.class.getClassLoader());
 
@@ -32,6 +28,13 @@ enum LibraryVersion {
 
 	LibraryVersion(ClassLoader loader) {
 		this.loader = loader;
+	}
+
+	private static ClassLoader loader(String core, String autoconfigure) {
+		return new URLClassLoader(
+				new URL[] { jar(core), jar(autoconfigure),
+						LibraryVersion.class.getProtectionDomain().getCodeSource().getLocation() },
+				new LibrariesOnly());
 	}
 
 	private static URL jar(String module) {
@@ -46,10 +49,6 @@ enum LibraryVersion {
 	/** Returns this version's class of the same name. */
 	Class<?> load(Class<?> type) {
 		return ClassUtils.resolveClassName(type.getName(), this.loader);
-	}
-
-	LibraryVersion other() {
-		return (this == RELEASED) ? CURRENT : RELEASED;
 	}
 
 	/**

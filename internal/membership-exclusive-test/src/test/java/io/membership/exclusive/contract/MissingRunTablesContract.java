@@ -142,8 +142,8 @@ abstract class MissingRunTablesContract extends DatabaseContract {
 			}
 			return () -> newInstance(LibraryVersion.CURRENT, url);
 		}
-		return () -> newInstance((setup == Setup.RELEASED) ? LibraryVersion.RELEASED : LibraryVersion.CURRENT,
-				own.url())
+		return () -> newInstance(
+				(setup == Setup.RELEASED) ? LibraryVersion.WITHOUT_RUN_HISTORY : LibraryVersion.CURRENT, own.url())
 			.with("membership.exclusive.initialize-schema=never");
 	}
 

@@ -6,13 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.membership.spring.boot.exclusive.LeaseLostException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.support.rowset.SqlRowSetMetaData;
@@ -21,8 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Verifies that the current version of this library can share tables and jobs with an
- * older release, which does not record runs.
+ * Verifies that the current version of this library can share tables and jobs with
+ * earlier releases.
  */
 abstract class RollingUpgradeContract extends DatabaseContract {
 
@@ -30,6 +33,12 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 
 	RollingUpgradeContract(TestDatabaseFactory databases) {
 		super(databases);
+	}
+
+	static Stream<Arguments> upgradesAndRollbacks() {
+		return Stream.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.RELEASED)
+			.flatMap((old) -> Stream.of(Arguments.of(old, LibraryVersion.CURRENT),
+					Arguments.of(LibraryVersion.CURRENT, old)));
 	}
 
 	/** Migration tools reject a script whose checksum has changed. */
@@ -40,15 +49,15 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	}
 
 	@ParameterizedTest
-	@EnumSource
-	void tablesOfOneVersionOpenUnchangedAndItsTriggerTimeIsNotRepeated(LibraryVersion first) {
+	@MethodSource("upgradesAndRollbacks")
+	void tablesOfOneVersionOpenUnchangedAndItsTriggerTimeIsNotRepeated(LibraryVersion first, LibraryVersion second) {
 		TestDatabase shared = newDatabase();
 		try (ExclusiveJobTestApplication before = writer(first, shared).start()) {
 			before.triggerUntil(() -> shared.lines() > 0);
 		}
 		List<String> columns = columnsOfLockTables(shared);
 		long epoch = shared.number("SELECT EPOCH FROM MEMBERSHIP_WORK");
-		ExclusiveJobTestApplication after = writer(first.other(), shared).start();
+		ExclusiveJobTestApplication after = writer(second, shared).start();
 		after.triggerUntil(() -> shared.number("SELECT EPOCH FROM MEMBERSHIP_WORK") > epoch);
 		after.trigger();
 		assertThat(shared.lines()).isOne();
@@ -58,7 +67,24 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		after.close();
 		shared.jdbc.update("UPDATE MEMBERSHIP_CRON SET DONE = 1");
 		shared.jdbc.update("DELETE FROM MEMBERSHIP_RUN");
-		writer(first.other(), shared).start().triggerUntil(() -> shared.lines() == 2);
+		writer(second, shared).start().triggerUntil(() -> shared.lines() == 2);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "RELEASED, CURRENT, @yearly", "RELEASED, CURRENT, @monthly", "CURRENT, RELEASED, @yearly" })
+	void runThatOneVersionStoppedIsResumedByTheOther(LibraryVersion first, LibraryVersion second, String cron) {
+		TestDatabase shared = newDatabase();
+		ExclusiveJobTestApplication before = newInstance(first, shared.url());
+		before.withJob(ScheduledJobs.Cron.class, (valid) -> {
+			before.jdbc().write();
+			before.beginShutdown();
+			assertThat(valid.getAsBoolean()).isFalse();
+		}).start().triggerUntil(() -> shared.lines() > 0);
+		before.close();
+		writer(second, shared).with("cron=" + cron).start();
+		eventually().until(() -> shared.lines() == 2);
+		assertThat(shared.jdbc.queryForList("SELECT ATTEMPT FROM MEMBERSHIP_RUN ORDER BY SEQ", Integer.class))
+			.containsExactly(1, 2);
 	}
 
 	private ExclusiveJobTestApplication writer(LibraryVersion version, TestDatabase shared) {
@@ -76,8 +102,9 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	}
 
 	@ParameterizedTest
-	@EnumSource
-	void otherVersionWaitsForARunAndReplacesAPausedHolderThatThenCommitsNothing(LibraryVersion first) {
+	@MethodSource("upgradesAndRollbacks")
+	void otherVersionWaitsForARunAndReplacesAPausedHolderThatThenCommitsNothing(LibraryVersion first,
+			LibraryVersion second) {
 		TestDatabase shared = newDatabase();
 		CompletableFuture<@Nullable Void> paused = new CompletableFuture<>();
 		CompletableFuture<@Nullable Void> resumed = new CompletableFuture<>();
@@ -93,7 +120,7 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		try {
 			eventually().until(paused::isDone);
 			long session = shared.number("SELECT SESSION_ID FROM MEMBERSHIP_WORK");
-			ExclusiveJobTestApplication successor = writer(first.other(), shared).start();
+			ExclusiveJobTestApplication successor = writer(second, shared).start();
 			successor.trigger();
 			assertThat(shared.lines()).isZero();
 			shared.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent' WHERE ID = ?", session);
@@ -117,8 +144,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		AtomicInteger running = new AtomicInteger();
 		List<Commit> commits = new CopyOnWriteArrayList<>();
 		ExclusiveJobTestApplication previous = null;
-		for (LibraryVersion version : List.of(LibraryVersion.RELEASED, LibraryVersion.CURRENT, LibraryVersion.RELEASED,
-				LibraryVersion.CURRENT)) {
+		for (LibraryVersion version : List.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.CURRENT,
+				LibraryVersion.RELEASED, LibraryVersion.CURRENT, LibraryVersion.WITHOUT_RUN_HISTORY)) {
 			ExclusiveJobTestApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
 			next.withJob(ScheduledJobs.Cron.class, (valid) -> {
 				int concurrent = running.incrementAndGet();

@@ -54,20 +54,30 @@ public final class ExclusiveFaultInjectionMain {
 
 	private void run() throws IOException {
 		System.out.println("-Dseed=" + this.seed);
-		DatabaseServer.Product product = DatabaseServer.Product
-			.valueOf(System.getProperty("database", "postgresql").toUpperCase(Locale.ROOT));
+		String kind = System.getProperty("database", "postgresql");
+		DatabaseServer.Product product = kind.equals("pgbouncer") ? DatabaseServer.Product.POSTGRESQL
+				: DatabaseServer.Product.valueOf(kind.toUpperCase(Locale.ROOT));
+		boolean hasStandby = kind.equals("postgresql");
 		try (DatabaseServer database = new DatabaseServer(product, "0.0.0.0").start()) {
 			JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(database.url("127.0.0.1")));
 			new CommittedStepTable(jdbc).createTables();
 			TransactionLogReader log = new TransactionLogReader(jdbc, product == DatabaseServer.Product.POSTGRESQL);
 			log.start();
+			if (hasStandby) {
+				database.addSynchronousStandby();
+			}
+			if (kind.equals("pgbouncer")) {
+				database.addPgBouncer();
+			}
+			StandbyPromoter promoter = new StandbyPromoter(database, log);
 			new WorkerProcess(0, 1, 1, database, new JobInvocationJournal()).archiveClasses();
 			List<WorkerCluster> teams = IntStream.rangeClosed(1, Integer.getInteger("teams", 1))
-				.mapToObj(
-						(number) -> new WorkerCluster(number, Integer.getInteger("processes", 5), database, this.seed))
+				.mapToObj((number) -> new WorkerCluster(number, Integer.getInteger("processes", 5), database,
+						hasStandby ? promoter : null, this.seed))
 				.toList();
 			CompletableFuture<Void> all = CompletableFuture.allOf(teams.stream()
-				.map((team) -> CompletableFuture.runAsync(() -> exercise(team), (task) -> new Thread(task).start()))
+				.map((team) -> CompletableFuture.runAsync(() -> exercise(team, promoter),
+						(task) -> new Thread(task).start()))
 				.toArray(CompletableFuture<?>[]::new));
 			// Print the report even if a cluster did not recover. Its failure is rethrown
 			// afterward.
@@ -78,16 +88,16 @@ public final class ExclusiveFaultInjectionMain {
 		}
 	}
 
-	private void exercise(WorkerCluster team) {
+	private void exercise(WorkerCluster team, StandbyPromoter promoter) {
 		try {
-			team.start();
+			promoter.runStep(team::start);
 			while (this.restartsLeft.getAndDecrement() > 0) {
-				team.rollingRestart();
+				promoter.runStep(team::rollingRestart);
 			}
 			while (System.currentTimeMillis() < this.deadline && this.faultsLeft.getAndDecrement() > 0) {
-				team.injectFault(System.getProperty("kinds", ".*"));
+				promoter.runStep(() -> team.injectFault(System.getProperty("kinds", ".*")));
 			}
-			team.awaitAllJobs();
+			promoter.runStep(team::awaitAllJobs);
 		}
 		catch (RuntimeException ex) {
 			System.out.println(team.name + " has failed: " + ex);

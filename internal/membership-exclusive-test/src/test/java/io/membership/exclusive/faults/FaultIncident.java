@@ -32,7 +32,8 @@ record FaultIncident(String kind, @Nullable WorkerProcessFault fault, TimeInterv
 	}
 
 	boolean isShutdown() {
-		return isRollingRestart() || this.fault == WorkerProcessFault.GRACEFUL_STOP
+		return isRollingRestart() || this.fault == WorkerProcessFault.DEPLOY_RENAMED
+				|| this.fault == WorkerProcessFault.DEPLOY_RESCHEDULED || this.fault == WorkerProcessFault.GRACEFUL_STOP
 				|| this.fault == WorkerProcessFault.GRACEFUL_STOP_IN_RUN;
 	}
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,6 +22,12 @@ final class TransactionLogReader {
 
 	private static final Pattern TAKEOVER = Pattern.compile("(?:_work: UPDATE|SET EPOCH)" + LOCK_AND_EPOCH);
 
+	private static final String CREATE_SLOT = "SELECT pg_create_logical_replication_slot('commits', 'test_decoding')";
+
+	private final Map<String, Long> epochs = new HashMap<>();
+
+	private final Map<String, List<Commit>> commits = new HashMap<>();
+
 	private final JdbcTemplate jdbc;
 
 	private final boolean isPostgreSql;
@@ -32,33 +39,55 @@ final class TransactionLogReader {
 
 	void start() {
 		if (this.isPostgreSql) {
-			this.jdbc.execute("SELECT pg_create_logical_replication_slot('commits', 'test_decoding')");
+			this.jdbc.execute(CREATE_SLOT);
 		}
+	}
+
+	/**
+	 * Reads the log of a crashed primary, and continues with that of its promoted
+	 * standby. The last commits of the primary were never confirmed if the standby lacks
+	 * them. A confirmed commit that it lacked would show as a lost step.
+	 */
+	void continueOn(JdbcTemplate former, JdbcTemplate promoted) {
+		read(former);
+		this.commits.forEach(
+				(lock, steps) -> steps
+					.subList(
+							Objects.requireNonNull(promoted.queryForObject(
+									"SELECT COUNT(*) FROM ledger WHERE lock_name = ?", Integer.class, lock)),
+							steps.size())
+					.clear());
+		this.epochs.replaceAll((lock,
+				epoch) -> Objects.requireNonNull(promoted.queryForObject(
+						"SELECT EPOCH FROM " + lock.substring(0, lock.indexOf('-')) + "_WORK WHERE NAME = ?",
+						Long.class, lock)));
+		promoted.execute(CREATE_SLOT);
 	}
 
 	/** Returns the committed steps of each lock, in the order of the log. */
 	Map<String, List<Commit>> read() {
-		Map<String, Long> epochs = new HashMap<>();
-		Map<String, List<Commit>> commits = new HashMap<>();
-		this.jdbc
-			.query(this.isPostgreSql ? "SELECT data AS info FROM pg_logical_slot_get_changes('commits', NULL, NULL)"
-					+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
-						Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
-						if (found.find()) {
-							// The epoch counts the acquisitions of a lock. PostgreSQL
-							// logs the new epoch. MariaDB logs the UPDATE statement,
-							// whose WHERE clause contains the old epoch, so add 1 for
-							// MariaDB.
-							long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
-							epochs.merge(found.group(1), epoch, Math::max);
-						}
-						else if (found.reset().usePattern(STEP).find()) {
-							commits.computeIfAbsent(found.group(1), (lock) -> new ArrayList<>())
-								.add(new Commit(Long.parseLong(found.group(2)),
-										epochs.getOrDefault(found.group(1), 0L)));
-						}
-					});
-		return commits;
+		read(this.jdbc);
+		return this.commits;
+	}
+
+	private void read(JdbcTemplate server) {
+		server.query(this.isPostgreSql ? "SELECT data AS info FROM pg_logical_slot_get_changes('commits', NULL, NULL)"
+				+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
+					Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
+					if (found.find()) {
+						// The epoch counts the acquisitions of a lock. PostgreSQL
+						// logs the new epoch. MariaDB logs the UPDATE statement,
+						// whose WHERE clause contains the old epoch, so add 1 for
+						// MariaDB.
+						long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
+						this.epochs.merge(found.group(1), epoch, Math::max);
+					}
+					else if (found.reset().usePattern(STEP).find()) {
+						this.commits.computeIfAbsent(found.group(1), (lock) -> new ArrayList<>())
+							.add(new Commit(Long.parseLong(found.group(2)),
+									this.epochs.getOrDefault(found.group(1), 0L)));
+					}
+				});
 	}
 
 	/**

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
@@ -13,10 +14,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
 
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -34,14 +37,20 @@ public class WorkerApplication {
 	private static final int THREADS = WorkerJobType.values().length + 1;
 
 	public static void main(String[] args) throws Exception {
-		ConfigurableApplicationContext context = start(args);
+		ConfigurableApplicationContext context = start(args, WorkerVersion.parse(System.getProperty("version")));
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = commands.readLine(); line != null; line = commands.readLine()) {
 			String[] command = line.split(" ", 2);
 			switch (command[0]) {
 				case "restart" -> {
 					context.close();
-					context = start(args);
+					context = start(args, WorkerVersion.parse(command[1]));
+				}
+				case "refresh" -> refresh(context, WorkerVersion.parse(command[1]));
+				case "delay-scheduler" -> {
+					ThreadPoolTaskScheduler scheduler = context.getBean(ThreadPoolTaskScheduler.class);
+					IntStream.range(0, THREADS)
+						.forEach((thread) -> scheduler.execute(() -> ExternalCommands.sleep(4000)));
 				}
 				case "empty-pool" -> emptyPool(context.getBean(DataSource.class));
 				case "break" -> WorkerJobs.breakpoint.set(command[1]);
@@ -52,10 +61,23 @@ public class WorkerApplication {
 		System.exit(0);
 	}
 
-	private static ConfigurableApplicationContext start(String[] args) {
-		ConfigurableApplicationContext context = SpringApplication.run(WorkerApplication.class, args);
+	private static ConfigurableApplicationContext start(String[] args, WorkerVersion version) {
+		System.setProperty("cron", version.cron());
+		SpringApplication application = new SpringApplication(WorkerApplication.class);
+		application.addInitializers((GenericApplicationContext created) -> created.registerBean(version.beanName(),
+				WorkerJobs.class, () -> new WorkerJobs(created.getBean(JdbcTransactionManager.class),
+						created.getEnvironment().getRequiredProperty("team"))));
+		ConfigurableApplicationContext context = application.run(args);
 		System.err.println("started");
 		return context;
+	}
+
+	/** Destroys the bean and creates it again, as Spring Cloud's refresh scope does. */
+	private static void refresh(ConfigurableApplicationContext context, WorkerVersion version) {
+		System.setProperty("cron", version.cron());
+		((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton(version.beanName());
+		context.getBean(version.beanName());
+		System.err.println("started");
 	}
 
 	@SuppressWarnings("InfiniteRecursion") // The recursion ends when the pool is empty
@@ -88,11 +110,6 @@ public class WorkerApplication {
 		scheduler.setPoolSize(THREADS);
 		scheduler.setErrorHandler((ex) -> System.out.println(Instant.now() + " " + ex));
 		return scheduler;
-	}
-
-	@Bean
-	static WorkerJobs jobs(JdbcTransactionManager manager, Environment environment) {
-		return new WorkerJobs(manager, environment.getRequiredProperty("team"));
 	}
 
 }

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.membership.exclusive.DatabaseServer;
 import io.membership.exclusive.faults.CommittedStepTable.Step;
 import io.membership.exclusive.faults.FaultBreakpoint.Place;
@@ -17,7 +19,6 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.Assert;
 
 /**
@@ -48,14 +49,23 @@ final class WorkerCluster {
 
 	private final Random random;
 
+	private final @Nullable StandbyPromoter promoter;
+
+	private WorkerVersion version = WorkerVersion.FIRST;
+
 	private TimeInterval observed = new TimeInterval(0, 0);
 
-	WorkerCluster(int number, int size, DatabaseServer database, long seed) {
+	WorkerCluster(int number, int size, DatabaseServer database, @Nullable StandbyPromoter promoter, long seed) {
+		this.promoter = promoter;
 		this.name = "team" + number;
 		this.workers = IntStream.rangeClosed(1, size)
 			.mapToObj((i) -> new WorkerProcess(number, i, size, database, this.journal))
 			.toList();
-		JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(database.url("127.0.0.1"), true));
+		// Unlike a single connection, a pool recovers from a promotion
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(database.url("127.0.0.1"));
+		pool.setMaximumPoolSize(1);
+		JdbcTemplate jdbc = new JdbcTemplate(pool);
 		this.ledger = new CommittedStepTable(jdbc);
 		this.runTable = new RunHistoryReader(jdbc, this.name, database.product() == DatabaseServer.Product.POSTGRESQL);
 		this.random = new Random(new SplittableRandom(seed + number).nextLong());
@@ -73,7 +83,7 @@ final class WorkerCluster {
 	 * Injects a random fault whose name matches a pattern, and waits for the recovery.
 	 */
 	void injectFault(String kinds) {
-		WorkerProcessFault fault = WorkerProcessFault.draw(this.random, kinds);
+		WorkerProcessFault fault = WorkerProcessFault.draw(this.random, kinds, this.promoter != null);
 		WorkerJobType target = (fault.place == Place.BETWEEN_STEPS) ? WorkerJobType.LOOP
 				: TARGETS.get(this.random.nextInt(TARGETS.size()));
 		int step = this.random.nextInt(target.steps);
@@ -123,11 +133,28 @@ final class WorkerCluster {
 			case CONNECTIONS_RESET, CONNECTIONS_RESET_IN_COMMIT ->
 				filter("ip saddr " + victim.databaseHost + " tcp flags & rst == 0 reject with tcp reset",
 						() -> ExternalCommands.sleep(1000));
+			case DEPLOY_RENAMED -> deploy(this.version.renamed(), this::restartInTurn);
+			case DEPLOY_RESCHEDULED -> deploy(this.version.rescheduled(), this::restartInTurn);
+			case REFRESH -> deploy(this.version.rescheduled(), () -> this.workers.forEach((worker) -> {
+				worker.refresh();
+				ExternalCommands.sleep(this.random.nextInt(1500));
+			}));
+			case SCHEDULER_DELAYED -> {
+				victim.delayScheduler();
+				ExternalCommands.sleep(4000);
+			}
+			case PROMOTION -> Objects.requireNonNull(this.promoter).promote();
 			case POOL_EMPTY -> {
 				victim.emptyPool();
 				ExternalCommands.sleep(4000);
 			}
 		}
+	}
+
+	private void deploy(WorkerVersion next, Runnable rollOut) {
+		this.version = next;
+		this.workers.forEach((worker) -> worker.useVersion(next));
+		rollOut.run();
 	}
 
 	private void killInRunAndRetry(WorkerProcess victim, WorkerJobType target) {
@@ -165,16 +192,20 @@ final class WorkerCluster {
 	 * Restarts the application context of each worker in turn. A worker that holds the
 	 * lock of {@link WorkerJobType#LOOP} is restarted during a run of that job.
 	 */
+	private void restartInTurn() {
+		for (WorkerProcess worker : this.workers) {
+			int step = this.random.nextInt(WorkerJobType.LOOP.steps);
+			if (holds(worker, WorkerJobType.LOOP)) {
+				worker.reaches(new FaultBreakpoint(WorkerJobType.LOOP, step, Place.RUN));
+			}
+			worker.restartContext();
+			ExternalCommands.sleep(this.random.nextInt(1500));
+		}
+	}
+
 	void rollingRestart() {
 		observe(FaultIncident.ROLLING_RESTART, null, FaultIncident.ROLLING_RESTART, () -> {
-			for (WorkerProcess worker : this.workers) {
-				int step = this.random.nextInt(WorkerJobType.LOOP.steps);
-				if (holds(worker, WorkerJobType.LOOP)) {
-					worker.reaches(new FaultBreakpoint(WorkerJobType.LOOP, step, Place.RUN));
-				}
-				worker.restartContext();
-				ExternalCommands.sleep(this.random.nextInt(1500));
-			}
+			restartInTurn();
 			awaitRecovery(WorkerJobType.FREQUENT, 1000);
 		});
 		// The next fault must not hit a run that began during the restart

@@ -88,7 +88,7 @@ class WorkerJobs {
 		run(WorkerJobType.FREQUENT);
 	}
 
-	@Scheduled(cron = "*/" + WorkerJobType.LOOP_SECONDS + " * * * * *")
+	@Scheduled(cron = "${cron}")
 	@Exclusive("${team}-loop")
 	void loop() {
 		run(WorkerJobType.LOOP);

@@ -35,6 +35,8 @@ final class WorkerProcess {
 
 	private @Nullable Process process;
 
+	private WorkerVersion version = WorkerVersion.FIRST;
+
 	WorkerProcess(int team, int number, int teamSize, DatabaseServer database, JobInvocationJournal journal) {
 		this.host = "127.0." + team + "." + number;
 		this.databaseHost = "127.1." + team + "." + number;
@@ -48,7 +50,7 @@ final class WorkerProcess {
 				// is compared with. Every process runs the ShedLock job, so its delay is
 				// multiplied by the number of processes.
 				"--shedlock-delay=" + teamSize * WorkerJobType.FREQUENT_DELAY,
-				"--url=" + database.url(this.databaseHost) + "&socketTimeout=" + timeout,
+				"--url=" + database.clientUrl(this.databaseHost) + "&socketTimeout=" + timeout,
 				"--membership.address=" + this.host, "--membership.advertise.host=" + this.host,
 				"--membership.seeds=127.0." + team + ".1:3301,127.0." + team + ".2:3301",
 				"--membership.exclusive.initialize-schema=always", "--membership.exclusive.history-size=1000000",
@@ -72,7 +74,8 @@ final class WorkerProcess {
 	private void start(String archive) {
 		// Linux divides CPU time evenly between sessions. Starting each worker in its own
 		// session keeps it from starving this process.
-		ProcessBuilder builder = new ProcessBuilder("setsid", System.getProperty("java.home") + "/bin/java", archive);
+		ProcessBuilder builder = new ProcessBuilder("setsid", System.getProperty("java.home") + "/bin/java", archive,
+				"-Dversion=" + this.version.format());
 		builder.command().addAll(this.arguments);
 		try {
 			this.process = builder.redirectOutput(ProcessBuilder.Redirect.appendTo(new File(this.host + ".log")))
@@ -95,10 +98,26 @@ final class WorkerProcess {
 		}
 	}
 
+	/** Sets the version that the next start, restart or refresh uses. */
+	void useVersion(WorkerVersion next) {
+		this.version = next;
+	}
+
 	/** Closes the application context and starts a new one in the same process. */
 	void restartContext() {
-		send("restart");
+		send("restart " + this.version.format());
 		awaitStart();
+	}
+
+	/** Replaces the bean of the jobs, which then has the current version's schedule. */
+	void refresh() {
+		send("refresh " + this.version.format());
+		awaitStart();
+	}
+
+	/** Occupies all threads of the scheduler for four seconds. */
+	void delayScheduler() {
+		send("delay-scheduler");
 	}
 
 	private void awaitStart() {

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The faults that the test injects into a process that runs exclusive jobs. The first
- * argument of each constant is the probability, in percent, that the test picks this
- * fault.
+ * argument of each constant is the weight with which the test picks this fault.
  */
 enum WorkerProcessFault {
 
@@ -46,7 +45,20 @@ enum WorkerProcessFault {
 
 	CONNECTIONS_RESET(6, null), CONNECTIONS_RESET_IN_COMMIT(4, Place.COMMIT),
 
-	POOL_EMPTY(5, null);
+	POOL_EMPTY(5, null),
+
+	/**
+	 * Restarts all processes in turn, with other job names or another cron expression.
+	 */
+	DEPLOY_RENAMED(3, null), DEPLOY_RESCHEDULED(3, null),
+
+	/** Replaces the bean of the jobs in all processes, with another cron expression. */
+	REFRESH(4, null),
+
+	SCHEDULER_DELAYED(5, null),
+
+	/** Crashes the database and promotes its synchronous standby, for all clusters. */
+	PROMOTION(1, null);
 
 	private final int weight;
 
@@ -61,9 +73,9 @@ enum WorkerProcessFault {
 		this.place = place;
 	}
 
-	static WorkerProcessFault draw(Random random, String pattern) {
+	static WorkerProcessFault draw(Random random, String pattern, boolean hasStandby) {
 		List<WorkerProcessFault> candidates = Stream.of(values())
-			.filter((fault) -> fault.matches(pattern))
+			.filter((fault) -> fault.matches(pattern) && (hasStandby || fault != PROMOTION))
 			.flatMap((fault) -> Collections.nCopies(fault.weight, fault).stream())
 			.toList();
 		return candidates.get(random.nextInt(candidates.size()));

@@ -44,6 +44,15 @@ public @interface Exclusive {
 	String value();
 
 	/**
+	 * The name of the job, which identifies it among the jobs of its lock. A job without
+	 * a name is identified by its bean and method, unless it is the only job of its lock
+	 * in the application. Set a name if a lock has several jobs, so that they keep their
+	 * runs when their methods are renamed. The name may contain property placeholders.
+	 * @return the job's name, up to 200 characters, or an empty string
+	 */
+	String job() default "";
+
+	/**
 	 * Whether the job may run later than its scheduled time. If this attribute is {@code
 	 * true}, a cron job that missed its scheduled time runs late. If the job missed
 	 * several times, it runs only once, for the latest time. An interrupted run may also

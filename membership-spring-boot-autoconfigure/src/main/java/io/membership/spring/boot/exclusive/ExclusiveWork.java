@@ -86,7 +86,7 @@ public interface ExclusiveWork {
 	 * the lock has only one scheduled job
 	 * @return the name of the requested job
 	 * @throws IllegalArgumentException if the arguments do not identify exactly one
-	 * scheduled job; the message lists the candidates
+	 * scheduled job that a running instance has; the message lists the candidates
 	 * @throws IllegalStateException if the tables of the run history are missing, or the
 	 * holder does not record runs
 	 * @throws org.springframework.dao.DataAccessException if the database is unavailable

@@ -48,8 +48,9 @@ public interface Lease {
 	 * <p>
 	 * A result of {@code false} asks the job to return. The run is then recorded as
 	 * interrupted, and the next lock holder calls a scheduled job again for the same
-	 * trigger time. During a shutdown, a transaction in progress still commits.
-	 * @return {@code false} if the application is shutting down, the lock is lost, the
+	 * trigger time. During a shutdown, a transaction in progress still commits. A run
+	 * that no instance would resume is not asked to stop for a shutdown.
+	 * @return {@code false} if the run should stop for a shutdown, the lock is lost, the
 	 * lease has expired without a renewal, or the run has ended
 	 */
 	boolean isValid();

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.util.List;
+
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
@@ -92,7 +94,8 @@ public final class MembershipExclusiveAutoConfiguration {
 				MembershipExclusiveProperties properties, Environment environment, ClusterEventTracing tracing) {
 			properties.validate();
 			return new JdbcExclusiveWork(beans, properties::toSettings,
-					environment.getProperty("spring.application.name", "application"), tracing,
+					environment.getProperty("spring.application.name", "application"),
+					List.of(environment.getActiveProfiles()), tracing,
 					beans.getBeanProvider(MonotonicClock.class).getIfAvailable(() -> MonotonicClock.SYSTEM));
 		}
 

@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveRuntimeHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.JdbcExclusiveWork;
@@ -165,14 +167,31 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void shutdownAsksTheRunToStopAndWaitsForIt() {
+	void instancesWithoutAClusterExcludeEachOther() {
+		ApplicationContextRunner withoutCluster = this.runner.withPropertyValues("membership.enabled=false")
+			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class));
+		withoutCluster.run((second) -> {
+			ExclusiveWork successor = second.getBean(ExclusiveWork.class);
+			withoutCluster.run((first) -> {
+				assertThat(first).doesNotHaveBean(Membership.class);
+				assertThat(
+						first.getBean(ExclusiveWork.class).run("payouts", (lease) -> assertThat(lease.epoch()).isOne()))
+					.isTrue();
+				assertThat(successor.run("payouts", Lease::epoch)).isFalse();
+			});
+			await().until(() -> successor.run("payouts", (lease) -> assertThat(lease.epoch()).isEqualTo(2)));
+		});
+	}
+
+	@Test
+	void shutdownWaitsForAnUnscheduledRun() {
 		this.runner.run((context) -> {
 			JdbcExclusiveWork work = context.getBean(JdbcExclusiveWork.class);
 			AtomicBoolean stopped = new AtomicBoolean();
 			work.run("payouts", (lease) -> {
 				work.stop(() -> stopped.set(true));
 				work.coordinator().awaitHeartbeat();
-				assertThat(lease.isValid()).isFalse();
+				assertThat(lease.isValid()).isTrue();
 				assertThat(stopped).isFalse();
 			});
 			await().untilTrue(stopped);

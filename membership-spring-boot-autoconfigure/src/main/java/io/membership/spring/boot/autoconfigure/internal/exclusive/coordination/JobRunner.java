@@ -57,7 +57,8 @@ public final class JobRunner {
 	 */
 	public <X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall call, Body<X> body) throws X {
 		Lease outer = CurrentLease.get(Lease.class);
-		if (outer != null) {
+		if (outer != null
+				|| (call != null && call.job().needsLock(call, this.coordinator.holderLacks(lock, call.job())))) {
 			this.coordinator.claim(lock);
 		}
 		// One execution of a @Scheduled method may call the job several times. Only the
@@ -66,10 +67,7 @@ public final class JobRunner {
 		if (call == null || !call.job().isLaterCall(call) || lock.isHeld()) {
 			this.coordinator.requestLock(lock, (call != null) ? call.job() : null);
 		}
-		boolean isScheduled = call != null && call.job().schedule() != null;
-		ExclusiveRun run = lock.beginRun(
-				isScheduled ? this.coordinator::acceptsScheduledRuns : this.coordinator::acceptsRuns,
-				(held) -> prepare(call, held));
+		ExclusiveRun run = lock.beginRun(() -> isAccepted(call), (held) -> prepare(call, held));
 		if (run != null && recordStart(lock, call, run)) {
 			executeRun(lock, call, run, body);
 			return true;
@@ -86,12 +84,18 @@ public final class JobRunner {
 		return false;
 	}
 
+	private boolean isAccepted(@Nullable JobCall call) {
+		if (call == null || call.job().schedule() == null) {
+			return this.coordinator.acceptsRuns();
+		}
+		return this.coordinator.acceptsScheduledRuns()
+				|| (this.coordinator.isShuttingDown() && call.job().isLaterCall(call) && call.job().hasLoopToFinish());
+	}
+
 	private @Nullable ExclusiveRun prepare(@Nullable JobCall call, HeldLease held) {
 		ExclusiveJob.PendingRun start = (call != null) ? call.job().start(call, held, this.coordinator.uri()) : null;
-		return (call != null && start == null) ? null
-				: new ExclusiveRun(held, this.coordinator.fence(), start,
-						call != null && call.job().definition().hasCronRow(),
-						() -> this.coordinator.shouldStopRuns(held.lockName()));
+		return (call != null && start == null) ? null : new ExclusiveRun(held, this.coordinator.fence(), start,
+				call != null && call.job().definition().hasCronRow(), this.coordinator);
 	}
 
 	private boolean recordStart(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run) {
@@ -115,7 +119,8 @@ public final class JobRunner {
 			CurrentLease.set(run);
 			lock.setExecuting(true);
 			this.tracing.observeJob("exclusive", lock.name(), () -> body.run(run));
-			lock.onRunReturned(run.wasFenced());
+			ExclusiveJob.PendingRun start = run.start();
+			lock.onRunReturned(run.wasFenced(), start != null && start.isRepeatedAfterCrash());
 		}
 		catch (Throwable ex) {
 			failure = ex;
@@ -130,7 +135,8 @@ public final class JobRunner {
 			finally {
 				lock.counter(run.heldLease().hasEnded() ? "lost" : "run").increment();
 				lock.endRun();
-				if (!isFinished || !this.coordinator.acceptsRuns()) {
+				boolean isHandedOver = call != null && lock.handOverAfterRunOf(call.job());
+				if (isHandedOver || !isFinished || !this.coordinator.acceptsRuns()) {
 					this.coordinator.wake();
 				}
 				this.catchUps.submit(lock);

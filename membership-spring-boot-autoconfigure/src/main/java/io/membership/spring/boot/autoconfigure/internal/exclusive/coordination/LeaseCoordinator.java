@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -16,16 +17,20 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.fencing.FencingCheck;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.CatchUpScheduler;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobRegistrar;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobStatusReporter;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.JobTableSynchronizer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LostWriteDetector;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.OverdueJobMonitor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.RunRecorder;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.StalledLockHolderDetector;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.UnservedJobMonitor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
@@ -33,9 +38,11 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.Exclus
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionProfile;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.JobOffer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.RunHistoryStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.time.ClockSkewWarning;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
@@ -53,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * class runs a heartbeat about once per second. Each heartbeat renews the session,
  * acquires and releases locks, and schedules missed runs.
  */
-public final class LeaseCoordinator {
+public final class LeaseCoordinator implements ExclusiveRun.Listener {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.LeaseCoordinator");
@@ -81,6 +88,16 @@ public final class LeaseCoordinator {
 
 	private final OverdueJobMonitor monitor;
 
+	private final UnservedJobMonitor unservedJobs;
+
+	private final LostWriteDetector lostWrites;
+
+	private final ClockSkewWarning clockSkew = new ClockSkewWarning();
+
+	private final DatabaseClock databaseClock;
+
+	private final String application;
+
 	private final CatchUpScheduler catchUps;
 
 	private final LeaseHeartbeat heartbeat;
@@ -103,15 +120,18 @@ public final class LeaseCoordinator {
 
 	/**
 	 * Creates a coordinator, which does nothing until it is started.
+	 * @param application the hash that identifies the application
 	 * @param allowed returns whether the application allows runs to begin
 	 */
-	public LeaseCoordinator(DataSource dataSource, @Nullable Membership node,
+	public LeaseCoordinator(String application, DataSource dataSource, @Nullable Membership node,
 			Supplier<ExclusiveSettings> currentSettings, LockRegistry registry, SchedulerAccessor scheduler,
 			@Nullable TaskRecoveryHook recovery, BooleanSupplier allowed, MonotonicClock clock,
 			DatabaseClock databaseClock, ClusterEventTracing tracing) {
 		ExclusiveSettings settings = currentSettings.get();
 		this.locks = registry.locks();
 		this.recovery = recovery;
+		this.application = application;
+		this.databaseClock = databaseClock;
 		this.allowed = allowed;
 		this.lease = settings.lease();
 		this.heartbeat = new LeaseHeartbeat(clock);
@@ -125,7 +145,10 @@ public final class LeaseCoordinator {
 		this.recorder = new RunRecorder(this.storage, this.runHistory, databaseClock,
 				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
 		this.jobSynchronizer = new JobTableSynchronizer(this.session, this.runHistory, this.recorder, registry,
-				scheduler);
+				scheduler, new JobRegistrar(application, this.session, this.runHistory));
+		this.unservedJobs = new UnservedJobMonitor(application, this.session, registry, clock);
+		this.lostWrites = new LostWriteDetector(this.locks, clock, databaseClock);
+		this.session.onRead(this.lostWrites::onRead);
 		this.catchUps = new CatchUpScheduler(scheduler, this::acceptsScheduledRuns);
 		this.monitor = new OverdueJobMonitor(scheduler, this.catchUps, settings.overdueAfter());
 		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
@@ -154,7 +177,7 @@ public final class LeaseCoordinator {
 		List<LocalLockState> all = List.copyOf(this.locks);
 		boolean wasIdle = !isRunningAny();
 		try {
-			SessionProfile profile = this.hints.profile(names(all, this::isCandidateFor), requestedLocks(all),
+			SessionProfile profile = this.hints.profile(offers(all), requestedLocks(all),
 					(this.recovery != null) ? this.recovery.lockName() : null);
 			this.uri = profile.uri();
 			this.session.renew(profile);
@@ -165,6 +188,8 @@ public final class LeaseCoordinator {
 				this.monitor.check(lock, this.session.snapshot(), this.runHistory.isAvailable());
 				this.catchUps.submit(lock);
 			}
+			this.unservedJobs.check();
+			this.clockSkew.check(System.currentTimeMillis(), this.databaseClock.millis());
 			if (this.recovery != null) {
 				this.recovery.onHeartbeat(this);
 			}
@@ -211,6 +236,17 @@ public final class LeaseCoordinator {
 		return all.stream().filter(filter).map(LocalLockState::name).collect(Collectors.toSet());
 	}
 
+	private Set<String> offers(List<LocalLockState> all) {
+		Set<String> offers = new HashSet<>(names(all, this::isCandidateFor));
+		offers.add(JobOffer.applicationEntry(this.application));
+		all.stream()
+			.flatMap((lock) -> lock.jobs().stream())
+			.map(ExclusiveJob::offer)
+			.filter(Objects::nonNull)
+			.forEach((offer) -> offers.add(offer.entry()));
+		return offers;
+	}
+
 	private static Set<String> requestedLocks(List<LocalLockState> all) {
 		Set<String> requestedLocks = new HashSet<>(names(all, LocalLockState::isRequested));
 		names(all, LocalLockState::isClaimed)
@@ -219,7 +255,10 @@ public final class LeaseCoordinator {
 	}
 
 	private boolean isCandidateFor(LocalLockState lock) {
-		if (!acceptsRuns() || lock.hasRunWithoutLease()) {
+		if (this.shuttingDown && lock.hasLoopToFinish()) {
+			return true;
+		}
+		if (!acceptsRuns() || !lock.isUsed() || lock.hasRunWithoutLease()) {
 			// Do not compete for the lock if this instance accepts no runs. Also do not
 			// compete while a run continues here after losing the lock. That run may be
 			// hanging, and would then block every further run on this instance.
@@ -231,7 +270,7 @@ public final class LeaseCoordinator {
 	}
 
 	private boolean isRunningAny() {
-		return this.locks.stream().anyMatch(LocalLockState::isRunning);
+		return this.locks.stream().anyMatch((lock) -> lock.isRunning() || lock.hasLoopToFinish());
 	}
 
 	/** Returns the member URI of this process, as last written to the database. */
@@ -252,18 +291,53 @@ public final class LeaseCoordinator {
 		return acceptsRuns() && !this.shuttingDown;
 	}
 
+	@Override
+	public boolean isShuttingDown() {
+		return this.shuttingDown;
+	}
+
 	/**
-	 * Returns whether a running job should be asked to stop because the application is
-	 * shutting down.
-	 * <p>
-	 * Stopping is safe only if the next lock holder can resume the run. To do so, the
-	 * next holder needs the optional tables that record each run. This method therefore
-	 * returns {@code false} if those tables are missing, or if any candidate for the lock
-	 * does not use them.
+	 * Asks a run to stop for a shutdown only if it will be resumed. Every candidate for
+	 * the lock then needs the run history. If the application has other instances, one of
+	 * them must have the job. Otherwise, its next instance is expected to have it.
 	 */
-	boolean shouldStopRuns(String lockName) {
-		return this.shuttingDown && this.runHistory.isAvailable()
-				&& !this.session.snapshot().hasCandidateWithoutRunHistory(lockName);
+	@Override
+	public boolean shouldStop(ExclusiveRun run) {
+		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
+		if (!this.shuttingDown || !this.runHistory.isAvailable()
+				|| snapshot.hasCandidateWithoutRunHistory(run.work())) {
+			return false;
+		}
+		ExclusiveJob.PendingRun start = run.start();
+		return start == null
+				|| (start.isRepeatedAfterShutdown() && isJobServedElsewhere(run.work(), start.run().job(), snapshot));
+	}
+
+	private boolean isJobServedElsewhere(String lockName, String key, ExclusiveTablesSnapshot snapshot) {
+		if (snapshot.offers(key, this.session.id()).findAny().isPresent()) {
+			return true;
+		}
+		if (snapshot.hasCandidateWithUnknownJobs(lockName)) {
+			// An earlier release finds a job only under its default key
+			return this.locks.stream()
+				.flatMap((lock) -> lock.jobs().stream())
+				.anyMatch((job) -> job.definition().defaultKey().equals(key));
+		}
+		return !snapshot.isRunning(this.application, this.session.id());
+	}
+
+	@Override
+	public void onCommit(ExclusiveRun run) {
+		ExclusiveJob.PendingRun start = run.start();
+		if (start != null && this.runHistory.isAvailable()) {
+			this.lostWrites.onCommit(run.work(), start.run());
+		}
+	}
+
+	/** Returns whether the lock's holder is known not to have a job. */
+	boolean holderLacks(LocalLockState lock, ExclusiveJob job) {
+		SessionRow holder = this.session.snapshot().holder(lock.name());
+		return holder != null && JobOffer.areListedBy(holder) && JobOffer.find(holder, job.key()).isEmpty();
 	}
 
 	/**
@@ -355,7 +429,7 @@ public final class LeaseCoordinator {
 
 	/**
 	 * Refuses new scheduled runs, and asks the runs in progress to stop
-	 * {@linkplain #shouldStopRuns if the next lock holder can resume them}.
+	 * {@linkplain #shouldStop if the next lock holder can resume them}.
 	 */
 	public void beginShutdown() {
 		this.shuttingDown = true;

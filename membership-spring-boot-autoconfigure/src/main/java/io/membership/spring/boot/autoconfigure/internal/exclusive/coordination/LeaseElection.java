@@ -141,7 +141,8 @@ public final class LeaseElection {
 			this.storage.addLock(lockName);
 			row = new LockRow(0, 0, 0, NEW);
 		}
-		this.storage.acquire(lockName, row, this.session.id(), reason(row, snapshot));
+		this.storage.acquire(lockName, row, Math.max(row.epoch(), lock.lostEpoch()) + 1, this.session.id(),
+				reason(row, snapshot));
 		return true;
 	}
 
@@ -188,11 +189,18 @@ public final class LeaseElection {
 			logger.info("Acquired an exclusive lock: lock={} fencingToken={} reason={}", lockName, row.epoch(),
 					row.reason());
 		}
-		if (!holder.profile().offeredLocks().contains(lockName)) {
+		if (row.epoch() <= lock.lostEpoch()) {
+			// The fencing token must not go back
+			lock.endLease();
+		}
+		else if (!holder.profile().offeredLocks().contains(lockName)) {
 			lock.endLeaseIfIdle();
 		}
-		else if (isHandoverRequested(lockName, holder, row, snapshot)) {
+		else if (isClaimedByOther(lockName, holder, row, snapshot)) {
 			lock.handOverIfIdle();
+		}
+		else {
+			lock.setRequestedByPreferred(isRequestedByPreferred(lockName, holder, snapshot));
 		}
 		// Do not release the lock until the outcome of the last run is stored. The next
 		// holder needs that outcome to decide whether to repeat the run.
@@ -204,24 +212,22 @@ public final class LeaseElection {
 	}
 
 	/**
-	 * Returns whether the holder should hand over a lock because another process has
-	 * asked for it. There are two ways to ask:
-	 * <ul>
-	 * <li>A <em>request</em> counts only if it comes from the preferred process. The
-	 * preferred process requests the lock whenever its application calls a job that needs
-	 * the lock.</li>
-	 * <li>A <em>claim</em> can come from any process. A process claims the lock when a
-	 * job is due but the holder is not running the job. The holder ignores claims for a
-	 * few seconds after acquiring the lock, which leaves time to start the job.</li>
-	 * </ul>
+	 * Returns whether the preferred process asks for a lock. It does so whenever its
+	 * application calls a job that needs the lock.
 	 */
-	private boolean isHandoverRequested(String lockName, SessionRow holder, LockRow row,
-			ExclusiveTablesSnapshot snapshot) {
+	private boolean isRequestedByPreferred(String lockName, SessionRow holder, ExclusiveTablesSnapshot snapshot) {
 		SessionRow preferred = preferred(lockName, snapshot);
-		if (preferred != null && preferred.id() != holder.id()
-				&& preferred.profile().requestedLocks().contains(lockName)) {
-			return true;
-		}
+		return preferred != null && preferred.id() != holder.id()
+				&& preferred.profile().requestedLocks().contains(lockName);
+	}
+
+	/**
+	 * Returns whether another process claims a lock, because a job is due that the holder
+	 * is not running. The holder ignores claims for a few seconds after acquiring the
+	 * lock, which leaves time to start the job.
+	 */
+	private boolean isClaimedByOther(String lockName, SessionRow holder, LockRow row,
+			ExclusiveTablesSnapshot snapshot) {
 		return snapshot.now() - row.acquiredAt() >= StalledLockHolderDetector.TIMEOUT_MILLIS
 				&& claimants(lockName, snapshot).anyMatch((other) -> other.id() != holder.id());
 	}

@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.fencing;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
@@ -30,7 +29,7 @@ public final class ExclusiveRun implements Lease {
 
 	private final boolean hasCronRow;
 
-	private final BooleanSupplier shuttingDown;
+	private final Listener listener;
 
 	private final @Nullable ExclusiveRun outer = onThisThread();
 
@@ -53,15 +52,14 @@ public final class ExclusiveRun implements Lease {
 	 * Creates a run.
 	 * @param start the record of the run's start, or {@code null} for task recovery,
 	 * whose runs are not recorded
-	 * @param shuttingDown returns whether the job should stop for a shutdown
 	 */
 	public ExclusiveRun(HeldLease heldLease, FencingCheck fence, ExclusiveJob.@Nullable PendingRun start,
-			boolean hasCronRow, BooleanSupplier shuttingDown) {
+			boolean hasCronRow, Listener listener) {
 		this.heldLease = heldLease;
 		this.fence = fence;
 		this.start = start;
 		this.hasCronRow = hasCronRow;
-		this.shuttingDown = shuttingDown;
+		this.listener = listener;
 	}
 
 	private static @Nullable ExclusiveRun onThisThread() {
@@ -98,7 +96,7 @@ public final class ExclusiveRun implements Lease {
 	@Override
 	public boolean isValid() {
 		if (this.stopReason == null && !this.ended) {
-			if (this.shuttingDown.getAsBoolean()) {
+			if (this.listener.shouldStop(this)) {
 				this.stopReason = RunOutcome.STOPPED_FOR_SHUTDOWN;
 			}
 			else if (!this.heldLease.canContinueRun()) {
@@ -151,6 +149,7 @@ public final class ExclusiveRun implements Lease {
 		this.committed = true;
 		this.fenced |= isFenced;
 		this.lostConnection = false;
+		this.listener.onCommit(this);
 	}
 
 	public boolean hasCommitted() {
@@ -193,7 +192,7 @@ public final class ExclusiveRun implements Lease {
 		if (this.lostConnection || ConnectionFailureClassifier.isCausedByConnection(failure)) {
 			return RunOutcome.NO_CONNECTION;
 		}
-		if (this.shuttingDown.getAsBoolean()) {
+		if (this.listener.isShuttingDown()) {
 			return RunOutcome.SHUTDOWN;
 		}
 		return this.heldLease.canContinueRun() ? RunOutcome.failed(failure) : RunOutcome.LEASE_LOST;
@@ -202,6 +201,18 @@ public final class ExclusiveRun implements Lease {
 	@Override
 	public String toString() {
 		return work() + ", epoch " + epoch();
+	}
+
+	/** What a run needs from its process. */
+	public interface Listener {
+
+		boolean isShuttingDown();
+
+		/** Returns whether the run should be asked to stop for a shutdown. */
+		boolean shouldStop(ExclusiveRun run);
+
+		void onCommit(ExclusiveRun run);
+
 	}
 
 }

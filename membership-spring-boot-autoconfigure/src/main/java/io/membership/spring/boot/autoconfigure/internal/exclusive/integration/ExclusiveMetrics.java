@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseCoordinator;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.coordination.LeaseElection;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.job.LostWriteDetector;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.job.RunRecorder;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
@@ -92,6 +93,12 @@ public final class ExclusiveMetrics implements MeterBinder {
 		FunctionCounter
 			.builder("membership.exclusive.triggers.missed", state.counter(RunRecorder.MISSED), LongAdder::doubleValue)
 			.description("Trigger times that had no run")
+			.tag("work", state.name())
+			.register(registry);
+		FunctionCounter
+			.builder("membership.exclusive.writes.lost", state.counter(LostWriteDetector.LOST_WRITES),
+					LongAdder::doubleValue)
+			.description("How often the database had lost a run or an acquisition that this process had seen")
 			.tag("work", state.name())
 			.register(registry);
 		Gauge.builder("membership.exclusive.interrupted", state, (lock) -> lock.hasAbandonedRun() ? 1 : 0)

@@ -4,6 +4,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,6 +34,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.Sched
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.JobRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
@@ -76,6 +79,14 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 
 	private final String applicationName;
 
+	/**
+	 * Identifies the application. Its profiles count, because they may select different
+	 * jobs.
+	 */
+	private final String application;
+
+	private final Set<String> locksWithUnscheduledCalls = ConcurrentHashMap.newKeySet();
+
 	private final ClusterEventTracing tracing;
 
 	private final MonotonicClock clock;
@@ -99,10 +110,11 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	private volatile boolean allowed = true;
 
 	public JdbcExclusiveWork(ConfigurableListableBeanFactory beans, Supplier<ExclusiveSettings> settings,
-			String applicationName, ClusterEventTracing tracing, MonotonicClock clock) {
+			String applicationName, List<String> profiles, ClusterEventTracing tracing, MonotonicClock clock) {
 		this.beans = beans;
 		this.settings = settings;
 		this.applicationName = applicationName;
+		this.application = JobDefinition.hash(applicationName + profiles.stream().sorted().toList());
 		this.tracing = tracing;
 		this.clock = clock;
 		this.databaseClock = new DatabaseClock(clock);
@@ -114,7 +126,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	public boolean run(String name, Consumer<Lease> job) {
 		LocalLockState lock = this.registry.lock(name);
 		ScheduledCallStack callStack = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
-		return run(lock, describeCall(name, callStack, "", InterruptedRunPolicy.DEFAULT), job::accept);
+		return run(lock, describeCall(name, callStack, "", "", InterruptedRunPolicy.DEFAULT), job::accept);
 	}
 
 	/**
@@ -128,12 +140,19 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
 	 * call of {@link ExclusiveWork}
 	 */
-	JobCall describeCall(String lockName, @Nullable ScheduledCallStack callStack, String callee,
+	JobCall describeCall(String lockName, @Nullable ScheduledCallStack callStack, String callee, String givenName,
 			InterruptedRunPolicy policy) {
 		ScheduledCaller caller = (callStack != null && CurrentLease.get(Lease.class) == null)
 				? this.scheduler.caller(callStack) : null;
-		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(lockName, caller, callee)
+		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(lockName, caller, callee).named(givenName)
 				: JobDefinition.ofCalls(lockName);
+		if (caller == null && this.scheduler.uptimeMillis() >= 0 && CurrentLease.get(Lease.class) == null
+				&& this.locksWithUnscheduledCalls.add(lockName)) {
+			logger
+				.info("The schedule of an exclusive call is unknown, so a missed or interrupted call will not be repeated: lock={}. "
+						+ "If a SchedulingConfigurer or an @Async method makes the call, put @Scheduled and @Exclusive on one method instead, without @Async.",
+						lockName);
+		}
 		return JobCall.of(this.registry.job(definition, policy), policy);
 	}
 
@@ -212,8 +231,8 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		installFencing();
 		synchronized (this) {
 			if (this.coordinator == null && this.prepared) {
-				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.settings, this.registry,
-						this.scheduler, this.recovery, () -> this.allowed && this.running, this.clock,
+				LeaseCoordinator next = new LeaseCoordinator(this.application, dataSource, node, this.settings,
+						this.registry, this.scheduler, this.recovery, () -> this.allowed && this.running, this.clock,
 						this.databaseClock, this.tracing);
 				next.start();
 				this.coordinator = next;
@@ -306,12 +325,13 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 				"An exclusive job cannot be started on demand, because the tables of the run history are "
 						+ "missing. A warning in the startup log names the script that creates these tables. Run "
 						+ "that script.");
-		String chosen = current.jobReporter().resolveJobName(name, job);
+		JobRow row = current.jobReporter().resolveJob(name, job);
+		String chosen = (job != null) ? job : row.name();
 		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
 				"This exclusive job cannot be started on demand, because the instance that holds the "
 						+ "job's lock is running without the run history tables. Upgrade or restart that instance.");
 		try {
-			current.runHistory().request(name, chosen);
+			current.runHistory().request(row.key());
 		}
 		catch (SQLException ex) {
 			throw new DataAccessResourceFailureException(

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CallerInvocation;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.LeaseHeartbeat;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +107,7 @@ public final class CatchUpScheduler {
 	}
 
 	/** One catch-up, which invokes the scheduled method of a job. */
-	final class Invocation implements SchedulingAwareRunnable {
+	final class Invocation implements SchedulingAwareRunnable, CallerInvocation {
 
 		private final LocalLockState lock;
 
@@ -117,11 +117,18 @@ public final class CatchUpScheduler {
 
 		private volatile boolean hasStarted;
 
+		private volatile boolean hasEnded;
+
 		private boolean hasReachedJob;
 
 		private Invocation(LocalLockState lock, ExclusiveJob job) {
 			this.lock = lock;
 			this.job = job;
+		}
+
+		@Override
+		public boolean isInProgress() {
+			return this.hasStarted && !this.hasEnded;
 		}
 
 		private boolean isDropped() {
@@ -143,9 +150,8 @@ public final class CatchUpScheduler {
 			this.hasStarted = true;
 			RunRecord before = this.job.history().last();
 			boolean isEarly = this.job.millisUntilCatchUp() > 0;
-			ScheduledCaller caller = this.job.definition().caller();
 			try {
-				if (!isEarly && mayRun(this.lock) && (caller == null || !caller.isRunning())) {
+				if (!isEarly && mayRun(this.lock) && !this.job.isCallerRunning()) {
 					invoke();
 				}
 			}
@@ -169,6 +175,7 @@ public final class CatchUpScheduler {
 			}
 			finally {
 				CURRENT.remove();
+				this.hasEnded = true;
 				if (!this.hasReachedJob) {
 					this.job.onCatchUpDeclined();
 				}

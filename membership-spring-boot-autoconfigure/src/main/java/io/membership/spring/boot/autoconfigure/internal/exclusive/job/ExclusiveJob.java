@@ -1,9 +1,9 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 
 import java.time.Instant;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
@@ -15,6 +15,7 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRe
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunTrigger;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.JobOffer;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,39 @@ public final class ExclusiveJob {
 	 */
 	private static final long MAX_EARLY_MILLIS = 10;
 
-	private final JobDefinition definition;
+	/**
+	 * How long it may take until the heartbeat has recorded that a scheduled caller did
+	 * not call the job.
+	 */
+	private static final long UNCALLED_DELAY_MILLIS = 2500;
+
+	private volatile JobDefinition definition;
+
+	/** The key of the job's row, or {@code null} until the heartbeat has found it. */
+	private volatile @Nullable String key;
+
+	/** Whether only the database says that a scheduled method calls this job. */
+	private boolean isPresumed;
+
+	/** Whether the job's bean has been replaced by one that does not schedule it. */
+	private boolean isRetired;
+
+	/** Whether Spring still has a task for the scheduled method. */
+	private boolean isScheduled = true;
+
+	/** Whether the job's row has the schedule of another version. */
+	private boolean isOutdated;
+
+	/** Whether the schedule has changed since the job's state was read. */
+	private boolean needsUpdate;
+
+	/** When this process noticed that the database had lost a run of the job, or 0. */
+	private long runLostAt;
+
+	private @Nullable RunRecord lostRun;
+
+	/** When the job was last called, by the local wall clock. */
+	private long calledAt;
 
 	private final DatabaseClock clock;
 
@@ -67,12 +100,6 @@ public final class ExclusiveJob {
 	 * otherwise 0.
 	 */
 	private long skipped;
-
-	/**
-	 * The trigger times of older skipped calls, for which no instance has run the job
-	 * yet. Only calls by a scheduled caller are tracked here.
-	 */
-	private final Set<Long> earlierSkippedTriggers = new HashSet<>();
 
 	/**
 	 * The time at which this instance's scheduler started, as measured by
@@ -99,7 +126,10 @@ public final class ExclusiveJob {
 	 */
 	private boolean catchUpDeclined;
 
-	private ScheduledCallerInvocation invocation = new ScheduledCallerInvocation(null);
+	/**
+	 * The executions of the scheduled caller that are in progress, and the latest one.
+	 */
+	private final List<ScheduledCallerInvocation> invocations = new ArrayList<>();
 
 	ExclusiveJob(JobDefinition definition, InterruptedRunPolicy policy, DatabaseClock clock) {
 		this.definition = definition;
@@ -110,6 +140,127 @@ public final class ExclusiveJob {
 
 	public JobDefinition definition() {
 		return this.definition;
+	}
+
+	static ExclusiveJob presumed(JobDefinition definition, InterruptedRunPolicy policy, DatabaseClock clock) {
+		ExclusiveJob job = new ExclusiveJob(definition, policy, clock);
+		job.isPresumed = true;
+		job.key = definition.defaultKey();
+		return job;
+	}
+
+	public String key() {
+		return Objects.requireNonNullElse(this.key, this.definition.defaultKey());
+	}
+
+	boolean hasKey() {
+		return this.key != null;
+	}
+
+	synchronized void assignKey(String newKey) {
+		if (!newKey.equals(key())) {
+			this.lease = null;
+			this.history = this.history.with(null);
+		}
+		this.key = newKey;
+	}
+
+	/** Records that the application has this job, possibly in a new version. */
+	synchronized void confirm(JobDefinition current, InterruptedRunPolicy currentPolicy) {
+		this.isPresumed = false;
+		this.isRetired = false;
+		this.isScheduled = true;
+		this.policy = currentPolicy;
+		redefine(current);
+	}
+
+	/** Takes over the task that a refresh has created for the scheduled caller. */
+	synchronized void followCaller(ScheduledCaller current) {
+		JobDefinition own = this.definition;
+		ScheduledCaller former = own.caller();
+		if (former != null && former.name().equals(current.name())) {
+			redefine(JobDefinition.ofCaller(own.lockName(), own.defaultKey(), own.method(), current)
+				.named(own.givenName()));
+		}
+	}
+
+	private void redefine(JobDefinition current) {
+		if (!Objects.equals(current.description().schedule(), this.definition.description().schedule())) {
+			this.needsUpdate = true;
+			this.schedulerStart = 0;
+		}
+		this.isInPhase &= Objects.equals(current.task(), this.definition.task());
+		this.definition = current;
+	}
+
+	public synchronized void retire() {
+		this.isRetired = true;
+	}
+
+	public synchronized boolean isRetired() {
+		return this.isRetired;
+	}
+
+	synchronized void setScheduled(boolean scheduled) {
+		this.isScheduled = scheduled;
+	}
+
+	synchronized void setOutdated(boolean outdated) {
+		this.isOutdated = outdated;
+	}
+
+	/** Whether the application still has this job. */
+	public synchronized boolean isActive() {
+		return this.isScheduled && !this.isRetired;
+	}
+
+	synchronized boolean isPresumed() {
+		return this.isPresumed;
+	}
+
+	/**
+	 * Returns what other processes may rely on, or {@code null} if this one cannot run
+	 * the job.
+	 */
+	public synchronized @Nullable JobOffer offer() {
+		boolean hasDeclined = this.catchUpDeclined
+				&& (this.history.runToRetry() != null || this.history.isRequested(this.clock.millis()));
+		if (!hasKey() || !isActive() || hasDeclined || this.definition.schedule() == null) {
+			return null;
+		}
+		Instant due = due();
+		return new JobOffer(JobDefinition.hash(key()), this.definition.description().version(),
+				(due != null) ? due.toEpochMilli() : 0);
+	}
+
+	/** Whether a call that every instance has skipped is made up for. */
+	synchronized boolean canCatchUp() {
+		JobSchedule schedule = schedule();
+		return !isActive() || (schedule != null && (this.policy.catchesUp() || !(schedule instanceof CronSchedule)));
+	}
+
+	synchronized boolean hasAbandonedRun() {
+		RunRecord last = this.history.last();
+		return isActive() && (this.history.isAbandoned()
+				|| (this.runLostAt != 0 && (last == null || last.started() < this.runLostAt)));
+	}
+
+	/**
+	 * Records that a failover of the database has lost a run or a part of it. If nothing
+	 * is left of the run, it is repeated like one that has committed nothing.
+	 */
+	synchronized void onRunLost(RunRecord run) {
+		this.runLostAt = this.clock.millis();
+		this.lostRun = run;
+		this.lease = null;
+		this.invocations.clear();
+		if (run.trigger().policy().retries() > 0 && run.trigger().cause().equals(RunTrigger.SCHEDULE)) {
+			this.skipped = Math.max(this.skipped, run.trigger().time());
+		}
+	}
+
+	synchronized boolean isLost(RunRecord run) {
+		return isSameRun(this.lostRun, run);
 	}
 
 	synchronized StoredJobState history() {
@@ -162,16 +313,14 @@ public final class ExclusiveJob {
 		this.history = keepsOwn ? stored.with(own) : stored;
 		this.hasRunHistory = recorded;
 		this.lease = held;
-		JobSchedule schedule = schedule();
-		this.earlierSkippedTriggers
-			.removeIf((time) -> schedule == null || schedule.catchUpAfterSkip(time, this.history) == 0);
+		this.needsUpdate = false;
 		if (held != null && (schedule() == null || (!this.policy.catchesUp() && schedule() instanceof CronSchedule))) {
 			this.skipped = 0;
 		}
 	}
 
 	public synchronized boolean isUpToDate(@Nullable HeldLease held) {
-		return held != null && this.lease == held;
+		return held != null && this.lease == held && !this.needsUpdate;
 	}
 
 	/**
@@ -182,7 +331,6 @@ public final class ExclusiveJob {
 	public synchronized void forgetUnverifiableTriggers() {
 		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
 			this.skipped = 0;
-			this.earlierSkippedTriggers.clear();
 			this.schedulerStart = 0;
 		}
 	}
@@ -193,12 +341,15 @@ public final class ExclusiveJob {
 	 * @return {@code null} if no run is due
 	 */
 	public synchronized @Nullable PendingRun start(JobCall call, HeldLease held, String holder) {
-		if (!isUpToDate(held)) {
+		// An execution that overlaps an earlier one would make that one skip its
+		// remaining calls
+		if (!isUpToDate(held)
+				|| this.invocations.stream().anyMatch((other) -> other.isUnderWay() && !other.includes(call))) {
 			return null;
 		}
 		this.policy = call.policy();
 		boolean isLater = isLaterCall(call);
-		RunRecord earlier = isLater ? this.invocation.run() : null;
+		RunRecord earlier = isLater ? invocationOf(call).run() : null;
 		RunTrigger trigger = (earlier != null) ? earlier.trigger()
 				: (isLater ? selectAfterSkippedCalls(call) : select(call));
 		if (trigger == null) {
@@ -212,8 +363,8 @@ public final class ExclusiveJob {
 		// that this run closes the request.
 		long now = this.clock.millis();
 		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
-		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
-				held.epoch(), startTime, committed, 0, null);
+		RunRecord run = new RunRecord(key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder, held.epoch(),
+				startTime, committed, 0, null);
 		return new PendingRun(run, (earlier != null) ? 0 : countLostTriggers(trigger), this.hasRunHistory && !isLater);
 	}
 
@@ -228,7 +379,25 @@ public final class ExclusiveJob {
 	 * invocation.
 	 */
 	public synchronized boolean isLaterCall(JobCall call) {
-		return this.invocation.includes(call) && schedule() != null;
+		return this.invocations.stream().anyMatch((invocation) -> invocation.includes(call)) && schedule() != null;
+	}
+
+	private ScheduledCallerInvocation invocationOf(JobCall call) {
+		return this.invocations.stream()
+			.filter((invocation) -> invocation.includes(call))
+			.findAny()
+			.orElseGet(() -> new ScheduledCallerInvocation(null));
+	}
+
+	/**
+	 * Returns whether a call that cannot be made up for should wait for the lock. That is
+	 * so if the holder does not have the job, or has missed the previous trigger time.
+	 */
+	public synchronized boolean needsLock(JobCall call, boolean holderLacksJob) {
+		return schedule() instanceof CronSchedule cron && !call.policy().catchesUp() && !isLaterCall(call)
+				&& cron.allowsRun(call.triggerTime(), this.history, false)
+				&& (holderLacksJob || (this.skipped < call.triggerTime()
+						&& cron.catchUpAfterSkip(this.skipped, this.history) != 0));
 	}
 
 	/**
@@ -245,7 +414,7 @@ public final class ExclusiveJob {
 		if (!(schedule() instanceof CronSchedule cron)) {
 			return select(call);
 		}
-		if (this.policy.catchesUp() && this.invocation.isDeferredToCatchUp(this.clock.millis())) {
+		if (this.policy.catchesUp() && invocationOf(call).isDeferredToCatchUp(this.clock.millis())) {
 			return null;
 		}
 		return RunTrigger.first(call.triggerTime(), RunTrigger.SCHEDULE,
@@ -269,7 +438,7 @@ public final class ExclusiveJob {
 		// again at the trigger time.
 		boolean isEarly = this.policy.catchesUp() && call.triggerTime() - schedule.now() > MAX_EARLY_MILLIS;
 		if (!call.isCatchUp() && !isEarly && schedule.allowsRun(call.triggerTime(), this.history, inPhase)) {
-			return firstAttempt(schedule, call.triggerTime(), RunTrigger.SCHEDULE);
+			return firstAttempt(schedule, triggerTimeOf(call, schedule), RunTrigger.SCHEDULE);
 		}
 		long missed = catchUpTime(schedule);
 		if (missed != 0 && missed <= schedule.now()) {
@@ -279,26 +448,53 @@ public final class ExclusiveJob {
 				? firstAttempt(schedule, schedule.now(), RunTrigger.REQUEST) : null;
 	}
 
+	/**
+	 * Another instance may have run an interval job while the call waited for the lock.
+	 * The trigger time must not go back then.
+	 */
+	private long triggerTimeOf(JobCall call, JobSchedule schedule) {
+		RunRecord last = this.history.last();
+		boolean isOvertaken = !(schedule instanceof CronSchedule) && last != null
+				&& call.triggerTime() <= last.trigger().time();
+		return isOvertaken ? schedule.now() : call.triggerTime();
+	}
+
 	private RunTrigger firstAttempt(JobSchedule schedule, long time, String cause) {
-		int missed = (this.definition.caller() == null) ? schedule.missedBefore(time, this.history)
-				: countSkippedBefore(schedule, time);
+		boolean mayBeUncalled = this.definition.caller() != null && this.skipped < time - UNCALLED_DELAY_MILLIS;
+		int missed = schedule.missedBefore(mayBeUncalled ? time - UNCALLED_DELAY_MILLIS : time, countedHistory());
 		InterruptedRunPolicy effective = (this.hasRunHistory || !this.policy.catchesUp()) ? this.policy
 				: InterruptedRunPolicy.DEFAULT;
 		return RunTrigger.first(time, cause, missed, effective);
 	}
 
 	/**
-	 * Counts the missed trigger times of a job that has a scheduled caller. A trigger
-	 * time counts only if the scheduled caller called the job and that call was skipped.
-	 * A trigger time without a call does not count, because the scheduled caller may have
-	 * chosen not to call the job.
+	 * Returns the state from which trigger times are counted. A scheduled caller's run is
+	 * only its last call, and the scheduler skips the times up to that call's end.
 	 */
-	private int countSkippedBefore(JobSchedule schedule, long triggerTime) {
-		return !(schedule instanceof CronSchedule) ? 0
-				: (int) Stream.concat(this.earlierSkippedTriggers.stream(), Stream.of(this.skipped))
-					.distinct()
-					.filter((time) -> time < triggerTime && schedule.catchUpAfterSkip(time, this.history) != 0)
-					.count();
+	private StoredJobState countedHistory() {
+		RunRecord last = this.history.last();
+		boolean endsLoop = this.definition.caller() != null && schedule() instanceof CronSchedule && last != null
+				&& !last.isInterrupted();
+		return (last != null && endsLoop) ? this.history.countingFrom(last.ended()) : this.history;
+	}
+
+	/**
+	 * Returns up to which time the due trigger times of a scheduled caller were not
+	 * missed, or 0. They were not if the method has run without calling the job.
+	 * @param isUnverifiable whether the lock's holder does not record its runs
+	 */
+	synchronized long uncalledUntil(boolean isUnverifiable) {
+		ScheduledCaller caller = this.definition.caller();
+		if (caller == null || !(schedule() instanceof CronSchedule cron)) {
+			return 0;
+		}
+		Instant start = caller.startOfEndedInvocation();
+		boolean hasNotCalled = start != null && start.toEpochMilli() > this.calledAt
+				&& cron.catchUpAfterSkip(this.skipped, this.history) == 0;
+		long until = isUnverifiable ? this.clock.millis()
+				: ((start != null && hasNotCalled) ? cron.times().intendedTime(start.toEpochMilli()) : 0);
+		return (cron.due(this.history) <= Math.min(until, this.clock.millis())) ? Math.min(until, this.clock.millis())
+				: 0;
 	}
 
 	/**
@@ -324,16 +520,16 @@ public final class ExclusiveJob {
 			this.isInPhase = !call.isCatchUp() && run.trigger().time() == call.triggerTime();
 			onFirstCall(call, !this.isInPhase);
 		}
-		this.invocation.onRun(run);
+		invocationOf(call).onRun(run);
 	}
 
 	synchronized void onEnded(RunRecord run) {
 		if (isSameRun(this.history.last(), run)) {
 			this.history = this.history.with(run);
 		}
-		if (isSameRun(this.invocation.run(), run)) {
-			this.invocation.onRun(run);
-		}
+		this.invocations.stream()
+			.filter((invocation) -> isSameRun(invocation.run(), run))
+			.forEach((invocation) -> invocation.onRun(run));
 	}
 
 	private static boolean isSameRun(@Nullable RunRecord one, RunRecord other) {
@@ -352,20 +548,18 @@ public final class ExclusiveJob {
 		if (!isLaterCall(call)) {
 			onFirstCall(call, true);
 		}
-		this.invocation.onSkipped(this.clock.millis());
-		RunRecord earlier = this.invocation.run();
+		invocationOf(call).onSkipped(this.clock.millis());
+		RunRecord earlier = invocationOf(call).run();
 		return (earlier != null && !earlier.isUnfinished() && !earlier.isInterrupted()) ? earlier : null;
 	}
 
 	private void onFirstCall(JobCall call, boolean wasSkipped) {
-		this.invocation = new ScheduledCallerInvocation(call.invocation());
+		this.invocations.removeIf((invocation) -> !invocation.isInProgress());
+		this.invocations.add(new ScheduledCallerInvocation(call.invocation()));
+		this.calledAt = System.currentTimeMillis();
 		this.catchUpDeclined = false;
 		if (call.isCatchUp()) {
 			return;
-		}
-		if (this.skipped != 0 && call.invocation() != null && schedule() instanceof CronSchedule
-				&& this.earlierSkippedTriggers.size() < CronSchedule.MAX_COUNT) {
-			this.earlierSkippedTriggers.add(this.skipped);
 		}
 		this.hasCalled = true;
 		this.isInPhase &= !wasSkipped;
@@ -388,7 +582,7 @@ public final class ExclusiveJob {
 	 */
 	synchronized long millisUntilCatchUp() {
 		JobSchedule schedule = schedule();
-		if (schedule == null || this.catchUpDeclined) {
+		if (schedule == null || this.catchUpDeclined || !isActive() || this.needsUpdate) {
 			return Long.MAX_VALUE;
 		}
 		if (this.history.runToRetry() != null || this.history.isRequested(this.clock.millis())) {
@@ -409,19 +603,40 @@ public final class ExclusiveJob {
 	 */
 	public synchronized boolean isWaiting() {
 		JobSchedule schedule = schedule();
-		if (schedule == null || this.catchUpDeclined) {
+		if (schedule == null || this.catchUpDeclined || !isActive()) {
 			return false;
 		}
 		long now = this.clock.millis();
-		long time = Math.max(schedule.catchUpAfterSkip(this.skipped, this.history), catchUpTime(schedule));
+		long time = catchUpTime(schedule);
 		return this.history.runToRetry() != null || this.history.isRequested(now)
 				|| (time != 0 && time <= Math.min(schedule.now(), now));
 	}
 
 	/** Whether a scheduled caller has just called the job and may call it again. */
 	synchronized boolean isBetweenCalls() {
+		return this.invocations.stream().anyMatch((invocation) -> invocation.hasJustRun(this.clock.millis()));
+	}
+
+	synchronized boolean isLoopUnderWay() {
+		return this.invocations.stream().anyMatch(ScheduledCallerInvocation::isUnderWay);
+	}
+
+	/**
+	 * Whether a scheduled caller may call the job again, and would not be resumed if a
+	 * shutdown refused that call.
+	 */
+	public synchronized boolean hasLoopToFinish() {
+		return this.invocations.stream().anyMatch((invocation) -> {
+			RunRecord run = invocation.run();
+			return run != null && invocation.isInProgress() && !run.isInterrupted()
+					&& !run.finish(RunOutcome.SHUTDOWN, 0, true).isRepeatable();
+		});
+	}
+
+	synchronized boolean isCallerRunning() {
 		ScheduledCaller caller = this.definition.caller();
-		return caller != null && this.invocation.hasJustRun(this.clock.millis()) && caller.isRunning();
+		return caller != null
+				&& (caller.isRunning() || this.invocations.stream().anyMatch(ScheduledCallerInvocation::isInProgress));
 	}
 
 	/** Returns the trigger time of the run that should start next, if that is known. */
@@ -431,21 +646,24 @@ public final class ExclusiveJob {
 			return null;
 		}
 		RunRecord interrupted = this.history.runToRetry();
-		long due = (interrupted != null) ? interrupted.trigger().time() : schedule.due(this.history);
+		long due = (interrupted != null) ? interrupted.trigger().time() : schedule.due(countedHistory());
 		return (due != Long.MAX_VALUE) ? Instant.ofEpochMilli(due) : null;
 	}
 
 	/** Returns how many milliseconds ago a run should have started, or 0. */
 	synchronized long latenessMillis() {
 		JobSchedule schedule = schedule();
-		if (schedule == null || (this.definition.caller() != null && !isWaiting())) {
+		// A scheduled caller may be about to call the job, or may have no reason to
+		boolean mayNotBeDue = this.definition.caller() != null
+				&& (isCallerRunning() || this.catchUpDeclined || !(schedule instanceof CronSchedule));
+		if (schedule == null || !isActive() || this.isOutdated || this.needsUpdate || (mayNotBeDue && !isWaiting())) {
 			return 0;
 		}
 		RunRecord interrupted = this.history.runToRetry();
 		if (interrupted != null) {
 			return Math.max(0, this.clock.millis() - interrupted.ended());
 		}
-		long due = schedule.due(this.history);
+		long due = schedule.due(countedHistory());
 		return Math.max(0, schedule.now()
 				- ((schedule instanceof CronSchedule) ? due : Math.max(due, startupCatchUpTime(schedule))));
 	}
@@ -458,6 +676,18 @@ public final class ExclusiveJob {
 	 * @param canResume whether the run can be resumed later if it is asked to stop early
 	 */
 	public record PendingRun(RunRecord run, int lostTriggers, boolean canResume) {
+
+		/** Whether the run is repeated if it stops for a shutdown. */
+		public boolean isRepeatedAfterShutdown() {
+			RunOutcome end = this.canResume ? RunOutcome.STOPPED_FOR_SHUTDOWN : RunOutcome.SHUTDOWN;
+			return this.run.finish(end, 0, true).isRepeatable();
+		}
+
+		/** Whether the run is repeated if it crashes before its first commit. */
+		public boolean isRepeatedAfterCrash() {
+			return this.run.finish(RunOutcome.HOLDER_GONE, 0, false).isRepeatable();
+		}
+
 	}
 
 }

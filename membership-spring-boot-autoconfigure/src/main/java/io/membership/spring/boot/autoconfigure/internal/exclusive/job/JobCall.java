@@ -1,7 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 
-import java.time.Instant;
-
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CallerInvocation;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
@@ -17,16 +16,17 @@ import org.jspecify.annotations.Nullable;
  * the call. One execution may call the job several times.
  */
 public record JobCall(ExclusiveJob job, InterruptedRunPolicy policy, long triggerTime, boolean isCatchUp,
-		@Nullable Object invocation) {
+		@Nullable CallerInvocation invocation) {
 
 	/** Describes a call that is being made on this thread. */
 	public static JobCall of(ExclusiveJob job, InterruptedRunPolicy policy) {
 		JobSchedule schedule = job.definition().schedule();
 		ScheduledCaller caller = job.definition().caller();
 		CatchUpScheduler.Invocation catchUp = CatchUpScheduler.current();
-		Instant began = (caller != null && catchUp == null) ? caller.invocationStart() : null;
-		long millisAgo = (began != null) ? System.currentTimeMillis() - began.toEpochMilli() : 0;
-		Object invocation = (caller == null) ? null : ((catchUp != null) ? catchUp : began);
+		ScheduledCaller.Invocation regular = (caller != null && catchUp == null) ? caller.invocationOnThisThread()
+				: null;
+		long millisAgo = (regular != null) ? System.currentTimeMillis() - regular.start().toEpochMilli() : 0;
+		CallerInvocation invocation = (caller != null && catchUp != null) ? catchUp : regular;
 		return new JobCall(job, policy, (schedule != null) ? schedule.triggerTime(millisAgo) : 0,
 				catchUp != null && catchUp.onJobCalled(job), invocation);
 	}

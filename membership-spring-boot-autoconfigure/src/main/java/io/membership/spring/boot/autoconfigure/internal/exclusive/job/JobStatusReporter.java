@@ -14,7 +14,9 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOu
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.JobRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.JobOffer;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +44,9 @@ public final class JobStatusReporter {
 	 * Describes the jobs that use a lock. The result combines this instance's jobs with
 	 * the jobs that are stored in the database.
 	 * <p>
-	 * A stored job is omitted if all of these conditions hold:
-	 * <ul>
-	 * <li>The stored job is a {@code @Scheduled @Exclusive} method.</li>
-	 * <li>This instance does not have that method.</li>
-	 * <li>This instance has another {@code @Scheduled @Exclusive} method for the
-	 * lock.</li>
-	 * </ul>
-	 * Such a job is usually left over from an earlier release of the application.
+	 * A stored {@code @Scheduled @Exclusive} method that no instance has is usually left
+	 * over from an earlier version. It is omitted if this instance has another such
+	 * method for the lock, unless its run or request is abandoned.
 	 */
 	public List<JobStatus> jobs(String lockName) {
 		Map<String, JobStatus> byName = new TreeMap<>();
@@ -59,16 +56,18 @@ public final class JobStatusReporter {
 			.anyMatch((job) -> job.schedule() != null && job.caller() == null);
 		this.snapshot.jobs(lockName)
 			.stream()
-			.filter((row) -> !schedulesMethods || row.schedule() == null || row.caller() != null)
+			.filter((row) -> !schedulesMethods || row.schedule() == null || row.caller() != null || isOffered(row)
+					|| isUnserved(row.key()))
+			.filter((row) -> local.stream().noneMatch((job) -> job.key().equals(row.key())))
 			.sorted(Comparator.comparingLong((row) -> row.history().created()))
-			.forEach((row) -> byName.put(row.name(),
-					status(lockName, row.name(), row.schedule(), null, false, row.history())));
+			.forEach((row) -> byName.put(row.name(), status(lockName, row.name(), row.schedule(), dueElsewhere(row),
+					false, isUnserved(row.key()), row.history())));
 		for (ExclusiveJob job : local) {
 			JobDefinition definition = job.definition();
 			JobSchedule schedule = definition.schedule();
 			byName.put(definition.name(),
 					status(lockName, definition.name(), (schedule != null) ? schedule.description() : null, job.due(),
-							this.overdue.test(job), job.history()));
+							this.overdue.test(job), job.hasAbandonedRun() || isUnserved(job.key()), job.history()));
 		}
 		return List.copyOf(byName.values());
 	}
@@ -77,13 +76,33 @@ public final class JobStatusReporter {
 		return this.locks.stream()
 			.filter((state) -> state.name().equals(lockName))
 			.flatMap((state) -> state.jobs().stream())
+			.filter(ExclusiveJob::isActive)
 			.toList();
 	}
 
+	private boolean isOffered(JobRow row) {
+		return this.snapshot.offers(row.key(), 0).findAny().isPresent();
+	}
+
+	private boolean isUnserved(String key) {
+		return this.locks.stream().anyMatch((lock) -> lock.unservedJobs().contains(key));
+	}
+
+	/** Returns the next trigger time according to the instances that have the job. */
+	private @Nullable Instant dueElsewhere(JobRow row) {
+		return this.snapshot.offers(row.key(), 0)
+			.filter((offer) -> offer.due() != 0)
+			.max(Comparator.comparing((JobOffer offer) -> offer.version().equals(row.description().version()))
+				.thenComparingLong(JobOffer::due))
+			.map((offer) -> Instant.ofEpochMilli(offer.due()))
+			.orElse(null);
+	}
+
 	private JobStatus status(String lockName, String name, @Nullable String schedule, @Nullable Instant due,
-			boolean isOverdue, StoredJobState history) {
+			boolean isOverdue, boolean isReported, StoredJobState history) {
 		RunRecord last = history.last();
-		boolean isAbandoned = last != null && history.with(withOrphanClosed(lockName, last)).isAbandoned();
+		boolean isAbandoned = isReported
+				|| (last != null && history.with(withOrphanClosed(lockName, last)).isAbandoned());
 		return new JobStatus(name, schedule, due, isOverdue, isAbandoned, history.isRequested(this.snapshot.now()),
 				(last != null) ? run(lockName, name, last) : null);
 	}
@@ -116,26 +135,40 @@ public final class JobStatusReporter {
 	}
 
 	/**
-	 * Resolves the scheduled job that an operator's request refers to.
-	 * @throws IllegalArgumentException unless exactly one job matches
+	 * Returns the row of the scheduled job that an operator's request refers to.
+	 * @throws IllegalArgumentException unless exactly one job matches that a running
+	 * instance has
 	 */
-	public String resolveJobName(String lockName, @Nullable String name) {
-		boolean isStored = this.snapshot.jobs(lockName)
+	public JobRow resolveJob(String lockName, @Nullable String name) {
+		Map<String, JobRow> byName = new TreeMap<>();
+		List<ExclusiveJob> local = localJobs(lockName);
+		// An earlier release may have any job, but probably has those of this instance
+		boolean mayExistElsewhere = this.snapshot.hasCandidateWithUnknownJobs(lockName)
+				&& (name != null || local.stream().allMatch((job) -> job.definition().schedule() == null));
+		this.snapshot.jobs(lockName)
 			.stream()
-			.anyMatch((row) -> row.schedule() != null && row.name().equals(name));
-		if (name != null && isStored) {
-			return name;
+			.filter((row) -> row.schedule() != null && (mayExistElsewhere || isOffered(row)))
+			.sorted(Comparator.comparing(this::isOffered).thenComparingLong((row) -> row.history().created()))
+			.forEach((row) -> byName.put(row.name(), row));
+		for (ExclusiveJob job : local) {
+			JobRow row = this.snapshot.jobs().get(job.key());
+			if (row != null && row.schedule() != null) {
+				byName.put(job.definition().name(), row);
+			}
 		}
-		List<String> names = jobs(lockName).stream()
-			.filter((job) -> job.schedule() != null)
-			.map(JobStatus::name)
+		List<JobRow> matching = byName.entrySet()
+			.stream()
+			.filter((job) -> name == null || job.getKey().equals(name))
+			.map(Map.Entry::getValue)
+			.distinct()
 			.toList();
-		if (name == null && names.size() == 1) {
-			return names.get(0);
+		if (matching.size() == 1) {
+			return matching.get(0);
 		}
-		throw new IllegalArgumentException(names.isEmpty() ? "The lock '" + lockName + "' has no scheduled job"
-				: "The request does not identify a job to run. Name one of the scheduled jobs of the lock '" + lockName
-						+ "': " + names);
+		throw new IllegalArgumentException(
+				byName.isEmpty() ? "The lock '" + lockName + "' has no scheduled job on a running instance"
+						: "The request does not identify a job to run. Name one of the scheduled jobs of the lock '"
+								+ lockName + "': " + byName.keySet());
 	}
 
 }

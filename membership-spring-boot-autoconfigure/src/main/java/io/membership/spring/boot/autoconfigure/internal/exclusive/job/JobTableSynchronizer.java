@@ -2,13 +2,14 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.LeaseSession;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the exclusive jobs of this process in sync with the job tables in the database.
- * It inserts rows for new jobs, and loads each job's stored state. If a former lock
- * holder has left a run unfinished, this class marks the run as interrupted. It is called
- * about once per second, after the lease has been renewed and locks have been acquired or
- * released.
+ * It has the {@link JobRegistrar} create their rows, and loads each job's stored state.
+ * If a former lock holder has left a run unfinished, this class marks the run as
+ * interrupted. It is called about once per second, after the lease has been renewed and
+ * locks have been acquired or released.
  */
 public final class JobTableSynchronizer {
 
@@ -41,6 +42,8 @@ public final class JobTableSynchronizer {
 
 	private final SchedulerAccessor scheduler;
 
+	private final JobRegistrar registrar;
+
 	/**
 	 * Remembers when this process last deleted the old runs of each lock. The value is
 	 * the lease under which the runs were deleted. A lease represents one acquisition of
@@ -49,37 +52,58 @@ public final class JobTableSynchronizer {
 	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new HashMap<>();
 
 	public JobTableSynchronizer(LeaseSession session, RunHistoryStorage runHistory, RunRecorder recorder,
-			LockRegistry registry, SchedulerAccessor scheduler) {
+			LockRegistry registry, SchedulerAccessor scheduler, JobRegistrar registrar) {
 		this.session = session;
 		this.runHistory = runHistory;
 		this.recorder = recorder;
 		this.registry = registry;
 		this.scheduler = scheduler;
+		this.registrar = registrar;
 	}
 
 	public void synchronize(Collection<LocalLockState> locks) throws SQLException {
+		boolean hasSchedulingStarted = this.scheduler.uptimeMillis() >= 0;
+		registerJobsSeenElsewhere(this.session.snapshot());
 		boolean changed = false;
+		Map<ExclusiveJob, JobDefinition> registered = new HashMap<>();
 		for (LocalLockState lock : locks) {
-			changed |= register(lock, this.session.snapshot());
+			List<ExclusiveJob> jobs = activeJobs(lock);
+			jobs.forEach((job) -> registered.put(job, job.definition()));
+			changed |= this.registrar.register(lock, jobs, hasSchedulingStarted);
+			changed |= excuseUncalledTriggers(lock, jobs);
 			changed |= closeRunsOfFormerHolders(lock, this.session.snapshot());
 		}
 		ExclusiveTablesSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
 		for (LocalLockState lock : locks) {
-			update(lock, snapshot);
+			for (ExclusiveJob job : lock.jobs()) {
+				// A job that was added or changed during this heartbeat waits for the
+				// next one
+				if (job.hasKey() && job.definition().equals(registered.get(job))) {
+					update(lock, job, snapshot);
+				}
+			}
 		}
-		snapshot.jobs().values().forEach((row) -> registerJobSeenElsewhere(row, snapshot));
 	}
 
-	private boolean register(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
-		boolean changed = false;
+	private List<ExclusiveJob> activeJobs(LocalLockState lock) {
 		for (ExclusiveJob job : lock.jobs()) {
-			JobDefinition definition = job.definition();
-			if (definition.hasCronRow() && !snapshot.crons().containsKey(definition.key())) {
-				this.runHistory.addCronRow(definition);
-				changed = true;
-			}
-			if (this.runHistory.isAvailable() && !snapshot.jobs().containsKey(definition.key())) {
-				this.runHistory.addJob(definition);
+			Runnable task = job.definition().task();
+			job.setScheduled(task == null || this.scheduler.isScheduled(task.toString()));
+		}
+		return lock.jobs().stream().filter(ExclusiveJob::isActive).toList();
+	}
+
+	/**
+	 * Records the trigger times at which a scheduled method chose not to call its job, so
+	 * that no instance counts them as missed. The same applies while the lock's holder
+	 * does not record its runs.
+	 */
+	private boolean excuseUncalledTriggers(LocalLockState lock, List<ExclusiveJob> jobs) throws SQLException {
+		boolean changed = false;
+		for (ExclusiveJob job : jobs) {
+			long until = job.uncalledUntil(this.session.snapshot().isHeldWithoutRunHistory(lock.name()));
+			if (until != 0) {
+				this.runHistory.countFrom(job.key(), until);
 				changed = true;
 			}
 		}
@@ -117,104 +141,76 @@ public final class JobTableSynchronizer {
 		return (lease != null && !lease.hasEnded()) ? lease : null;
 	}
 
-	private void update(LocalLockState lock, ExclusiveTablesSnapshot snapshot) {
-		for (ExclusiveJob job : lock.jobs()) {
-			JobDefinition definition = job.definition();
-			JobRow row = snapshot.jobs().get(definition.key());
-			if (this.runHistory.isAvailable() ? row == null
-					: (definition.hasCronRow() && !snapshot.crons().containsKey(definition.key()))) {
-				// The job was added during this heartbeat, so the snapshot does not
-				// contain it yet
-				continue;
-			}
-			if (this.scheduler.uptimeMillis() >= 0) {
-				job.schedulerStarted(this.scheduler.uptimeMillis());
-			}
-			StoredJobState stored = (row != null) ? row.history() : job.history();
-			job.update(
-					new StoredJobState(firstDeployedAt(stored, snapshot.crons().get(definition.key())),
-							stored.requested(), lastDoneTriggerTime(lock, definition, snapshot), stored.last()),
-					lease(lock), this.runHistory.isAvailable());
-			if (snapshot.isHeldWithoutRunHistory(lock.name())) {
-				job.forgetUnverifiableTriggers();
-			}
-		}
-	}
-
-	/**
-	 * Returns when a job was first deployed. Normally, the result is the creation time of
-	 * the job's row in the job table.
-	 * <p>
-	 * An older release of this library may have run the job before that row existed. Such
-	 * a release records its runs only in the cron table. The time in the cron table is
-	 * therefore used if it is earlier.
-	 */
-	private static long firstDeployedAt(StoredJobState stored, @Nullable CronRow cron) {
-		return (cron != null && cron.lastDoneTriggerTime() != 0)
-				? Math.min(stored.created(), cron.lastDoneTriggerTime()) : stored.created();
-	}
-
-	private static long lastDoneTriggerTime(LocalLockState lock, JobDefinition job, ExclusiveTablesSnapshot snapshot) {
-		return !job.hasCronRow() ? 0
-				: snapshot.crons()
-					.values()
-					.stream()
-					.filter((row) -> row.lockName().equals(lock.name()))
-					.filter((row) -> row.key().equals(job.key())
-							|| (lock.job(row.key()) == null && mayBeSameJob(job, snapshot.jobs().get(row.key()))))
-					.mapToLong(CronRow::lastDoneTriggerTime)
-					.max()
-					.orElse(0);
-	}
-
-	/**
-	 * Returns whether a stored cron job may be an earlier version of the given job. The
-	 * two jobs are assumed to be the same if they have the same name or the same
-	 * schedule.
-	 * <p>
-	 * A job gets a new database key when its method is renamed or its cron expression
-	 * changes. For example, suppose that a daily job has run at 02:00, and a deployment
-	 * at 02:10 renames its method. This check keeps the renamed job from running again
-	 * for 02:00.
-	 * <p>
-	 * Older releases of this library write no row to the job table. A stored job without
-	 * a row is always assumed to be the same job.
-	 * @param other the stored job's row in the job table, or {@code null} if it has no
-	 * row
-	 */
-	private static boolean mayBeSameJob(JobDefinition job, @Nullable JobRow other) {
-		return other == null || other.name().equals(job.name())
-				|| Objects.requireNonNull(job.schedule()).description().equals(other.schedule());
-	}
-
-	/**
-	 * Registers a job that so far has run only on other instances.
-	 * <p>
-	 * This applies to a {@code @Scheduled} method that calls exclusive code in another
-	 * bean. Normally, this process learns about such a job only when the scheduled method
-	 * first calls the exclusive code. Registering the job from its database row lets a
-	 * new instance resume an interrupted run before that first call.
-	 * <p>
-	 * A job is not registered if it is more than an hour overdue, because the application
-	 * may have changed and may no longer call the job. This limit does not apply if the
-	 * job's last run is unfinished, a retry is pending, or an operator has requested a
-	 * run.
-	 */
-	private void registerJobSeenElsewhere(JobRow row, ExclusiveTablesSnapshot snapshot) {
-		RunRecord last = row.history().last();
-		ScheduledCaller caller = (row.caller() != null) ? this.scheduler.caller(row.caller()) : null;
-		if (caller == null || last == null || this.registry.hasJob(row.lockName(), row.key())) {
+	private void update(LocalLockState lock, ExclusiveJob job, ExclusiveTablesSnapshot snapshot) {
+		JobDefinition definition = job.definition();
+		JobRow row = snapshot.jobs().get(job.key());
+		if (this.runHistory.isAvailable() && row == null) {
 			return;
 		}
-		JobSchedule schedule = caller.schedule();
-		boolean isSameJob = !(schedule instanceof CronSchedule) || schedule.description().equals(row.schedule());
-		if (isSameJob && (last.isUnfinished() || last.isRepeatable() || row.history().isRequested(snapshot.now())
-				|| schedule.now() - schedule.due(row.history()) < JobSchedule.HORIZON_MILLIS)) {
-			InterruptedRunPolicy policy = last.trigger().policy();
-			int retries = policy.retries() + last.trigger().attempt() - 1;
-			this.registry.job(JobDefinition.ofCaller(row.lockName(), row.key(), row.name(), caller),
-					new InterruptedRunPolicy(policy.repetition(), retries));
+		if (this.scheduler.uptimeMillis() >= 0) {
+			job.schedulerStarted(this.scheduler.uptimeMillis());
 		}
+		StoredJobState stored = (row != null) ? row.history() : job.history();
+		long created = (row != null) ? stored.created()
+				: JobRegistrar.firstDeployedAt(stored.created(), snapshot.crons().get(job.key()));
+		if (job.isPresumed() && !snapshot.isBound(job.key())) {
+			// An earlier release has not recorded when the scheduled method had nothing
+			// to do
+			created = Math.max(created, snapshot.now() - this.scheduler.uptimeMillis() - JobSchedule.HORIZON_MILLIS);
+		}
+		job.setOutdated(row != null && !Objects.equals(row.schedule(), definition.description().schedule()));
+		job.update(new StoredJobState(created, stored.requested(), lastDoneTriggerTime(lock, job, snapshot),
+				stored.last()), lease(lock), this.runHistory.isAvailable());
+		if (snapshot.isHeldWithoutRunHistory(lock.name())) {
+			job.forgetUnverifiableTriggers();
+		}
+	}
+
+	/**
+	 * Returns the latest trigger time that is done. An earlier release may have recorded
+	 * it under another key: in a row with the job's name, or without the run history, in
+	 * a row that names no job at all.
+	 */
+	private static long lastDoneTriggerTime(LocalLockState lock, ExclusiveJob job, ExclusiveTablesSnapshot snapshot) {
+		long latest = 0;
+		for (CronRow cron : job.definition().hasCronRow() ? snapshot.crons().values() : List.<CronRow>of()) {
+			JobRow row = snapshot.jobs().get(cron.key());
+			if (cron.key().equals(job.key()) || (cron.lockName().equals(lock.name()) && lock
+				.job(cron.key()) == null && (row == null
+						|| (row.name().equals(job.definition().method()) && job.definition().givenName().isEmpty())))) {
+				latest = Math.max(latest, cron.lastDoneTriggerTime());
+			}
+		}
+		return latest;
+	}
+
+	/**
+	 * An earlier release has one row for each schedule that a scheduled caller has had.
+	 * The row that is still in use comes first.
+	 */
+	private void registerJobsSeenElsewhere(ExclusiveTablesSnapshot snapshot) {
+		snapshot.jobs()
+			.values()
+			.stream()
+			.filter((row) -> row.caller() != null)
+			.sorted(Comparator.comparingLong(JobRow::lastUsed).reversed())
+			.forEach(this::registerJobSeenElsewhere);
+	}
+
+	/**
+	 * Presumes that a {@code @Scheduled} method of this process calls a job, because it
+	 * has done so in another process. A new instance can then resume an interrupted run
+	 * before the method's first call.
+	 */
+	private void registerJobSeenElsewhere(JobRow row) {
+		ScheduledCaller caller = (row.caller() != null) ? this.scheduler.caller(row.caller()) : null;
+		if (caller == null) {
+			return;
+		}
+		RunRecord last = row.history().last();
+		InterruptedRunPolicy policy = (last == null) ? InterruptedRunPolicy.NEVER : new InterruptedRunPolicy(
+				last.trigger().policy().repetition(), last.trigger().policy().retries() + last.trigger().attempt() - 1);
+		this.registry.presume(JobDefinition.ofCaller(row.lockName(), row.key(), row.name(), caller), policy);
 	}
 
 }

@@ -3,7 +3,9 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
@@ -42,6 +44,7 @@ public final class LocalLockState {
 
 	private final MonotonicClock clock;
 
+	/** The jobs by {@link JobDefinition#method()}. */
 	private final Map<String, ExclusiveJob> jobs = new ConcurrentHashMap<>();
 
 	private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
@@ -69,6 +72,14 @@ public final class LocalLockState {
 	private long keepUntil;
 
 	private boolean hasCheckedFencing;
+
+	private boolean handsOverAfterRun;
+
+	private final Set<String> unservedJobs = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean used;
+
+	private volatile long lostEpoch;
 
 	private volatile boolean executing;
 
@@ -103,14 +114,61 @@ public final class LocalLockState {
 		return this.name;
 	}
 
-	/** Returns the job for a definition, and creates the job if it is new. */
+	/** Returns the job of the definition's method, which then has that definition. */
 	ExclusiveJob job(JobDefinition definition, InterruptedRunPolicy policy, DatabaseClock databaseClock) {
-		return this.jobs.computeIfAbsent(definition.key(),
+		ExclusiveJob job = this.jobs.computeIfAbsent(definition.method(),
 				(key) -> new ExclusiveJob(definition, policy, databaseClock));
+		job.confirm(definition, policy);
+		return job;
+	}
+
+	void presume(JobDefinition definition, InterruptedRunPolicy policy, DatabaseClock databaseClock) {
+		ExclusiveJob known = job(definition.defaultKey());
+		if (known != null) {
+			known.followCaller(Objects.requireNonNull(definition.caller()));
+		}
+		else {
+			this.jobs.computeIfAbsent(definition.method(),
+					(key) -> ExclusiveJob.presumed(definition, policy, databaseClock));
+		}
+	}
+
+	void remove(ExclusiveJob job) {
+		this.jobs.values().remove(job);
+	}
+
+	/** Gives a job its key. A job that has had one keeps it until its run is stored. */
+	synchronized void assignKey(ExclusiveJob job, String key) {
+		if (!job.hasKey() || (!isRunning() && this.unsavedRuns.isEmpty() && !job.isLoopUnderWay())) {
+			job.assignKey(key);
+		}
 	}
 
 	@Nullable ExclusiveJob job(String key) {
-		return this.jobs.get(key);
+		return jobs().stream().filter((job) -> job.hasKey() && job.key().equals(key)).findAny().orElse(null);
+	}
+
+	/** Whether the application has a job for this lock, or has called one. */
+	public boolean isUsed() {
+		return this.used;
+	}
+
+	void markUsed() {
+		this.used = true;
+	}
+
+	/** Returns the highest epoch that the database has lost in a failover, or 0. */
+	public long lostEpoch() {
+		return this.lostEpoch;
+	}
+
+	void setLostEpoch(long epoch) {
+		this.lostEpoch = Math.max(this.lostEpoch, epoch);
+	}
+
+	/** Returns the keys of the jobs whose run or request no instance can serve. */
+	Set<String> unservedJobs() {
+		return this.unservedJobs;
 	}
 
 	public Collection<ExclusiveJob> jobs() {
@@ -150,6 +208,7 @@ public final class LocalLockState {
 	public synchronized void hold(HeldLease next) {
 		endLease();
 		this.heldLease = next;
+		this.handsOverAfterRun = false;
 		// If the lock was acquired for a waiting job, do not hand it over again before
 		// that job has had time to start
 		this.keepUntil = this.clock.millis() + (isClaimed() ? SessionEndReason.STALE_MILLIS : 0);
@@ -186,6 +245,35 @@ public final class LocalLockState {
 		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(ExclusiveJob::isBetweenCalls)) {
 			endLeaseIfIdle();
 		}
+	}
+
+	/**
+	 * Records whether the instance that the cluster prefers is asking for the lock.
+	 * <p>
+	 * That instance may just have skipped a call that this instance has yet to make. If
+	 * the job cannot catch up, both would skip it after a handover. Such a lock is
+	 * therefore handed over only at the end of a run. An unscheduled call may be one of
+	 * many in a loop, so its lock is not handed over at all.
+	 */
+	public synchronized void setRequestedByPreferred(boolean isRequested) {
+		this.handsOverAfterRun = isRequested;
+		if (isRequested && jobs().stream().allMatch(ExclusiveJob::canCatchUp)) {
+			handOverIfIdle();
+		}
+	}
+
+	/** Returns whether a scheduled caller must keep this lock during a shutdown. */
+	public boolean hasLoopToFinish() {
+		return isHeld() && jobs().stream().anyMatch(ExclusiveJob::hasLoopToFinish);
+	}
+
+	/** Gives up a requested lock after a run, and returns whether the lease has ended. */
+	public synchronized boolean handOverAfterRunOf(ExclusiveJob job) {
+		if (this.handsOverAfterRun && job.schedule() != null
+				&& jobs().stream().allMatch((other) -> other == job || other.canCatchUp())) {
+			handOverIfIdle();
+		}
+		return this.handsOverAfterRun && !isHeld();
 	}
 
 	/**
@@ -238,15 +326,18 @@ public final class LocalLockState {
 	 * Records that a run returned normally. Logs a warning if this was the lock's first
 	 * run and the run had no fenced transaction. A transaction is fenced if it can commit
 	 * only while this process holds the lock.
+	 * @param isRepeated whether a crash would have caused a second attempt
 	 */
-	public synchronized void onRunReturned(boolean fenced) {
+	public synchronized void onRunReturned(boolean fenced, boolean isRepeated) {
 		this.lackedConnection = false;
 		if (!this.hasCheckedFencing && !fenced) {
 			logger.warn("The exclusive job with the lock '{}' had no transaction protected by that lock. The job "
 					+ "could keep writing after another instance has taken over. Make database writes in a "
 					+ "@Transactional method on the job's own thread. If the job writes to an external system, send "
-					+ "the fencing token Lease.epoch() with each write, and make that system reject older tokens.",
-					this.name);
+					+ "the fencing token Lease.epoch() with each write, and make that system reject older tokens.{}",
+					this.name,
+					!isRepeated ? "" : " After a crash, such a job is repeated from its beginning, so its writes "
+							+ "can happen twice. Set @Exclusive(retries = 0) if they must not.");
 		}
 		this.hasCheckedFencing = true;
 	}
@@ -321,7 +412,7 @@ public final class LocalLockState {
 
 	/** Whether the latest run of a job was interrupted and will not be repeated. */
 	public boolean hasAbandonedRun() {
-		return jobs().stream().anyMatch((job) -> job.history().isAbandoned());
+		return !this.unservedJobs.isEmpty() || jobs().stream().anyMatch(ExclusiveJob::hasAbandonedRun);
 	}
 
 }

@@ -13,8 +13,8 @@ import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseC
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.MonotonicClock;
 
 /**
- * The registry of the database locks and exclusive jobs that this process uses. The
- * process competes for every lock in the registry. Thread-safe.
+ * The registry of the database locks and exclusive jobs that this process uses.
+ * Thread-safe.
  */
 public final class LockRegistry {
 
@@ -31,8 +31,18 @@ public final class LockRegistry {
 		this.databaseClock = databaseClock;
 	}
 
-	/** Returns the state of a lock, and adds it if it is new. */
+	/** Returns the state of a lock, and makes this process compete for it. */
 	public LocalLockState lock(String name) {
+		LocalLockState lock = observe(name);
+		lock.markUsed();
+		return lock;
+	}
+
+	/**
+	 * Returns the state of a lock, which gets meters even if this process does not use
+	 * it.
+	 */
+	LocalLockState observe(String name) {
 		LocalLockState known = this.locks.get(name);
 		if (known != null) {
 			return known;
@@ -43,16 +53,18 @@ public final class LockRegistry {
 	}
 
 	/**
-	 * Returns the job with the given definition. Registers the job and the job's lock if
-	 * they are not registered yet.
+	 * Registers a job and its lock, or gives the known job of the method a new
+	 * definition.
 	 */
 	public ExclusiveJob job(JobDefinition definition, InterruptedRunPolicy policy) {
 		return lock(definition.lockName()).job(definition, policy, this.databaseClock);
 	}
 
-	boolean hasJob(String lockName, String key) {
-		LocalLockState known = this.locks.get(lockName);
-		return known != null && known.job(key) != null;
+	/**
+	 * Registers a job that no call has confirmed yet, or gives it its caller's new task.
+	 */
+	void presume(JobDefinition definition, InterruptedRunPolicy policy) {
+		lock(definition.lockName()).presume(definition, policy, this.databaseClock);
 	}
 
 	/** Returns a live view of the locks, sorted by name. */

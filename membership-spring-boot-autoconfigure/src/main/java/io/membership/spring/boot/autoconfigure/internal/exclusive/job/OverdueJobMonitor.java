@@ -1,7 +1,9 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +33,11 @@ public final class OverdueJobMonitor {
 
 	/** The jobs that are overdue, each of which has been logged once. */
 	private final Set<ExclusiveJob> overdue = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * When each lock was last held by an instance that may have run its jobs unrecorded.
+	 */
+	private final Map<LocalLockState, Long> unknownAt = new HashMap<>();
 
 	public OverdueJobMonitor(SchedulerAccessor scheduler, CatchUpScheduler catchUps, Duration overdueAfter) {
 		this.scheduler = scheduler;
@@ -64,9 +71,13 @@ public final class OverdueJobMonitor {
 		// A newly started instance gets time to run missed jobs before it reports them as
 		// overdue
 		boolean isPastStartup = this.scheduler.uptimeMillis() >= StalledLockHolderDetector.TIMEOUT_MILLIS;
+		if (!isKnown) {
+			this.unknownAt.put(lock, snapshot.now());
+		}
 		long longest = 0;
 		for (ExclusiveJob job : lock.jobs()) {
-			long lateness = (isKnown && isPastStartup) ? job.latenessMillis() : 0;
+			long lateness = (isKnown && isPastStartup)
+					? Math.min(job.latenessMillis(), snapshot.now() - this.unknownAt.getOrDefault(lock, 0L)) : 0;
 			if (lateness <= this.overdueAfter.toMillis()) {
 				this.overdue.remove(job);
 				continue;

@@ -105,6 +105,10 @@ public final class RunRecorder {
 	 * @return whether the outcome has been stored
 	 */
 	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
+		// The next holder judges such a run by what the database has kept of it
+		if (job.isLost(run)) {
+			return false;
+		}
 		job.onEnded(run);
 		// Never store the end of an interrupted run on this thread; queue it instead. The
 		// run's last commit may still be in progress in the database, and would block an
@@ -195,7 +199,8 @@ public final class RunRecorder {
 				end.reason(), run.committed());
 		if (run.isRepeatable()) {
 			logger.atLevel(end.equals(RunOutcome.STOPPED_FOR_SHUTDOWN) ? Level.INFO : Level.WARN)
-				.log("A run of an exclusive job was interrupted and will be repeated: {}", details);
+				.log("A run of an exclusive job was interrupted and will be repeated: {}. That needs a running instance that has the job.",
+						details);
 		}
 		else {
 			lock.counter(ABANDONED).increment();

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal.exclusive.job;
 
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CallerInvocation;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +22,14 @@ final class ScheduledCallerInvocation {
 	 */
 	static final long GROUPING_WINDOW_MILLIS = 10_000;
 
-	private final @Nullable Object id;
+	private final @Nullable CallerInvocation id;
 
 	private @Nullable RunRecord run;
 
 	/** The time of the first skipped call, or 0. */
 	private long skippedSince;
 
-	ScheduledCallerInvocation(@Nullable Object id) {
+	ScheduledCallerInvocation(@Nullable CallerInvocation id) {
 		this.id = id;
 	}
 
@@ -69,9 +70,18 @@ final class ScheduledCallerInvocation {
 		return this.run == null && now - this.skippedSince < GROUPING_WINDOW_MILLIS;
 	}
 
+	boolean isInProgress() {
+		return this.id != null && this.id.isInProgress();
+	}
+
+	/** Whether this execution has run the job, and may call it again. */
+	boolean isUnderWay() {
+		return this.run != null && isInProgress();
+	}
+
 	/** Whether a run ended so recently that another call is likely to follow. */
 	boolean hasJustRun(long now) {
-		return this.id != null && this.run != null && now - this.run.ended() < GROUPING_WINDOW_MILLIS;
+		return this.run != null && isInProgress() && now - this.run.ended() < GROUPING_WINDOW_MILLIS;
 	}
 
 }

@@ -7,9 +7,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.time.DatabaseClock;
@@ -66,6 +68,9 @@ public final class LeaseSession {
 
 	private @Nullable Future<?> renewalTimeout;
 
+	private Consumer<Read> readListener = (read) -> {
+	};
+
 	private boolean opened;
 
 	private long stableSince;
@@ -110,6 +115,11 @@ public final class LeaseSession {
 		if (!this.opened || this.failure != null) {
 			this.storage.prepare();
 		}
+		if (this.opened && this.failure != null) {
+			// The connection may now lead to another server. The renewal would hide that
+			// it lacks the previous one.
+			read(true);
+		}
 		this.storage.renew(this.id, profile);
 		if (read().openSession(this.id) == null) {
 			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
@@ -131,13 +141,28 @@ public final class LeaseSession {
 	}
 
 	public ExclusiveTablesSnapshot read() throws SQLException {
+		return read(false);
+	}
+
+	private ExclusiveTablesSnapshot read(boolean hasReconnected) throws SQLException {
 		long sent = this.clock.millis();
 		ExclusiveTablesSnapshot read = this.storage.read();
 		if (read.now() != 0) {
 			this.databaseClock.adjust(read.now(), sent);
 		}
+		SessionRow before = this.snapshot.sessions().get(this.id);
+		SessionRow after = read.sessions().get(this.id);
+		boolean isRenewalLost = hasReconnected && before != null && after != null
+				&& after.renewedAt() < before.renewedAt();
+		this.readListener.accept(new Read(this.snapshot, read, sent,
+				(after != null && isRenewalLost) ? after.renewedAt() : Long.MAX_VALUE));
 		this.snapshot = read;
 		return read;
+	}
+
+	/** Sets the listener for all reads, before the first renewal. */
+	public void onRead(Consumer<Read> listener) {
+		this.readListener = listener;
 	}
 
 	private synchronized void startRenewalTimeout() {
@@ -266,6 +291,17 @@ public final class LeaseSession {
 		}
 		return (this.disconnected || (this.snapshot.sessions().isEmpty() && !isFresh()))
 				? "The database is not responding" : null;
+	}
+
+	/**
+	 * One read of the tables.
+	 *
+	 * @param sentMillis when the query was sent, by the monotonic clock
+	 * @param lastSurvivingRenewal the time of the stored renewal if the database has lost
+	 * a later one, and otherwise {@link Long#MAX_VALUE}
+	 */
+	public record Read(ExclusiveTablesSnapshot previous, ExclusiveTablesSnapshot current, long sentMillis,
+			long lastSurvivingRenewal) {
 	}
 
 }

@@ -49,8 +49,9 @@ public record CronSchedule(CronTriggerTimes times, Clock clock) implements JobSc
 
 	@Override
 	public long catchUpAfterStart(long schedulerStart, boolean hasCalled, StoredJobState history) {
-		long time = this.times.latestUpTo(Math.min(now(), schedulerStart + REGISTRATION_MILLIS));
-		return (schedulerStart - time < HORIZON_MILLIS && time >= due(history)) ? time : 0;
+		long until = Math.min(now(), schedulerStart + REGISTRATION_MILLIS);
+		long time = (due(history) <= until) ? this.times.latestUpTo(until) : 0;
+		return (schedulerStart - time < HORIZON_MILLIS) ? time : 0;
 	}
 
 	@Override

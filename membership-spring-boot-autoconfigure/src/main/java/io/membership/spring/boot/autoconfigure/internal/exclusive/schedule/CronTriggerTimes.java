@@ -61,16 +61,28 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 
 	/**
 	 * Returns the last trigger time up to the given time, or 0. Cron expressions only
-	 * compute the next time, so this method searches backward in doubling steps.
+	 * compute the next time, so this method searches backward in doubling steps, and then
+	 * bisects.
 	 */
 	long latestUpTo(long now) {
 		long back = 1000;
 		while (next(now - back) > now && back < MAX_GAP_MILLIS) {
 			back *= 2;
 		}
-		long latest = 0;
-		for (long time = next(now - back); time <= now; time = next(time)) {
-			latest = time;
+		long latest = next(now - back);
+		if (latest > now) {
+			return 0;
+		}
+		// No trigger time lies after the upper bound and up to now
+		for (long upper = now; next(latest) <= now;) {
+			long middle = latest + (upper - latest) / 2;
+			long time = next(middle);
+			if (time <= now) {
+				latest = time;
+			}
+			else {
+				upper = middle;
+			}
 		}
 		return latest;
 	}

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
+import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import org.jspecify.annotations.Nullable;
 
@@ -10,38 +11,33 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Identifies an exclusive job, and describes how it is scheduled and invoked.
+ * Describes how an exclusive job is named, scheduled and invoked.
  *
- * @param lockName the name of the lock
- * @param key the job's primary key in the database
- * @param name the display name
+ * @param defaultKey the job's key in the database, unless the job continues a row that
+ * has another key
+ * @param method the name that is derived from the job's code, such as {@code payouts.pay}
+ * @param givenName the name from {@link Exclusive#job()}, or an empty string
  * @param schedule the schedule, or {@code null} if the job has none
  * @param task invokes the job as the scheduler would
  * @param caller the {@code @Scheduled} method that calls the exclusive code. The value is
  * {@code null} if the exclusive method has its own {@code @Scheduled} annotation, or if
  * the job has no schedule
  */
-public record JobDefinition(String lockName, String key, String name, @Nullable JobSchedule schedule,
-		@Nullable Runnable task, @Nullable ScheduledCaller caller) {
+public record JobDefinition(String lockName, String defaultKey, String method, String givenName,
+		@Nullable JobSchedule schedule, @Nullable Runnable task, @Nullable ScheduledCaller caller) {
 
 	/**
 	 * Defines the job for calls that have no schedule. All such calls that use the same
 	 * lock count as one job.
 	 */
 	public static JobDefinition ofCalls(String lockName) {
-		return new JobDefinition(lockName, key(lockName, "calls"), lockName, null, null, null);
+		return new JobDefinition(lockName, key(lockName, "calls"), lockName, "", null, null, null);
 	}
 
-	/**
-	 * Defines the job of a method that is both scheduled and exclusive.
-	 * <p>
-	 * The cron expressions are part of the job's key, so changing them creates a new job.
-	 * This prevents false missed runs. For example, a daily job is changed to run hourly.
-	 * With an unchanged key, every hour since the last daily run would count as missed.
-	 */
-	public static JobDefinition ofMethod(String lockName, String name, JobSchedule schedule, Runnable task) {
+	/** Defines the job of a method that is both scheduled and exclusive. */
+	public static JobDefinition ofMethod(String lockName, String method, JobSchedule schedule, Runnable task) {
 		String variant = (schedule instanceof CronSchedule cron) ? cron.times().text() : "interval";
-		return new JobDefinition(lockName, key(lockName + " " + name, variant), name, schedule, task, null);
+		return new JobDefinition(lockName, key(lockName + " " + method, variant), method, "", schedule, task, null);
 	}
 
 	/**
@@ -50,24 +46,43 @@ public record JobDefinition(String lockName, String key, String name, @Nullable 
 	 * {@link ExclusiveWork}
 	 */
 	public static JobDefinition ofCaller(String lockName, ScheduledCaller caller, String callee) {
-		String name = ClassUtils.getShortName(caller.name().substring(0, caller.name().lastIndexOf('.'))) + "."
+		String method = ClassUtils.getShortName(caller.name().substring(0, caller.name().lastIndexOf('.'))) + "."
 				+ StringUtils.unqualify(caller.name()) + (callee.isEmpty() ? "" : " > " + callee);
 		String variant = (caller.schedule() instanceof CronSchedule cron) ? cron.times().text() : "interval";
-		return ofCaller(lockName, key(lockName + " " + name, caller.name() + variant), name, caller);
+		return ofCaller(lockName, key(lockName + " " + method, caller.name() + variant), method, caller);
 	}
 
-	public static JobDefinition ofCaller(String lockName, String key, String name, ScheduledCaller caller) {
-		return new JobDefinition(lockName, key, name, caller.schedule(), caller.task().getRunnable(), caller);
+	public static JobDefinition ofCaller(String lockName, String key, String method, ScheduledCaller caller) {
+		return new JobDefinition(lockName, key, method, "", caller.schedule(), caller.task().getRunnable(), caller);
 	}
 
 	/**
-	 * Computes a job's database key. The result for a cron method must stay the same in
-	 * future releases of this library. During a rolling upgrade, old and new releases
-	 * must find the same row for the job.
+	 * Computes a default key. Earlier releases know no other key, so the result must not
+	 * change.
 	 */
-	private static String key(String name, String variant) {
-		return StringUtils.truncate(name, 200) + " "
-				+ UUID.nameUUIDFromBytes((name + variant).getBytes(StandardCharsets.UTF_8));
+	public static String key(String name, String variant) {
+		return StringUtils.truncate(name, 200) + " " + hash(name + variant);
+	}
+
+	public static String hash(String text) {
+		return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+	}
+
+	public JobDefinition named(String name) {
+		return new JobDefinition(this.lockName, this.defaultKey, this.method, name, this.schedule, this.task,
+				this.caller);
+	}
+
+	/** Returns the name that operators see. */
+	public String name() {
+		return this.givenName.isEmpty() ? this.method : this.givenName;
+	}
+
+	/** Returns what the job's row says about this version of the job. */
+	public JobDescription description() {
+		return new JobDescription(StringUtils.truncate(name(), 230),
+				(this.schedule != null) ? StringUtils.truncate(this.schedule.description(), 230) : null,
+				(this.caller != null) ? StringUtils.truncate(this.caller.name(), 480) : null);
 	}
 
 	/**

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.IntervalTask;
@@ -104,29 +105,53 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	 * to tell which schedule caused a call.
 	 */
 	public @Nullable ScheduledCaller caller(String name) {
-		return (this.registrar != null) ? this.callers.computeIfAbsent(name, this::find) : null;
+		if (this.registrar == null) {
+			return null;
+		}
+		// A refresh of the method's bean replaces the task
+		List<Task> tasks = tasks(name);
+		return this.callers.compute(name,
+				(key, known) -> (known != null && tasks.contains(known.task())) ? known : create(name, tasks));
 	}
 
-	private @Nullable ScheduledCaller find(String name) {
-		List<Task> tasks = this.beans
+	/** Returns whether Spring schedules a method, or has not started scheduling yet. */
+	public boolean isScheduled(String name) {
+		return this.registrar == null || !tasks(name).isEmpty();
+	}
+
+	private List<Task> tasks(String name) {
+		return this.beans
 			.getBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME, ScheduledTaskHolder.class)
 			.getScheduledTasks()
 			.stream()
 			.map(ScheduledTask::getTask)
 			.filter((task) -> task.toString().equals(name))
 			.toList();
+	}
+
+	/** Spring Boot uses such a scheduler with virtual threads. */
+	private boolean isThreadOfOneInvocation(Thread thread) {
+		return this.beans.getBeanProvider(SimpleAsyncTaskScheduler.class)
+			.stream()
+			.anyMatch((scheduler) -> thread.getName().startsWith(scheduler.getThreadNamePrefix()));
+	}
+
+	private @Nullable ScheduledCaller create(String name, List<Task> tasks) {
 		if (tasks.size() > 1 && this.warnedMethods.add(name)) {
 			logger.warn("The method {} has {} schedules and calls @Exclusive methods. Missed or interrupted runs of "
 					+ "those @Exclusive methods will not be repeated, because a run cannot be matched to one "
 					+ "schedule. Use a separate method for each schedule.", name, tasks.size());
 		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
-			return new ScheduledCaller(cron, new CronSchedule(CronTriggerTimes.of(cron), Clock.systemUTC()));
+			return new ScheduledCaller(cron, new CronSchedule(CronTriggerTimes.of(cron), Clock.systemUTC()),
+					this::isThreadOfOneInvocation);
 		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof IntervalTask interval) {
 			return new ScheduledCaller(interval,
 					new IntervalSchedule(interval.getIntervalDuration(), !(interval instanceof FixedDelayTask),
-							interval.getInitialDelayDuration(), this.databaseClock::millis));
+							interval.getInitialDelayDuration(), this.databaseClock::millis),
+					// That scheduler runs all tasks with a fixed delay on one thread
+					(thread) -> !(interval instanceof FixedDelayTask) && isThreadOfOneInvocation(thread));
 		}
 		return null;
 	}

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The state of one exclusive job in the database. Times are milliseconds since 1970, or 0
  * if unset.
  *
- * @param created when the first instance with this job started
+ * @param created the time from which the schedule counts. It is when the first instance
+ * with this schedule started, or when the scheduled method last had nothing to do.
  * @param requested when an operator last requested a run
  * @param lastDoneTriggerTime the latest cron time for which a run has committed or ended.
  * Older releases of this library, which do not record individual runs, also write this
@@ -25,6 +26,10 @@ public record StoredJobState(long created, long requested, long lastDoneTriggerT
 
 	public StoredJobState with(@Nullable RunRecord run) {
 		return new StoredJobState(this.created, this.requested, this.lastDoneTriggerTime, run);
+	}
+
+	public StoredJobState countingFrom(long time) {
+		return new StoredJobState(Math.max(this.created, time), this.requested, this.lastDoneTriggerTime, this.last);
 	}
 
 	/** Whether an operator's request is still waiting for a run to start. */

@@ -2,10 +2,12 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.storage;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,6 +65,8 @@ final class ExclusiveTablesQuery {
 
 	private final Map<String, JobRow> jobs = new HashMap<>();
 
+	private final List<JobBinding> bindings = new ArrayList<>();
+
 	private long now;
 
 	static String template(boolean withRuns) {
@@ -95,10 +99,19 @@ final class ExclusiveTablesQuery {
 			case LOCK -> this.locks.put(first, new LockRow(row.getLong(number), row.getLong(number + 1),
 					row.getLong(number + 2), row.getString(text + 1)));
 			case CRON -> this.crons.put(first, new CronRow(first, row.getString(text + 1), row.getLong(number)));
-			default -> this.jobs.put(first,
-					new JobRow(first, row.getString(text + 1), row.getString(text + 2), row.getString(text + 3),
-							row.getString(text + 4), new StoredJobState(row.getLong(number), row.getLong(number + 1), 0,
-									RunRowMapper.read(first, row, number + 2, text + 5))));
+			default -> addJob(new JobRow(first, row.getString(text + 1), row.getString(text + 2),
+					row.getString(text + 3), row.getString(text + 4), new StoredJobState(row.getLong(number),
+							row.getLong(number + 1), 0, RunRowMapper.read(first, row, number + 2, text + 5))));
+		}
+	}
+
+	private void addJob(JobRow row) {
+		if (row.lockName().equals(JobBinding.WORK_NAME)) {
+			Optional.ofNullable(JobBinding.parse(row.name(), row.caller(), row.history().created()))
+				.ifPresent(this.bindings::add);
+		}
+		else {
+			this.jobs.put(row.key(), row);
 		}
 	}
 
@@ -107,7 +120,7 @@ final class ExclusiveTablesQuery {
 	}
 
 	ExclusiveTablesSnapshot snapshot() {
-		return new ExclusiveTablesSnapshot(this.now, this.sessions, this.locks, this.crons, this.jobs);
+		return new ExclusiveTablesSnapshot(this.now, this.sessions, this.locks, this.crons, this.jobs, this.bindings);
 	}
 
 }

@@ -2,8 +2,11 @@ package io.membership.spring.boot.autoconfigure.internal.exclusive.storage;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDescription;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.StoredJobState;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * of optional tables that record each run of a job.
  */
 public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, LockRow> locks,
-		Map<String, CronRow> crons, Map<String, JobRow> jobs) {
+		Map<String, CronRow> crons, Map<String, JobRow> jobs, List<JobBinding> bindings) {
 
 	public static final ExclusiveTablesSnapshot EMPTY = new ExclusiveTablesSnapshot(0, Map.of(), Map.of(), Map.of(),
-			Map.of());
+			Map.of(), List.of());
 
 	/**
 	 * A marker that shows that a process writes the run history. The process stores the
@@ -74,6 +77,47 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 
 	public List<JobRow> jobs(String lockName) {
 		return this.jobs.values().stream().filter((job) -> job.lockName().equals(lockName)).toList();
+	}
+
+	public List<JobBinding> bindings(String lockName) {
+		return this.bindings.stream()
+			.filter((binding) -> this.jobs.containsKey(binding.key())
+					&& Objects.requireNonNull(this.jobs.get(binding.key())).lockName().equals(lockName))
+			.toList();
+	}
+
+	/**
+	 * Returns whether an instance of this release or a later one has used a job's row.
+	 */
+	public boolean isBound(String key) {
+		return this.bindings.stream().anyMatch((binding) -> binding.key().equals(key));
+	}
+
+	public Stream<SessionRow> openSessions() {
+		return this.sessions.values().stream().filter((session) -> session.endReason() == null);
+	}
+
+	/** Returns whether an application has an open session besides the given one. */
+	public boolean isRunning(String application, long exceptSession) {
+		return openSessions().anyMatch((session) -> session.id() != exceptSession
+				&& session.profile().offeredLocks().contains(JobOffer.applicationEntry(application)));
+	}
+
+	/**
+	 * Returns the offers of the running processes for a job, except those of one session.
+	 */
+	public Stream<JobOffer> offers(String key, long exceptSession) {
+		return openSessions().filter((session) -> session.id() != exceptSession)
+			.flatMap((session) -> JobOffer.find(session, key).stream());
+	}
+
+	/**
+	 * Returns whether an earlier release is willing to hold a lock. Such a process does
+	 * not list its jobs, so it may have any of them.
+	 */
+	public boolean hasCandidateWithUnknownJobs(String lockName) {
+		return openSessions().anyMatch(
+				(session) -> session.profile().offeredLocks().contains(lockName) && !JobOffer.areListedBy(session));
 	}
 
 	/**
@@ -168,6 +212,17 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 	 */
 	public record JobRow(String key, String lockName, String name, @Nullable String schedule, @Nullable String caller,
 			StoredJobState history) {
+
+		/** Returns when the row was created or its latest run started. */
+		public long lastUsed() {
+			RunRecord last = this.history.last();
+			return Math.max(this.history.created(), (last != null) ? last.started() : 0);
+		}
+
+		public JobDescription description() {
+			return new JobDescription(this.name, this.schedule, this.caller);
+		}
+
 	}
 
 }

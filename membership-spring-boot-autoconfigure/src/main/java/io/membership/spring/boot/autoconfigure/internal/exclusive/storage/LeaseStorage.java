@@ -166,15 +166,15 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Acquires a lock, and increments its epoch (the number of times it has been
-	 * acquired). The statement has no effect if the given session has ended, or if the
-	 * previous holder's session is still open.
+	 * Acquires a lock in the given epoch. The statement has no effect if the given
+	 * session has ended, or if the previous holder's session is still open.
 	 */
-	public boolean acquire(String lockName, LockRow expected, long session, String reason) throws SQLException {
+	public boolean acquire(String lockName, LockRow expected, long epoch, long session, String reason)
+			throws SQLException {
 		return update(
-				"UPDATE {WORK} SET EPOCH = EPOCH + 1, SESSION_ID = ?, SINCE = {NOW}, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
+				"UPDATE {WORK} SET EPOCH = ?, SESSION_ID = ?, SINCE = {NOW}, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
 						+ IS_OPEN + " AND NOT " + IS_OPEN,
-				session, reason, lockName, expected.epoch(), session, expected.session());
+				epoch, session, reason, lockName, expected.epoch(), session, expected.session());
 	}
 
 	public void release(String lockName, LockRow row) throws SQLException {

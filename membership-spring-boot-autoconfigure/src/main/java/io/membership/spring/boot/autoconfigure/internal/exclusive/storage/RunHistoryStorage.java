@@ -5,14 +5,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobDescription;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.JobSchedule;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.RunRecord;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.ScheduledCaller;
 import io.membership.spring.boot.exclusive.JobRun;
-
-import org.springframework.util.StringUtils;
 
 /**
  * Executes the SQL statements for the tables that record exclusive jobs and their runs. A
@@ -27,6 +24,8 @@ public final class RunHistoryStorage {
 
 	private static final String ROW = " WHERE JOB = ? AND SEQ = ? AND EPOCH = ?";
 
+	private static final String INSERT_JOB = "INSERT INTO {JOB} (JOB, WORK_NAME, NAME, SCHEDULE, CALLER, CREATED, REQUESTED) VALUES (?, ?, ?, ?, ?, ?, 0)";
+
 	private final LeaseStorage storage;
 
 	private final int historySize;
@@ -40,18 +39,31 @@ public final class RunHistoryStorage {
 		return this.storage.recordsRuns();
 	}
 
-	public void addJob(JobDefinition job) throws SQLException {
-		JobSchedule schedule = job.schedule();
-		ScheduledCaller caller = job.caller();
-		this.storage.insert(
-				"INSERT INTO {JOB} (JOB, WORK_NAME, NAME, SCHEDULE, CALLER, CREATED, REQUESTED) VALUES (?, ?, ?, ?, ?, {NOW}, 0)",
-				job.key(), job.lockName(), StringUtils.truncate(job.name(), 230),
-				(schedule != null) ? StringUtils.truncate(schedule.description(), 230) : null,
-				(caller != null) ? StringUtils.truncate(caller.name(), 480) : null);
+	public void addJob(String key, String lockName, JobDescription job, long created) throws SQLException {
+		this.storage.insert(INSERT_JOB, key, lockName, job.name(), job.schedule(), job.caller(), created);
 	}
 
-	public void addCronRow(JobDefinition job) throws SQLException {
-		this.storage.insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", job.key(), job.lockName());
+	/** Stores another version of a job, whose schedule counts from the given time. */
+	public void describe(String key, JobDescription job, long created) throws SQLException {
+		this.storage.update("UPDATE {JOB} SET NAME = ?, SCHEDULE = ?, CALLER = ?, CREATED = ? WHERE JOB = ?",
+				job.name(), job.schedule(), job.caller(), created, key);
+	}
+
+	/** Records that no trigger time of a job up to the given time was missed. */
+	public void countFrom(String key, long time) throws SQLException {
+		this.storage.update("UPDATE {JOB} SET CREATED = ? WHERE JOB = ? AND CREATED < ?", time, key, time);
+	}
+
+	public void bind(String lockName, JobBinding binding, long now) throws SQLException {
+		String id = binding.id(lockName);
+		if (!this.storage.update("UPDATE {JOB} SET NAME = ?, CALLER = ?, CREATED = ? WHERE JOB = ?", binding.key(),
+				binding.text(), now, id)) {
+			this.storage.insert(INSERT_JOB, id, JobBinding.WORK_NAME, binding.key(), null, binding.text(), now);
+		}
+	}
+
+	public void addCronRow(String key, String lockName) throws SQLException {
+		this.storage.insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", key, lockName);
 	}
 
 	/**
@@ -120,10 +132,8 @@ public final class RunHistoryStorage {
 		}
 	}
 
-	public void request(String lockName, String name) throws SQLException {
-		this.storage.update(
-				"UPDATE {JOB} SET REQUESTED = {NOW} WHERE WORK_NAME = ? AND NAME = ? AND SCHEDULE IS NOT NULL",
-				lockName, name);
+	public void request(String key) throws SQLException {
+		this.storage.update("UPDATE {JOB} SET REQUESTED = {NOW} WHERE JOB = ?", key);
 	}
 
 	/**

@@ -258,16 +258,16 @@ class LeaseElectionTests {
 		LeaseStorage storage = this.second.storage;
 		LockRow row = storage.read().locks().get(LOCK);
 
-		assertThat(storage.acquire(LOCK, row, this.second.session.id(), "")).as("from an open session").isFalse();
+		assertThat(storage.acquire(LOCK, row, 9, this.second.session.id(), "")).as("from an open session").isFalse();
 		assertThat(storage.endSession(this.first.session.id(), 1, SessionEndReason.SILENT)).as("after a renewal")
 			.isFalse();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1");
-		assertThat(storage.acquire(LOCK, new LockRow(row.epoch(), 0, 0, ""), this.second.session.id(), ""))
+		assertThat(storage.acquire(LOCK, new LockRow(row.epoch(), 0, 0, ""), 9, this.second.session.id(), ""))
 			.as("for an earlier epoch")
 			.isFalse();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH - 1");
 		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
-		assertThat(storage.acquire(LOCK, row, this.second.session.id(), "")).as("for a session that has ended")
+		assertThat(storage.acquire(LOCK, row, 9, this.second.session.id(), "")).as("for a session that has ended")
 			.isFalse();
 	}
 

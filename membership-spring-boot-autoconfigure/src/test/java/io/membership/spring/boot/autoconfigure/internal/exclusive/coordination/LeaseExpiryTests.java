@@ -31,6 +31,7 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests what a process may still do with its lock after it has stopped renewing the
@@ -168,7 +169,7 @@ class LeaseExpiryTests {
 
 	private Lease lease() {
 		return new ExclusiveRun(beginRun(), new FencingCheck(this.storage, Duration.ofSeconds(1), () -> {
-		}), null, false, () -> false);
+		}), null, false, mock(ExclusiveRun.Listener.class));
 	}
 
 }

@@ -9,9 +9,11 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
 import io.membership.spring.boot.autoconfigure.internal.exclusive.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CallerInvocation;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronSchedule;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.CronTriggerTimes;
 import io.membership.spring.boot.autoconfigure.internal.exclusive.schedule.InterruptedRunPolicy;
@@ -243,7 +245,7 @@ class ExclusiveJobTests {
 		void keyIsTheOneThatEarlierVersionsCompute() {
 			JobDefinition definition = daily().job.definition();
 
-			assertThat(definition.key()).isEqualTo("payouts bean.pay "
+			assertThat(definition.defaultKey()).isEqualTo("payouts bean.pay "
 					+ UUID.nameUUIDFromBytes("payouts bean.pay0 0 2 * * * Z".getBytes(StandardCharsets.UTF_8)));
 		}
 
@@ -328,6 +330,18 @@ class ExclusiveJobTests {
 
 			assertThat(next.catchUp()).isNotNull();
 			assertThat(next.catchUp()).isNull();
+		}
+
+		@Test
+		void callThatWaitedForTheLockDoesNotGetAnEarlierTriggerTimeThanTheLastRun() {
+			Instance waiting = interval(false, Duration.ZERO);
+			JobCall call = new JobCall(waiting.job, waiting.policy, ExclusiveJobTests.this.now, false, null);
+			ExclusiveJobTests.this.now += 10;
+			RunRecord other = interval(false, Duration.ZERO).acquire().call();
+			ExclusiveJobTests.this.now += PERIOD.toMillis();
+			waiting.acquire();
+			assertThat(waiting.job.start(call, waiting.lease, "a:1").run().trigger().time())
+				.isGreaterThan(other.trigger().time());
 		}
 
 		@Test
@@ -452,8 +466,11 @@ class ExclusiveJobTests {
 		private final Task task = Mockito.mock(Task.class, Mockito.RETURNS_DEEP_STUBS);
 
 		private final Instance instance = new Instance(
-				JobDefinition.ofCaller("payouts", "key", "name", new ScheduledCaller(this.task,
-						new CronSchedule(times("0 0 2 * * *", ZoneOffset.UTC), ExclusiveJobTests.this.wallClock))),
+				JobDefinition.ofCaller("payouts", "key", "name",
+						new ScheduledCaller(this.task,
+								new CronSchedule(times("0 0 2 * * *", ZoneOffset.UTC),
+										ExclusiveJobTests.this.wallClock),
+								(thread) -> false)),
 				InterruptedRunPolicy.DEFAULT);
 
 		@BeforeEach
@@ -507,7 +524,7 @@ class ExclusiveJobTests {
 
 		@Test
 		void skippedTriggersThatAreNotCaughtUpCountAsLost() {
-			for (String day : List.of("01", "02", "04")) {
+			for (String day : List.of("01", "02", "03")) {
 				ExclusiveJobTests.this.now = time(day + "T02:00");
 				this.instance.invocation = day;
 				this.instance.call();
@@ -516,6 +533,13 @@ class ExclusiveJobTests {
 
 			assertThat(this.instance.acquire().catchUp().trigger().missed()).isEqualTo(2);
 			assertThat(this.instance.lost).isEqualTo(2);
+		}
+
+		@Test
+		void triggersOfAnOutageCountAsLost() {
+			ExclusiveJobTests.this.now = time("04T02:00");
+			this.instance.acquire().call();
+			assertThat(this.instance.lost).isEqualTo(3);
 		}
 
 		@Test
@@ -581,6 +605,20 @@ class ExclusiveJobTests {
 		}
 
 		@Test
+		void jobThatCannotCatchUpClaimsTheLockOnlyForItsNextCall() {
+			Instance other = cron("0 0 2 * * *", InterruptedRunPolicy.NEVER);
+			ExclusiveJobTests.this.now = time("01T02:00");
+			other.call();
+			assertThat(claimsAfter(other, StalledLockHolderDetector.TIMEOUT_MILLIS)).isFalse();
+			assertThat(other.job.needsLock(new JobCall(other.job, other.policy, time("02T02:00"), false, null), false))
+				.isTrue();
+			daily().acquire().call();
+			other.heartbeat();
+			assertThat(other.job.needsLock(new JobCall(other.job, other.policy, time("02T02:00"), false, null), false))
+				.isFalse();
+		}
+
+		@Test
 		void runOfTheHolderEndsTheClaim() {
 			Instance other = daily();
 			ExclusiveJobTests.this.now = time("01T02:00");
@@ -637,11 +675,32 @@ class ExclusiveJobTests {
 	}
 
 	@Test
+	void latestTriggerTimeOfAnIdleScheduleNeedsFewCalculations() {
+		CronTriggerTimes times = times("* * * 1,2 * *", ZoneOffset.UTC);
+		AtomicInteger calculations = new AtomicInteger();
+		CronTriggerTimes counting = new CronTriggerTimes("", (after) -> {
+			calculations.incrementAndGet();
+			return times.next(after);
+		});
+		assertThat(counting.intendedTime(time("07T12:00"))).isEqualTo(time("03T00:00") - 1000);
+		assertThat(calculations).hasValueLessThan(100);
+	}
+
+	@Test
 	void runStartsOnlyAfterTheHistoryWasReadUnderTheCurrentLease() {
 		Instance holder = interval(false, Duration.ZERO).acquire();
 		HeldLease next = new HeldLease("payouts", new LockRow(9, 1, 0, ""), null);
 
 		assertThat(holder.job.start(JobCall.of(holder.job, InterruptedRunPolicy.DEFAULT), next, "a:1")).isNull();
+	}
+
+	private record NamedInvocation(String name, Instance instance) implements CallerInvocation {
+
+		@Override
+		public boolean isInProgress() {
+			return this.name.equals(this.instance.invocation);
+		}
+
 	}
 
 	/** A simulated application instance, whose scheduler starts when it is created. */
@@ -657,7 +716,7 @@ class ExclusiveJobTests {
 
 		int lost;
 
-		Object invocation;
+		String invocation;
 
 		Instance(JobSchedule schedule, InterruptedRunPolicy policy) {
 			this(JobDefinition.ofMethod("payouts", "bean.pay", schedule, () -> {
@@ -699,7 +758,7 @@ class ExclusiveJobTests {
 		RunRecord start(boolean isCatchUp) {
 			heartbeat();
 			JobCall call = new JobCall(this.job, this.policy, this.job.definition().schedule().triggerTime(0),
-					isCatchUp, this.invocation);
+					isCatchUp, (this.invocation != null) ? new NamedInvocation(this.invocation, this) : null);
 			ExclusiveJob.PendingRun start = (this.lease != null) ? this.job.start(call, this.lease, "a:1") : null;
 			if (start == null) {
 				this.job.skipped(call);
