@@ -1,9 +1,9 @@
 package io.membership.spring.boot.autoconfigure.balance;
 
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentMap;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.GatewayAttributes;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.WeakIdentityMap;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -12,7 +12,6 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancedRetryContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
-import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.retry.support.RetrySynchronizationManager;
@@ -34,11 +33,6 @@ final class CallAttemptTracker implements LoadBalancerLifecycle<Object, Object, 
 
 	private static final String ATTEMPTS_ATTRIBUTE = CallAttempts.class.getName();
 
-	private static final String WEB_FLUX_GATEWAY_ROUTE = "org.springframework.cloud.gateway.support.ServerWebExchangeUtils.gatewayRoute";
-
-	/** The attribute with a map that all copies of a request share. */
-	private static final String WEB_MVC_GATEWAY_ATTRIBUTES = "GatewayServerMvc.gatewayAttributes";
-
 	private static final boolean SPRING_RETRY_PRESENT = ClassUtils.isPresent(
 			"org.springframework.retry.support.RetrySynchronizationManager", CallAttemptTracker.class.getClassLoader());
 
@@ -59,7 +53,7 @@ final class CallAttemptTracker implements LoadBalancerLifecycle<Object, Object, 
 			attempts.record(previous);
 			return attempts;
 		}
-		Map<String, Object> attributes = gatewayAttributes(context);
+		Map<String, Object> attributes = GatewayAttributes.of(context);
 		return (attributes != null && attributes.get(ATTEMPTS_ATTRIBUTE) instanceof CallAttempts attempts) ? attempts
 				: null;
 	}
@@ -72,21 +66,6 @@ final class CallAttemptTracker implements LoadBalancerLifecycle<Object, Object, 
 		return (request != null) ? this.reactiveCalls.computeIfAbsent(request, CallAttempts::new) : new CallAttempts();
 	}
 
-	@SuppressWarnings("unchecked") // the gateway declares the map with these types
-	private static @Nullable Map<String, Object> gatewayAttributes(@Nullable Object context) {
-		RequestData request = (context instanceof RequestDataContext data) ? data.getClientRequest() : null;
-		Map<String, Object> attributes = (request != null) ? request.getAttributes() : null;
-		if (attributes == null) {
-			return null;
-		}
-		if (attributes.get(WEB_MVC_GATEWAY_ATTRIBUTES) instanceof HashMap<?, ?> shared) {
-			return (Map<String, Object>) shared;
-		}
-		// A WebClient request may have a read-only copy of the gateway's attributes
-		return (attributes instanceof ConcurrentMap && attributes.containsKey(WEB_FLUX_GATEWAY_ROUTE)) ? attributes
-				: null;
-	}
-
 	@Override
 	public void onStart(Request<Object> request) {
 		// No instance has been chosen yet
@@ -94,7 +73,7 @@ final class CallAttemptTracker implements LoadBalancerLifecycle<Object, Object, 
 
 	@Override
 	public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
-		Map<String, Object> attributes = gatewayAttributes(request.getContext());
+		Map<String, Object> attributes = GatewayAttributes.of(request.getContext());
 		ServiceInstance instance = response.getServer();
 		if (attributes != null && instance != null && attributes.computeIfAbsent(ATTEMPTS_ATTRIBUTE,
 				(name) -> new CallAttempts()) instanceof CallAttempts attempts) {

@@ -3,6 +3,8 @@ package io.membership.spring.boot.autoconfigure.balance;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServerAddress;
+
 import org.springframework.cloud.client.ServiceInstance;
 
 /**

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.membership.message.Hash64;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoad;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
 
 /**
  * Chooses the less busy of two instances ("power of two choices"). The first instance
@@ -36,7 +38,9 @@ final class LeastBusyChooser {
 	LeastBusyChooser(List<WeightedInstance> candidates, WeightedTrafficSplit split, InstanceLoadTracker tracker) {
 		this.split = split;
 		this.tracker = tracker;
-		this.loads = tracker.loadsOf(candidates);
+		this.loads = candidates.stream()
+			.map((candidate) -> tracker.of(candidate.instance()))
+			.toArray(InstanceLoad[]::new);
 		this.instancesWithAShare = IntStream.range(0, this.loads.length).filter((i) -> split.share(i) > 0).count();
 	}
 
@@ -57,8 +61,10 @@ final class LeastBusyChooser {
 	}
 
 	private boolean isMuchBusier(int first, int second, long now) {
-		// An instance that fails quickly is never busy, but must not attract calls
-		if (first == second || this.split.share(second) == 0 || this.loads[second].hasLastCallFailed()) {
+		// An instance that rejects or fails calls quickly is never busy, but must not
+		// attract calls
+		if (first == second || this.split.share(second) == 0
+				|| this.loads[second].hasMoreErrorsThan(this.loads[first])) {
 			return false;
 		}
 		double latencyRatio = this.loads[first].latencyMillis() / this.loads[second].latencyMillis();

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;

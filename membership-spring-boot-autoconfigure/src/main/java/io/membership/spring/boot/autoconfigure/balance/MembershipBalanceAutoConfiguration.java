@@ -9,6 +9,9 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerA
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.RequestAttributesPropagator;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -114,24 +117,19 @@ public final class MembershipBalanceAutoConfiguration {
 			return new CallAttemptTracker();
 		}
 
-		@Bean("membership.instanceLoads")
-		@ConditionalOnMissingBean
-		InstanceLoadTracker membershipInstanceLoads() {
-			return new InstanceLoadTracker(System::nanoTime);
-		}
-
 		@Bean("membership.loadBalancers")
 		@ConditionalOnMissingBean
 		@Lazy(false)
 		MembershipLoadBalancerRegistry membershipLoadBalancers(ServiceSettingsLookup settings, Membership membership,
 				@Nullable CallerZoneTracker callerTracker, InstanceLoadTracker loadTracker,
-				ObjectProvider<Platform> platform, ServiceIndex index, EjectedInstanceTracker ejections) {
+				ObjectProvider<Platform> platform, ServiceIndex index, EjectedInstanceTracker ejections,
+				@Nullable PassiveHealthCheck healthCheck) {
 			Platform clock = platform.getIfAvailable(() -> Platform.REAL);
 			return new MembershipLoadBalancerRegistry(settings,
 					(service, own) -> new LoadBalancingPolicy(service, membership, clock::nanoTime,
 							new InstanceWarmUp(own.warmUp(), membership, clock::wallMicros),
 							own.balanceZones() ? callerTracker : null, own.leastBusy() ? loadTracker : null),
-					index, ejections);
+					index, ejections, healthCheck);
 		}
 
 	}

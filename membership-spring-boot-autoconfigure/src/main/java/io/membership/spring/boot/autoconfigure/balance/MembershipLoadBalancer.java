@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.AffinityKeyExtractor;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,12 +45,15 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 
 	private final AffinityKeyExtractor keyExtractor;
 
+	private final @Nullable PassiveHealthCheck healthCheck;
+
 	MembershipLoadBalancer(String service, ObjectProvider<ServiceInstanceListSupplier> supplier,
-			LoadBalancingPolicy policy, AffinityKeyExtractor keyExtractor) {
+			LoadBalancingPolicy policy, AffinityKeyExtractor keyExtractor, @Nullable PassiveHealthCheck healthCheck) {
 		this.service = service;
 		this.supplier = SingletonSupplier.of(() -> supplier.getIfAvailable(NoopServiceInstanceListSupplier::new));
 		this.policy = policy;
 		this.keyExtractor = keyExtractor;
+		this.healthCheck = healthCheck;
 	}
 
 	@Override
@@ -63,7 +68,9 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 			logger.warn("No servers available for service: {}", this.service);
 			return new EmptyResponse();
 		}
-		ServiceInstance chosen = this.policy.choose(instances, key);
+		ServiceInstance chosen = this.policy.choose(
+				(key != null && this.healthCheck != null) ? this.healthCheck.candidatesFor(key, instances) : instances,
+				key);
 		if (this.supplier.obtain() instanceof SelectedInstanceCallback callback) {
 			callback.selectedServiceInstance(chosen);
 		}

@@ -10,9 +10,12 @@ import java.util.function.Consumer;
 
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.AffinityKeyExtractor;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -35,13 +38,16 @@ final class MembershipLoadBalancerRegistry implements LoadBalancerShareReporter 
 
 	private final EjectedInstanceTracker ejections;
 
+	private final @Nullable PassiveHealthCheck healthCheck;
+
 	MembershipLoadBalancerRegistry(ServiceSettingsLookup settings,
 			BiFunction<String, ServiceSettings, LoadBalancingPolicy> policyFactory, ServiceIndex index,
-			EjectedInstanceTracker ejections) {
+			EjectedInstanceTracker ejections, @Nullable PassiveHealthCheck healthCheck) {
 		this.settings = settings;
 		this.policyFactory = policyFactory;
 		this.index = index;
 		this.ejections = ejections;
+		this.healthCheck = healthCheck;
 	}
 
 	/** Returns whether any load balancing feature is turned on for a service. */
@@ -53,7 +59,7 @@ final class MembershipLoadBalancerRegistry implements LoadBalancerShareReporter 
 		ServiceSettings serviceSettings = this.settings.of(service);
 		MembershipLoadBalancer balancer = new MembershipLoadBalancer(service, supplier,
 				this.policyFactory.apply(service, serviceSettings),
-				new AffinityKeyExtractor(serviceSettings.affinity()));
+				new AffinityKeyExtractor(serviceSettings.affinity()), this.healthCheck);
 		this.balancers.put(service, balancer);
 		this.serviceListeners.forEach((listener) -> listener.accept(service));
 		return balancer;

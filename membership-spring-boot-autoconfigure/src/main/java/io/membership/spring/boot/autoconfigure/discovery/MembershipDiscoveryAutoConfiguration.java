@@ -7,11 +7,14 @@ import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.DiscoveryHeartbeatEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.DoubtfulInstances;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceChangeListener;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndexUpdater;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
+import io.membership.spring.boot.autoconfigure.internal.discovery.registration.HealthGroupCheck;
+import io.membership.spring.boot.autoconfigure.internal.discovery.registration.HealthGroupMonitor;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
@@ -26,10 +29,16 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.StringUtils;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the index of the cluster's
@@ -50,11 +59,17 @@ public final class MembershipDiscoveryAutoConfiguration {
 		return new ServiceIndex();
 	}
 
+	@Bean("membership.doubtfulInstances")
+	@ConditionalOnMissingBean
+	DoubtfulInstances membershipDoubtfulInstances() {
+		return new DoubtfulInstances();
+	}
+
 	@Bean("membership.serviceLookup")
 	@ConditionalOnMissingBean
-	ServiceLookup membershipServiceLookup(ServiceIndex index, Environment environment,
+	ServiceLookup membershipServiceLookup(ServiceIndex index, DoubtfulInstances doubtful, Environment environment,
 			ObjectProvider<Platform> platform, MembershipProperties properties) {
-		return new ServiceLookup(index, MembershipServiceInstance::ofAnyProtocol,
+		return new ServiceLookup(index, doubtful, MembershipServiceInstance::ofAnyProtocol,
 				() -> new BootstrapMemberLookup(Binder.get(environment), BindHandler.DEFAULT), isReal(platform),
 				properties.getLifecycle().getPhase());
 	}
@@ -73,11 +88,26 @@ public final class MembershipDiscoveryAutoConfiguration {
 	@Bean("membership.serviceIndexUpdater")
 	@ConditionalOnMissingBean
 	ServiceIndexUpdater membershipServiceIndexUpdater(Membership membership, ServiceIndex index,
-			MembershipDiscoveryProperties properties, MembershipProperties membershipProperties,
-			ObjectProvider<ServiceChangeListener> listeners) {
-		return new ServiceIndexUpdater(membership, MembershipServiceInstance::ofAnyProtocol, index,
+			DoubtfulInstances doubtful, MembershipDiscoveryProperties properties,
+			MembershipProperties membershipProperties, ObjectProvider<ServiceChangeListener> listeners) {
+		return new ServiceIndexUpdater(membership, MembershipServiceInstance::ofAnyProtocol, index, doubtful,
 				properties.isIncludeSuspects(), membershipProperties.getLifecycle().getPhase(),
 				listeners.orderedStream().toList());
+	}
+
+	/**
+	 * The bean exists without Spring Boot's health module too, so that startup fails
+	 * then.
+	 */
+	@Bean("membership.healthGroupMonitor")
+	@ConditionalOnMissingBean
+	@Conditional(OnHealthGroupCondition.class)
+	HealthGroupMonitor membershipHealthGroupMonitor(Membership membership, MembershipDiscoveryProperties properties,
+			MembershipProperties membershipProperties, ApplicationContext context, DelayedTaskScheduler timer) {
+		String group = String.valueOf(properties.getHealthGroup()).strip();
+		return new HealthGroupMonitor(membership, group, () -> HealthGroupCheck.create(group, context),
+				timer.delayedExecutors("membership-health-group"), System::nanoTime,
+				membershipProperties.getLifecycle().getPhase());
 	}
 
 	@Bean("membership.heartbeatPublisher")
@@ -88,6 +118,16 @@ public final class MembershipDiscoveryAutoConfiguration {
 				new ContextHierarchyEventPublisher(context, DiscoveryHeartbeatEventPublisher::logListenerFailure),
 				platform.getIfAvailable(() -> Platform.REAL)::createEventThread,
 				timer.delayedExecutors("membership-heartbeat"));
+	}
+
+	/** Matches if a health group is named. An empty value names none. */
+	static class OnHealthGroupCondition implements Condition {
+
+		@Override
+		public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			return StringUtils.hasText(context.getEnvironment().getProperty(HealthGroupCheck.PROPERTY));
+		}
+
 	}
 
 }

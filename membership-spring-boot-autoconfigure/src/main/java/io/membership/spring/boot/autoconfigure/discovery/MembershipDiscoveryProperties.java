@@ -94,6 +94,12 @@ public class MembershipDiscoveryProperties {
 	private boolean includeSuspects;
 
 	/**
+	 * Name of a health group. While that group is down, this instance is not found, and
+	 * gets calls only if no other instance is available.
+	 */
+	private @Nullable String healthGroup;
+
+	/**
 	 * Whether a connection failure temporarily ejects the instance from load balancing
 	 * and triggers an immediate probe of its member.
 	 */
@@ -243,6 +249,14 @@ public class MembershipDiscoveryProperties {
 
 	public void setIncludeSuspects(boolean includeSuspects) {
 		this.includeSuspects = includeSuspects;
+	}
+
+	public @Nullable String getHealthGroup() {
+		return this.healthGroup;
+	}
+
+	public void setHealthGroup(@Nullable String healthGroup) {
+		this.healthGroup = healthGroup;
 	}
 
 	public boolean isPassiveHealthChecks() {

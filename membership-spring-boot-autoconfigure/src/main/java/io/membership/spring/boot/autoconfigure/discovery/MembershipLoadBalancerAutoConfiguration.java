@@ -4,13 +4,19 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.CallTracker;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.GatewayCancellationReporter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstanceFilter;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstancesConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.WebClientCancellationReporter;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -24,6 +30,7 @@ import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -65,8 +72,10 @@ public final class MembershipLoadBalancerAutoConfiguration {
 
 	@Bean("membership.callableInstances")
 	@ConditionalOnMissingBean
-	ReachableInstanceFilter membershipCallableInstances(Membership membership, EjectedInstanceTracker ejected) {
-		return new ReachableInstanceFilter(membership, MembershipServiceInstance::memberOf, ejected);
+	ReachableInstanceFilter membershipCallableInstances(Membership membership, EjectedInstanceTracker ejected,
+			ServiceLookup lookup) {
+		return new ReachableInstanceFilter(membership, MembershipServiceInstance::memberOf, ejected,
+				lookup::doubtfulInstances);
 	}
 
 	@Bean("membership.passiveHealthCheck")
@@ -78,6 +87,19 @@ public final class MembershipLoadBalancerAutoConfiguration {
 			BeanFactory beans) {
 		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, cacheEvictor,
 				settings, beans);
+	}
+
+	@Bean("membership.instanceLoads")
+	@ConditionalOnMissingBean
+	InstanceLoadTracker membershipInstanceLoads() {
+		return new InstanceLoadTracker(System::nanoTime);
+	}
+
+	@Bean("membership.calls")
+	@ConditionalOnMissingBean
+	CallTracker membershipCalls(ServiceSettingsLookup settings, InstanceLoadTracker loads,
+			@Nullable PassiveHealthCheck healthCheck) {
+		return new CallTracker(settings, loads, healthCheck);
 	}
 
 	/**
@@ -92,6 +114,28 @@ public final class MembershipLoadBalancerAutoConfiguration {
 		String zone = environment.getProperty("spring.cloud.loadbalancer.zone");
 		return new LoadBalancerZoneConfig(
 				StringUtils.hasText(zone) ? zone : new LocalServiceDescriber(properties, environment).zone());
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = "org.springframework.web.reactive.function.client.WebClient")
+	static class WebClientConfiguration {
+
+		@Bean("membership.webClientCancellations")
+		static WebClientCancellationReporter membershipWebClientCancellations(BeanFactory beans) {
+			return new WebClientCancellationReporter(beans);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = "org.springframework.cloud.gateway.filter.GlobalFilter")
+	static class ReactiveGatewayConfiguration {
+
+		@Bean("membership.gatewayCancellations")
+		GatewayCancellationReporter membershipGatewayCancellations(CallTracker calls) {
+			return new GatewayCancellationReporter(calls);
+		}
+
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.AffinityKeyExtractor;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

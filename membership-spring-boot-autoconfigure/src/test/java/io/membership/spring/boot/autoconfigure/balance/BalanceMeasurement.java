@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.AffinityKeyExtractor;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -179,7 +181,7 @@ class BalanceMeasurement {
 				new CallerZoneTracker(node, "shop", "zone0", (delay) -> (task) -> {
 				}), loads);
 		return new MembershipLoadBalancer("orders", list, policy,
-				new AffinityKeyExtractor(new ServiceSettings.Affinity(null, "X-User", null)));
+				new AffinityKeyExtractor(new ServiceSettings.Affinity(null, "X-User", null)), null);
 	}
 
 	private static void time(String name, ReactorServiceInstanceLoadBalancer balancer, String header) {

@@ -1,14 +1,21 @@
 package io.membership.spring.boot.autoconfigure.balance;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.CallTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.TestCalls;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,12 +49,19 @@ class LeastBusyChooserTests {
 
 	private final InstanceLoadTracker tracker = new InstanceLoadTracker(() -> this.fleet.millis * 1_000_000);
 
+	private final CallTracker calls = new CallTracker(
+			new ServiceSettingsLookup(
+					new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, true, null), Map.of()),
+			this.tracker, null);
+
 	private final Queue<Call> activeCalls = new PriorityQueue<>(Comparator.comparingLong(Call::endMillis));
 
 	/** The response time in milliseconds, by instance number. */
 	private IntToLongFunction latency = (instance) -> 2;
 
 	private IntPredicate fails = (instance) -> false;
+
+	private int errorStatus = 503;
 
 	private String key;
 
@@ -125,6 +139,42 @@ class LeastBusyChooserTests {
 		assertThat(run(30)[0]).isLessThan(0.205);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "2, 404, 1", "5, 401, 1", "2, 429, 0.5", "2, 404, 0.2", "2, 500, 0.5" })
+	void instanceThatRejectsCallsAtOnceGetsNoMoreThanItsShare(int size, int status, double rate) {
+		this.fleet.addInZones("a".repeat(size));
+		this.errorStatus = status;
+		Random random = new Random(1);
+		this.latency = (instance) -> (instance == 0) ? 1 : 100;
+		this.fails = (instance) -> instance == 0 && random.nextDouble() < rate;
+		assertThat(run(30)[0]).isLessThan(1.02 / size);
+	}
+
+	@Test
+	void instanceThatWasFastAttractsNoCallsThatAreAllCancelledEarly() {
+		this.fleet.addInZones("aa");
+		this.latency = (instance) -> (instance == 0) ? 5 : 100;
+		run(10);
+		advanceTo(this.fleet.millis + 1000);
+		for (int i = 0; i < 30; i++) {
+			this.calls.onStartRequest(new DefaultRequest<>(), new DefaultResponse(this.fleet.instances.get(0)));
+			this.fleet.millis += 200;
+			TestCalls.cancelStartedCall(this.calls);
+		}
+		assertThat(this.caller.explain(this.fleet.instances, false).get(0).calls()).isCloseTo(0.5, within(1e-9));
+	}
+
+	@Test
+	void slowInstanceIsAvoidedIfAllInstancesRejectCallsAlike() {
+		this.fleet.addInZones("aaaaa");
+		this.errorStatus = 404;
+		Random random = new Random(1);
+		this.latency = (instance) -> (instance == 0) ? 100 : 5;
+		this.fails = (instance) -> random.nextDouble() < 0.3;
+		run(3);
+		assertThat(run(30)[0]).isLessThan(0.05);
+	}
+
 	@Test
 	void equallyFastInstancesKeepTheSharesOfWeightsAndWarmUp() {
 		this.fleet.add(SimulatedServiceFleet.WARMED_UP_AGE, "d", Map.of("weight", 3));
@@ -194,9 +244,9 @@ class LeastBusyChooserTests {
 		ServiceInstance instance = this.caller.choose(this.fleet.instances, this.key);
 		int number = this.fleet.instances.indexOf(instance);
 		Request<Object> request = new DefaultRequest<>(new RequestDataContext());
-		this.tracker.onStartRequest(request, new DefaultResponse(instance));
+		this.calls.onStartRequest(request, new DefaultResponse(instance));
 		this.activeCalls.add(new Call(request, instance, this.fleet.millis + this.latency.applyAsLong(number),
-				this.fails.test(number) ? 503 : 200));
+				this.fails.test(number) ? this.errorStatus : 200));
 		return number;
 	}
 
@@ -204,7 +254,7 @@ class LeastBusyChooserTests {
 		while (!this.activeCalls.isEmpty() && this.activeCalls.element().endMillis() <= millis) {
 			Call call = this.activeCalls.remove();
 			this.fleet.millis = call.endMillis();
-			this.tracker.onComplete(new CompletionContext<>(CompletionContext.Status.SUCCESS, call.request(),
+			this.calls.onComplete(new CompletionContext<>(CompletionContext.Status.SUCCESS, call.request(),
 					new DefaultResponse(call.instance()),
 					new ResponseData(HttpStatusCode.valueOf(call.status()), new HttpHeaders(), null, null)));
 		}

@@ -19,6 +19,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipListener;
 import io.membership.spring.boot.autoconfigure.discovery.TestServiceInstances;
+import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
 
 import org.springframework.cloud.client.ServiceInstance;
 

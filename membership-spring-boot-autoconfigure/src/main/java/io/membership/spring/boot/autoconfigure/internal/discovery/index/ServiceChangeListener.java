@@ -12,7 +12,8 @@ public interface ServiceChangeListener {
 	/**
 	 * Called when instances were added, removed or updated.
 	 * @param services the IDs of the affected services
-	 * @param version the total number of changes so far
+	 * @param version the total number of changes so far, without those that affect only
+	 * {@link DoubtfulInstances}
 	 */
 	void servicesChanged(Set<String> services, long version);
 

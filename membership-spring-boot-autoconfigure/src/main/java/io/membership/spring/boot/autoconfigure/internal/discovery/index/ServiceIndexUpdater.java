@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
@@ -15,6 +17,7 @@ import io.membership.MembershipListener;
 import io.membership.Subscription;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
+import io.membership.spring.boot.autoconfigure.internal.service.HealthEntry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,8 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 
 	private final ServiceIndex index;
 
+	private final DoubtfulInstances doubtful;
+
 	private final boolean includeSuspects;
 
 	private final List<ServiceChangeListener> listeners;
@@ -62,16 +67,19 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	 * @param membership provides the member list
 	 * @param instanceFactory creates the instance of a member
 	 * @param index the index to update
+	 * @param doubtful the doubtful instances to update
 	 * @param includeSuspects whether to index suspected members
 	 * @param membershipPhase the lifecycle phase of the node
 	 * @param listeners the listeners to notify, in order
 	 */
 	public ServiceIndexUpdater(Membership membership, ServiceInstanceFactory instanceFactory, ServiceIndex index,
-			boolean includeSuspects, int membershipPhase, List<ServiceChangeListener> listeners) {
+			DoubtfulInstances doubtful, boolean includeSuspects, int membershipPhase,
+			List<ServiceChangeListener> listeners) {
 		super(phaseAfter(membershipPhase));
 		this.membership = membership;
 		this.instanceFactory = instanceFactory;
 		this.index = index;
+		this.doubtful = doubtful;
 		this.includeSuspects = includeSuspects;
 		this.listeners = List.copyOf(listeners);
 	}
@@ -108,7 +116,7 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 			if (this.isShuttingDown && !NodeState.isRunning(this.membership)) {
 				return;
 			}
-			change = recordChange(isLocalMember ? rebuildIndex(members) : this.index.update(uri, instance(member)));
+			change = isLocalMember ? rebuildIndexes(members) : updateIndexes(uri, member);
 		}
 		notifyListeners(change);
 	}
@@ -118,7 +126,7 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 		Change change;
 		synchronized (this) {
 			this.isShuttingDown = false;
-			change = recordChange(rebuildIndex(this.membership.members().values()));
+			change = rebuildIndexes(this.membership.members().values());
 		}
 		setRunning(true);
 		notifyListeners(change);
@@ -130,15 +138,29 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 		setRunning(false);
 	}
 
-	private Set<String> rebuildIndex(Collection<Member> members) {
+	private Change updateIndexes(MemberUri uri, @Nullable Member member) {
+		ServiceInstance instance = instance(member);
+		Set<String> doubtfulServices = this.doubtful.update(uri, instance,
+				member != null && !HealthEntry.isDown(member));
+		return recordChange(this.index.update(uri, (member != null && isFound(member)) ? instance : null),
+				doubtfulServices);
+	}
+
+	private Change rebuildIndexes(Collection<Member> members) {
+		Set<String> doubtfulServices = this.doubtful.replaceAll(instances(members, (any) -> true),
+				instances(members, (member) -> !HealthEntry.isDown(member)));
+		return recordChange(this.index.replaceAll(instances(members, this::isFound)), doubtfulServices);
+	}
+
+	private Map<MemberUri, ServiceInstance> instances(Collection<Member> members, Predicate<Member> condition) {
 		Map<MemberUri, ServiceInstance> instances = new HashMap<>();
-		members.forEach((member) -> {
-			ServiceInstance instance = instance(member);
+		for (Member member : members) {
+			ServiceInstance instance = condition.test(member) ? instance(member) : null;
 			if (instance != null) {
 				instances.put(member.uri(), instance);
 			}
-		});
-		return this.index.replaceAll(instances);
+		}
+		return instances;
 	}
 
 	/**
@@ -146,18 +168,22 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	 * receive calls.
 	 */
 	private @Nullable ServiceInstance instance(@Nullable Member member) {
-		return (member != null && isIndexed(member.status())) ? this.instanceFactory.create(member) : null;
+		return (member != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT))
+				? this.instanceFactory.create(member) : null;
 	}
 
-	private boolean isIndexed(MemberStatus status) {
-		return status == MemberStatus.ALIVE || (status == MemberStatus.SUSPECT && this.includeSuspects);
+	private boolean isFound(Member member) {
+		return (member.status() == MemberStatus.ALIVE || this.includeSuspects) && !HealthEntry.isDown(member);
 	}
 
-	private Change recordChange(Set<String> services) {
+	/** Doubtful instances matter only to a service that has no others. */
+	private Change recordChange(Set<String> services, Set<String> doubtfulServices) {
 		if (!services.isEmpty()) {
 			this.version++;
 		}
-		return new Change(services, this.version);
+		Set<String> changed = new TreeSet<>(services);
+		doubtfulServices.stream().filter((service) -> this.index.instances(service).isEmpty()).forEach(changed::add);
+		return new Change(changed, this.version);
 	}
 
 	private void notifyListeners(Change change) {

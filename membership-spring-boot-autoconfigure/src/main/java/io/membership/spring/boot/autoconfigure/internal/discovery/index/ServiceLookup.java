@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import io.membership.MemberStatus;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
+import io.membership.spring.boot.autoconfigure.internal.service.HealthEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,8 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 
 	private final ServiceIndex index;
 
+	private final DoubtfulInstances doubtful;
+
 	private final ServiceInstanceFactory instanceFactory;
 
 	private final Supplier<BootstrapMemberLookup> seedLookupFactory;
@@ -54,6 +57,8 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	 * this object, so that only one thread at a time queries the seed nodes.
 	 */
 	private final ServiceIndex seedResults = new ServiceIndex();
+
+	private final ServiceIndex seedResultsOfAnyHealth = new ServiceIndex();
 
 	/**
 	 * The remaining time budget for queries to the seed nodes. All lookups share this
@@ -75,10 +80,11 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 	 * {@code false} if the node is simulated. Lookups never block in a simulation.
 	 * @param membershipPhase the lifecycle phase of the node
 	 */
-	public ServiceLookup(ServiceIndex index, ServiceInstanceFactory instanceFactory,
+	public ServiceLookup(ServiceIndex index, DoubtfulInstances doubtful, ServiceInstanceFactory instanceFactory,
 			Supplier<BootstrapMemberLookup> seedLookupFactory, boolean isRealPlatform, int membershipPhase) {
 		super(phaseAfter(membershipPhase));
 		this.index = index;
+		this.doubtful = doubtful;
 		this.instanceFactory = instanceFactory;
 		this.seedLookupFactory = seedLookupFactory;
 		this.startingUp = isRealPlatform;
@@ -88,9 +94,23 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 		return find((known) -> known.instances(service));
 	}
 
-	/** Returns the {@link #instances}, and also those that have only a gRPC port. */
+	/** Returns the instances to call if a service has no {@link #instances}. */
+	public List<ServiceInstance> doubtfulInstances(String service) {
+		return this.index.instances(service).isEmpty() ? findDoubtful((known) -> known.instances(service)) : List.of();
+	}
+
+	/**
+	 * Returns the instances for a gRPC channel, including those that have only a gRPC
+	 * port. If there are none, returns the doubtful ones.
+	 */
 	public List<ServiceInstance> instancesOfAnyProtocol(String service) {
-		return find((known) -> known.instancesOfAnyProtocol(service));
+		Function<ServiceIndex, List<ServiceInstance>> query = (known) -> known.instancesOfAnyProtocol(service);
+		List<ServiceInstance> found = find(query);
+		return found.isEmpty() ? findDoubtful(query) : found;
+	}
+
+	private List<ServiceInstance> findDoubtful(Function<ServiceIndex, List<ServiceInstance>> query) {
+		return (this.startingUp && !isRunning()) ? query.apply(this.seedResultsOfAnyHealth) : this.doubtful.find(query);
 	}
 
 	/** Adds a listener that is not a bean. The listener must not block or throw. */
@@ -143,8 +163,10 @@ public final class ServiceLookup extends BeforeOrAfterNodeLifecycle
 		}
 		long startNanos = System.nanoTime();
 		seedLookup.find((member) -> {
-			this.seedResults.update(member.uri(),
-					(member.status() == MemberStatus.ALIVE) ? this.instanceFactory.create(member) : null);
+			ServiceInstance instance = (member.status() == MemberStatus.ALIVE) ? this.instanceFactory.create(member)
+					: null;
+			this.seedResultsOfAnyHealth.update(member.uri(), instance);
+			this.seedResults.update(member.uri(), HealthEntry.isDown(member) ? null : instance);
 			return isFound.getAsBoolean();
 		}, this.remainingSeedTime);
 		this.remainingSeedTime = this.remainingSeedTime.minusNanos(System.nanoTime() - startNanos);

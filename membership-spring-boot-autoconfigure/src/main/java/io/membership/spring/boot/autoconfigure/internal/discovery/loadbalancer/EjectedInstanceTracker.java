@@ -186,6 +186,17 @@ public final class EjectedInstanceTracker {
 	}
 
 	/**
+	 * Records an early cancellation. If it was the latest trial call, the next call is a
+	 * trial call instead.
+	 * @return whether an ejection has ended
+	 */
+	boolean recordCancellation(ServiceInstance instance, Object call) {
+		Ejection ejection = this.ejections.get(instance);
+		return ejection != null && !ejection.trialCalls().isEmpty() && ejection.trialCalls().get(0).refersTo(call)
+				&& this.ejections.replace(instance, ejection, ejection.withoutLatestTrial(this.nanoTime.getAsLong()));
+	}
+
+	/**
 	 * Starts an ejection and returns its duration. Returns {@code null} if another thread
 	 * has changed the instance's ejection in the meantime.
 	 */
@@ -279,6 +290,12 @@ public final class EjectedInstanceTracker {
 				.limit(MAX_TRIAL_CALLS)
 				.toList();
 			return new Ejection(this.identity, this.cause, doubledDuration(), now, trials, false);
+		}
+
+		Ejection withoutLatestTrial(long now) {
+			Duration before = this.duration.dividedBy(2);
+			return new Ejection(this.identity, this.cause, before, now - before.toNanos(),
+					this.trialCalls.subList(1, this.trialCalls.size()), false);
 		}
 
 		Ejection restored(long now) {

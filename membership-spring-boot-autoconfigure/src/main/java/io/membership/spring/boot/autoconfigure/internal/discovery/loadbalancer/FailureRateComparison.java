@@ -23,12 +23,13 @@ record FailureRateComparison(Calls own, Calls others, Calls othersLately) {
 
 	/**
 	 * Returns whether the instance fails much more often than the others, and chance is
-	 * not a plausible explanation.
+	 * not a plausible explanation. The others are no better if they reject more calls.
 	 */
 	boolean isOutlier(ServiceSettings.OutlierDetection settings) {
 		return this.own.total() >= settings.minimumCalls() && this.others.total() >= settings.minimumCalls()
 				&& this.own.failurePercent() - Math.max(this.others.failurePercent(),
 						this.othersLately.failurePercent()) >= settings.failureMargin()
+				&& this.own.errorPercent() >= this.others.errorPercent()
 				&& logLikelihoodRatio() >= MIN_LOG_LIKELIHOOD_RATIO;
 	}
 
@@ -38,14 +39,16 @@ record FailureRateComparison(Calls own, Calls others, Calls othersLately) {
 	 * for example as the only one in the caller's zone.
 	 */
 	boolean lacksCallsToOthers(ServiceSettings.OutlierDetection settings) {
-		Calls extrapolated = new Calls(Math.round(this.others.failurePercent() * WINDOW / 100), WINDOW);
+		Calls extrapolated = new Calls(Math.round(this.others.failurePercent() * WINDOW / 100),
+				Math.round(this.others.errorPercent() * WINDOW / 100), WINDOW);
 		return 2 * this.others.total() < this.own.total()
 				&& new FailureRateComparison(this.own, extrapolated, this.othersLately).isOutlier(settings);
 	}
 
 	/** Returns half of the statistic of a G-test of independence. */
 	private double logLikelihoodRatio() {
-		Calls all = new Calls(this.own.failed() + this.others.failed(), this.own.total() + this.others.total());
+		Calls all = new Calls(this.own.failed() + this.others.failed(), this.own.errors() + this.others.errors(),
+				this.own.total() + this.others.total());
 		return this.own.logLikelihood() + this.others.logLikelihood() - all.logLikelihood();
 	}
 
@@ -54,11 +57,21 @@ record FailureRateComparison(Calls own, Calls others, Calls othersLately) {
 				+ this.others.failed() + " of " + this.others.total() + " calls to the other instances";
 	}
 
-	/** A number of calls, and how many of them failed. */
-	record Calls(long failed, long total) {
+	/**
+	 * A number of calls, how many of them failed, and how many failed or were rejected.
+	 */
+	record Calls(long failed, long errors, long total) {
+
+		double errorPercent() {
+			return (this.total > 0) ? 100.0 * this.errors / this.total : 0;
+		}
 
 		double failurePercent() {
 			return (this.total > 0) ? 100.0 * this.failed / this.total : 0;
+		}
+
+		Calls minus(Calls other) {
+			return new Calls(this.failed - other.failed, this.errors - other.errors, this.total - other.total);
 		}
 
 		double logLikelihood() {

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import org.springframework.cloud.client.ServiceInstance;
  * call instead of periodically.
  * <p>
  * If a failing instance gets nearly all calls, there is nothing to compare it with. This
- * class then pauses the instance until the others have answered enough calls.
+ * class then pauses the instance until the others have answered enough calls. If its
+ * failures have only a few affinity keys, {@link FailingKeyTrials} come first.
  * Thread-safe.
  */
 final class OutlierDetector {
@@ -39,11 +41,14 @@ final class OutlierDetector {
 
 	private long nextPauseNanos;
 
+	private final FailingKeyTrials keyTrials;
+
 	OutlierDetector(ServiceSettings.OutlierDetection settings, EjectedInstanceTracker ejectionTracker,
 			Listener listener) {
 		this.settings = settings;
 		this.ejectionTracker = ejectionTracker;
 		this.listener = listener;
+		this.keyTrials = new FailingKeyTrials(ejectionTracker::nanoTime);
 		this.nextPauseNanos = ejectionTracker.nanoTime();
 	}
 
@@ -51,29 +56,93 @@ final class OutlierDetector {
 	 * Records the outcome of a call, and ejects the instance if it is an outlier.
 	 * @param instances all instances of the service
 	 */
-	synchronized void recordCall(ServiceInstance instance, boolean failed, List<ServiceInstance> instances) {
+	synchronized void recordCall(ServiceInstance instance, @Nullable String key, CallOutcome outcome,
+			List<ServiceInstance> instances) {
 		// Calls that end during an ejection must not count against the instance later
 		if (this.ejectionTracker.isEjected(instance)) {
 			return;
 		}
+		if (key != null && this.keyTrials.isFailing(key)) {
+			return;
+		}
 		this.history.retain(instances);
-		this.history.record(instance, failed);
+		this.history.record(instance, key, outcome);
+		if (key != null) {
+			continueKeyTrials(instance, key, outcome, instances);
+		}
 		if (this.paused != null) {
 			endPauseIfDecided(this.paused, instances);
 		}
-		FailureRateComparison comparison = failed ? this.history.compare(instance) : null;
-		if (comparison == null) {
+		FailureRateComparison comparison = (outcome == CallOutcome.FAILURE) ? this.history.compare(instance) : null;
+		if (comparison != null) {
+			judge(instance, comparison, instances);
+		}
+	}
+
+	private void judge(ServiceInstance instance, FailureRateComparison comparison, List<ServiceInstance> instances) {
+		boolean isOutlier = comparison.isOutlier(this.settings);
+		if (!isOutlier && !comparison.lacksCallsToOthers(this.settings)) {
 			return;
 		}
-		if (comparison.isOutlier(this.settings)) {
+		Map<String, Long> failuresByKey = this.history.failuresByKey(instance);
+		long repetitions = failuresByKey.values().stream().mapToLong((failures) -> failures - 1).sum();
+		if (repetitions > 0 && comparison.own().failed() - repetitions < this.settings.minimumCalls()) {
+			this.keyTrials.tryElsewhere(instance,
+					failuresByKey.entrySet()
+						.stream()
+						.filter((entry) -> entry.getValue() > 1)
+						.map(Map.Entry::getKey)
+						.toList());
+		}
+		else if (isOutlier) {
 			eject(instance, comparison, instances);
 		}
 		else if (this.paused == null && this.ejectionTracker.nanoTime() - this.nextPauseNanos >= 0
-				&& comparison.lacksCallsToOthers(this.settings) && instances.size() > 1
-				&& mayEject(instance, instances)) {
+				&& pause(instance, instances)) {
 			this.paused = instance;
-			this.ejectionTracker.pause(instance);
-			this.listener.onPauseChanged(instance, EjectedInstanceTracker.MAX_EJECTION_TIME);
+		}
+	}
+
+	/** Returns the instances that a call with the key must not go to. */
+	List<ServiceInstance> instancesToAvoid(String key) {
+		return this.keyTrials.instancesToAvoid(key);
+	}
+
+	/** Hides an instance, so that calls go to the others for comparison. */
+	synchronized boolean pause(ServiceInstance instance, List<ServiceInstance> instances) {
+		if (instances.size() < 2 || this.ejectionTracker.isEjected(instance) || !mayEject(instance, instances)) {
+			return false;
+		}
+		this.ejectionTracker.pause(instance);
+		this.listener.onPauseChanged(instance, EjectedInstanceTracker.MAX_EJECTION_TIME);
+		return true;
+	}
+
+	private void continueKeyTrials(ServiceInstance called, String key, CallOutcome outcome,
+			List<ServiceInstance> instances) {
+		for (ServiceInstance avoided : this.keyTrials.instancesToAvoid(key)) {
+			if (avoided.equals(called)) {
+				continue;
+			}
+			int successes = this.keyTrials.record(avoided, key, outcome);
+			FailureRateComparison comparison = this.history.compare(avoided);
+			if (this.keyTrials.isFailing(key)) {
+				endKeyTrial(avoided);
+				this.history.forget(avoided);
+			}
+			else if (successes >= this.settings.minimumCalls() && comparison != null
+					&& comparison.isOutlier(this.settings)) {
+				endKeyTrial(avoided);
+				eject(avoided, comparison, instances);
+			}
+		}
+	}
+
+	private void endKeyTrial(ServiceInstance instance) {
+		this.keyTrials.end(instance);
+		if (this.ejectionTracker.isPaused(instance)) {
+			this.ejectionTracker.resume(instance);
+			this.listener.onPauseChanged(instance, Duration.ZERO);
 		}
 	}
 

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -16,11 +17,6 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.loadbalancer.CompletionContext;
-import org.springframework.cloud.client.loadbalancer.CompletionContext.Status;
-import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
-import org.springframework.cloud.client.loadbalancer.Request;
-import org.springframework.cloud.client.loadbalancer.Response;
 
 /**
  * Detects unreachable and failing instances from the outcome of load-balanced calls.
@@ -28,7 +24,7 @@ import org.springframework.cloud.client.loadbalancer.Response;
  * failure detector to probe its member immediately. It passes all other outcomes to the
  * {@link OutlierDetector}, if outlier detection is on for the service.
  */
-public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+public final class PassiveHealthCheck {
 
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.discovery.PassiveHealthCheck");
@@ -64,44 +60,71 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 		this.beans = beans;
 	}
 
-	@Override
-	public void onStart(Request<Object> request) {
-		// No instance has been chosen yet
+	void onCallStart(Call call) {
+		calledInstances(call)
+			.forEach((instance) -> evictIfEjected(instance, this.ejectionTracker.recordCallStart(instance, call)));
 	}
 
-	@Override
-	public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
-		calledInstances(response)
-			.forEach((instance) -> evictIfEjected(instance, this.ejectionTracker.recordCallStart(instance, request)));
+	/**
+	 * Records the end of a call.
+	 * @param hasResponded whether the instance has responded, with any status
+	 */
+	void onCallEnd(Call call, CallOutcome outcome, boolean hasResponded, @Nullable Throwable error) {
+		calledInstances(call).forEach((instance) -> {
+			if (ConnectFailureClassifier.isConnectFailure(error)) {
+				onConnectFailure(instance, error);
+			}
+			else if (outcome == CallOutcome.CANCELLED) {
+				onCancelled(instance, call);
+			}
+			else {
+				if (hasResponded && this.ejectionTracker.recordResponse(instance)) {
+					onRestored(instance);
+				}
+				detectOutliers(instance, call, outcome);
+			}
+		});
 	}
 
-	@Override
-	public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
-		if (call.status() == Status.FAILED && ConnectFailureClassifier.isConnectFailure(call.getThrowable())) {
-			calledInstances(call.getLoadBalancerResponse())
-				.forEach((instance) -> onConnectFailure(instance, call.getThrowable()));
-		}
-		else if (call.status() != Status.DISCARD) {
-			calledInstances(call.getLoadBalancerResponse()).forEach((instance) -> onOutcome(instance, call));
+	private void onCancelled(ServiceInstance instance, Call call) {
+		if (this.ejectionTracker.recordCancellation(instance, call)) {
+			this.cacheEvictor.evict(instance.getServiceId(), Duration.ZERO);
 		}
 	}
 
-	private void onOutcome(ServiceInstance instance, CompletionContext<?, ?, ?> call) {
-		if (call.status() == Status.SUCCESS && this.ejectionTracker.recordResponse(instance)) {
-			onRestored(instance);
-		}
+	private void detectOutliers(ServiceInstance instance, Call call, CallOutcome outcome) {
 		ServiceSettings.OutlierDetection detection = this.settings.of(instance.getServiceId()).outlierDetection();
 		if (detection == null) {
 			return;
 		}
-		boolean failed = CallOutcomes.isFailure(call, detection.failureStatuses());
-		if (!failed && this.ejectionTracker.recordSuccess(instance, call.getLoadBalancerRequest())) {
+		if (outcome != CallOutcome.FAILURE && this.ejectionTracker.recordSuccess(instance, call)) {
 			onRestored(instance);
 		}
 		this.outlierDetectors
 			.computeIfAbsent(instance.getServiceId(),
 					(service) -> new OutlierDetector(detection, this.ejectionTracker, new OutlierListener()))
-			.recordCall(instance, failed, this.index.instances(instance.getServiceId()));
+			.recordCall(instance, call.affinityKey(), outcome, this.index.instances(instance.getServiceId()));
+	}
+
+	/**
+	 * Returns the candidates for a call with an affinity key. They lack the key's
+	 * instance while {@link FailingKeyTrials} try the key elsewhere.
+	 */
+	public List<ServiceInstance> candidatesFor(String key, List<ServiceInstance> instances) {
+		String service = instances.get(0).getServiceId();
+		OutlierDetector detector = (service != null) ? this.outlierDetectors.get(service) : null;
+		List<ServiceInstance> avoided = (detector != null) ? detector.instancesToAvoid(key) : List.of();
+		if (detector == null || avoided.isEmpty()) {
+			return instances;
+		}
+		List<ServiceInstance> others = instances.stream().filter((instance) -> !avoided.contains(instance)).toList();
+		if (others.isEmpty()) {
+			// A filter such as zone-preference offers the others only if this one is
+			// hidden
+			detector.pause(instances.get(0), this.index.instances(instances.get(0).getServiceId()));
+			return instances;
+		}
+		return others;
 	}
 
 	private void onRestored(ServiceInstance instance) {
@@ -132,18 +155,14 @@ public final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, O
 
 	/**
 	 * Returns this library's {@link ServiceInstance} objects for the server that the load
-	 * balancer called. Normally, the response already contains such an object, and this
-	 * method returns that object.
+	 * balancer called. Normally, the call already has such an object.
 	 * <p>
-	 * The response contains a different object if an HTTP client has wrapped the
-	 * instance, or if another service registry lists the same server. This method then
-	 * searches the index for instances with the same host and port.
+	 * The call has a different object if an HTTP client has wrapped the instance, or if
+	 * another service registry lists the same server. This method then searches the index
+	 * for instances with the same host and port.
 	 */
-	private Stream<ServiceInstance> calledInstances(@Nullable Response<ServiceInstance> response) {
-		ServiceInstance called = (response != null) ? response.getServer() : null;
-		if (called == null) {
-			return Stream.empty();
-		}
+	private Stream<ServiceInstance> calledInstances(Call call) {
+		ServiceInstance called = call.instance();
 		if (this.memberResolver.resolve(called) != null) {
 			return Stream.of(called);
 		}

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.membership.Member;
@@ -30,19 +31,23 @@ public final class ReachableInstanceFilter {
 
 	private final EjectedInstanceTracker ejectionTracker;
 
+	private final Function<String, List<ServiceInstance>> doubtfulInstances;
+
 	public ReachableInstanceFilter(Membership membership, InstanceMemberResolver memberResolver,
-			EjectedInstanceTracker ejectionTracker) {
+			EjectedInstanceTracker ejectionTracker, Function<String, List<ServiceInstance>> doubtfulInstances) {
 		this.membership = membership;
 		this.memberResolver = memberResolver;
 		this.ejectionTracker = ejectionTracker;
+		this.doubtfulInstances = doubtfulInstances;
 	}
 
 	/**
 	 * Returns the instances that the load balancer should use.
-	 * @param instances all instances of a service
-	 * @return the reachable instances; empty only if {@code instances} is empty
+	 * @param found the instances that the discovery clients have found. If there are
+	 * none, the suspect or unhealthy instances take their place.
 	 */
-	List<ServiceInstance> filter(List<ServiceInstance> instances) {
+	List<ServiceInstance> filter(String service, List<ServiceInstance> found) {
+		List<ServiceInstance> instances = found.isEmpty() ? this.doubtfulInstances.apply(service) : found;
 		return excludeUnlessAll(this::isOnlyIndirectlyReachable,
 				excludeUnlessAll(this.ejectionTracker::isEjected, instances));
 	}

@@ -27,7 +27,7 @@ final class ReachableInstancesDiscoveryClient implements DiscoveryClient {
 
 	@Override
 	public List<ServiceInstance> getInstances(String serviceId) {
-		return this.filter.filter(this.delegate.getInstances(serviceId));
+		return this.filter.filter(serviceId, this.delegate.getInstances(serviceId));
 	}
 
 	@Override

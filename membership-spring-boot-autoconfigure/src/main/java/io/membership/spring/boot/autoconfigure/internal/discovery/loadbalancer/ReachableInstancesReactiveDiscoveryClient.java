@@ -27,7 +27,9 @@ final class ReachableInstancesReactiveDiscoveryClient implements ReactiveDiscove
 
 	@Override
 	public Flux<ServiceInstance> getInstances(String serviceId) {
-		return this.delegate.getInstances(serviceId).collectList().flatMapIterable(this.filter::filter);
+		return this.delegate.getInstances(serviceId)
+			.collectList()
+			.flatMapIterable((found) -> this.filter.filter(serviceId, found));
 	}
 
 	@Override

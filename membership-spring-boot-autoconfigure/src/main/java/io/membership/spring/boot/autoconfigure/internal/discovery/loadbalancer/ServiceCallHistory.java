@@ -4,6 +4,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.FailureRateComparison.Calls;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +29,27 @@ final class ServiceCallHistory {
 
 	private final Map<ServiceInstance, InstanceWindow> windows = new HashMap<>();
 
-	private long totalCalls;
-
-	private long totalFailures;
+	private Calls total = new Calls(0, 0, 0);
 
 	/** Records the outcome of a call. */
-	void record(ServiceInstance instance, boolean failed) {
-		this.windows.computeIfAbsent(instance, (key) -> new InstanceWindow()).add(failed);
-		this.totalCalls++;
-		this.totalFailures += failed ? 1 : 0;
+	void record(ServiceInstance instance, @Nullable String key, CallOutcome outcome) {
+		this.windows.computeIfAbsent(instance, (absent) -> new InstanceWindow()).add(key, outcome);
+		this.total = new Calls(this.total.failed() + ((outcome == CallOutcome.FAILURE) ? 1 : 0),
+				this.total.errors() + (outcome.isError() ? 1 : 0), this.total.total() + 1);
 	}
 
 	/** Compares an instance with the others. Returns {@code null} if it has no calls. */
 	@Nullable FailureRateComparison compare(ServiceInstance instance) {
 		InstanceWindow window = this.windows.get(instance);
 		return (window != null) ? window.compare() : null;
+	}
+
+	/** Returns the number of remembered failures of each affinity key. */
+	Map<String, Long> failuresByKey(ServiceInstance instance) {
+		InstanceWindow window = this.windows.get(instance);
+		return (window != null) ? Stream.of(window.failedKeys)
+			.flatMap(Stream::ofNullable)
+			.collect(Collectors.groupingBy(Function.identity(), Collectors.counting())) : Map.of();
 	}
 
 	void forget(ServiceInstance instance) {
@@ -57,22 +66,27 @@ final class ServiceCallHistory {
 	/** The latest calls of one instance. */
 	private final class InstanceWindow {
 
-		/** A ring buffer with the service's total calls before each of these calls. */
-		private final long[] totalCallsBefore = new long[WINDOW];
+		/** A ring buffer with the service's totals before each of these calls. */
+		private final Calls[] totalBefore = new Calls[WINDOW];
 
-		/** A ring buffer with the service's total failures before each of these calls. */
-		private final long[] totalFailuresBefore = new long[WINDOW];
+		/** A ring buffer with the affinity key of each call that has failed. */
+		private final @Nullable String[] failedKeys = new String[WINDOW];
 
 		/** One bit for each call, which is set if the call failed. */
-		private long outcomes;
+		private long failures;
+
+		/** One bit for each call, which is set if the call failed or was rejected. */
+		private long errors;
 
 		private long calls;
 
-		void add(boolean failed) {
+		void add(@Nullable String key, CallOutcome outcome) {
 			int slot = (int) (this.calls++ % WINDOW);
-			this.totalCallsBefore[slot] = ServiceCallHistory.this.totalCalls;
-			this.totalFailuresBefore[slot] = ServiceCallHistory.this.totalFailures;
-			this.outcomes = (this.outcomes << 1) | (failed ? 1 : 0);
+			boolean failed = outcome == CallOutcome.FAILURE;
+			this.totalBefore[slot] = ServiceCallHistory.this.total;
+			this.failedKeys[slot] = failed ? key : null;
+			this.failures = (this.failures << 1) | (failed ? 1 : 0);
+			this.errors = (this.errors << 1) | (outcome.isError() ? 1 : 0);
 		}
 
 		FailureRateComparison compare() {
@@ -86,15 +100,14 @@ final class ServiceCallHistory {
 
 		/** Returns the given number of this instance's latest calls. */
 		private Calls ownCalls(int count) {
-			return new Calls(Long.bitCount(this.outcomes << (WINDOW - count)), count);
+			return new Calls(Long.bitCount(this.failures << (WINDOW - count)),
+					Long.bitCount(this.errors << (WINDOW - count)), count);
 		}
 
 		/** Returns the calls of the other instances since the first of those calls. */
 		private Calls otherCalls(int count) {
-			int slot = (int) ((this.calls - count) % WINDOW);
-			return new Calls(
-					ServiceCallHistory.this.totalFailures - this.totalFailuresBefore[slot] - ownCalls(count).failed(),
-					ServiceCallHistory.this.totalCalls - this.totalCallsBefore[slot] - count);
+			Calls before = this.totalBefore[(int) ((this.calls - count) % WINDOW)];
+			return ServiceCallHistory.this.total.minus(before).minus(ownCalls(count));
 		}
 
 	}

@@ -45,6 +45,11 @@ class ServiceIndexUpdaterTests {
 
 	private final ServiceIndex index = new ServiceIndex();
 
+	private static final Map<String, Object> UNHEALTHY = Map.of("discovery", Map.of("s", "orders", "p", 80L),
+			"discovery-health", List.of(1L, false));
+
+	private final DoubtfulInstances doubtful = new DoubtfulInstances();
+
 	private final List<String> notifications = new ArrayList<>();
 
 	private MembershipListener listener = (event) -> {
@@ -71,6 +76,29 @@ class ServiceIndexUpdaterTests {
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		assertThat(instances()).containsExactly("a:1");
 		assertThat(this.notifications).containsExactly("[orders] 1", "[orders] 2", "[orders] 3");
+	}
+
+	@Test
+	void suspectsAreDoubtfulUntilTheyDieAndComeBeforeUnhealthyInstances() {
+		started(false);
+		change("a:1", MemberStatus.SUSPECT, ORDERS);
+		change("b:1", MemberStatus.ALIVE, UNHEALTHY);
+		assertThat(instances()).isEmpty();
+		assertThat(doubtfulInstances()).containsExactly("a:1");
+		change("a:1", MemberStatus.DEAD, ORDERS);
+		assertThat(doubtfulInstances()).containsExactly("b:1");
+		assertThat(this.notifications).containsExactly("[orders] 0", "[orders] 0", "[orders] 0");
+	}
+
+	@Test
+	void unhealthyInstanceIsNotFoundAfterARebuild() {
+		put("a:1", MemberStatus.ALIVE, UNHEALTHY);
+		started(true);
+		assertThat(instances()).isEmpty();
+		assertThat(doubtfulInstances()).containsExactly("a:1");
+		change("a:1", MemberStatus.ALIVE,
+				Map.of("discovery", ORDERS.get("discovery"), "discovery-health", List.of(1L, true)));
+		assertThat(instances()).containsExactly("a:1");
 	}
 
 	@Test
@@ -152,7 +180,7 @@ class ServiceIndexUpdaterTests {
 		ServiceChangeListener failing = (services, version) -> {
 			throw new IllegalStateException("no");
 		};
-		start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, false, 0,
+		start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, this.doubtful, false, 0,
 				List.of(failing, this::recordNotification)));
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		assertThat(this.notifications).containsExactly("[orders] 1");
@@ -163,7 +191,7 @@ class ServiceIndexUpdaterTests {
 		ServiceIndexUpdater updater = started(false);
 		assertThat(updater.getPhase()).isEqualTo(8);
 		assertThat(updater.isPauseable()).isFalse();
-		assertThat(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, false,
+		assertThat(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, this.doubtful, false,
 				Integer.MAX_VALUE, List.of())
 			.getPhase()).isEqualTo(Integer.MAX_VALUE);
 		updater.destroy();
@@ -171,8 +199,8 @@ class ServiceIndexUpdaterTests {
 	}
 
 	private ServiceIndexUpdater started(boolean includeSuspects) {
-		return start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, includeSuspects, 7,
-				List.of(this::recordNotification)));
+		return start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, this.doubtful,
+				includeSuspects, 7, List.of(this::recordNotification)));
 	}
 
 	private ServiceIndexUpdater start(ServiceIndexUpdater updater) {
@@ -207,6 +235,13 @@ class ServiceIndexUpdaterTests {
 
 	private static Member member(String uri, MemberStatus status, Map<String, @Nullable Object> payload) {
 		return new Member(MemberUri.parse(uri), status, 1, payload, Instant.EPOCH, null, null, null);
+	}
+
+	private List<String> doubtfulInstances() {
+		return this.doubtful.find((known) -> known.instances("orders"))
+			.stream()
+			.map(ServiceInstance::getInstanceId)
+			.toList();
 	}
 
 	private List<String> instances() {

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,8 +10,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.membership.Membership;
@@ -30,8 +34,11 @@ import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,7 +74,9 @@ class OutlierDetectorTests {
 
 	private int failureStatus = 503;
 
-	private PassiveHealthCheck check = check(ServiceSettings.OutlierDetection.DEFAULTS);
+	private PassiveHealthCheck healthCheck;
+
+	private CallTracker check = check(ServiceSettings.OutlierDetection.DEFAULTS);
 
 	/** Chooses among the callable instances. */
 	private Function<List<ServiceInstance>, ServiceInstance> balancer = (callable) -> callable
@@ -76,6 +85,12 @@ class OutlierDetectorTests {
 	private int calls;
 
 	private int mostEjected;
+
+	private int failures;
+
+	private double firstTenantShare = 0.25;
+
+	private UnaryOperator<List<ServiceInstance>> zoneFilter = UnaryOperator.identity();
 
 	@BeforeAll
 	static void printSeed() {
@@ -119,7 +134,7 @@ class OutlierDetectorTests {
 	@Test
 	void standbyThatGetsOnlyRetriesIsNotEjectedInAnOutage() {
 		start(3);
-		complete(new DefaultRequest<>(), this.instances.get(0), 200);
+		complete(begin(this.instances.get(0)), this.instances.get(0), 200);
 		this.balancer = (callable) -> this.instances.get(1 + this.calls++ % 2);
 		run(30);
 		this.balancer = (callable) -> this.instances.get(this.calls++ % 3);
@@ -243,13 +258,90 @@ class OutlierDetectorTests {
 	void timeoutsCountAsFailures() {
 		start(2);
 		for (int i = 0; i < 10; i++) {
-			complete(new DefaultRequest<>(), this.instances.get(1), 200);
-			complete(new DefaultRequest<>(), this.instances.get(1), 200);
+			complete(begin(this.instances.get(1)), this.instances.get(1), 200);
+			complete(begin(this.instances.get(1)), this.instances.get(1), 200);
 			this.check.onComplete(new CompletionContext<>(CompletionContext.Status.FAILED,
-					new SocketTimeoutException("Read timed out"), new DefaultRequest<>(),
+					new SocketTimeoutException("Read timed out"), begin(this.instances.get(0)),
 					new DefaultResponse(this.instances.get(0))));
 		}
 		assertThat(isEjected()).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "40, 1", "40, 0.7", "4, 1" })
+	void tenantThatFailsEverywhereEjectsNoInstanceAndMovesNoOtherTenant(int tenants, double rate) {
+		start(4);
+		assertThat(runTenants(tenants, (tenant, instance) -> tenant == 0 && this.random.nextDouble() < rate)).isZero();
+		assertThat(this.mostEjected).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 4, 40, 4000 })
+	void sickInstanceIsEjectedHoweverFewTenantsItHas(int tenants) {
+		start(4);
+		runTenants(tenants, (tenant, instance) -> instance == 0);
+		assertThat(this.mostEjected).isOne();
+		assertThat(this.failures).isLessThan(60);
+	}
+
+	@Test
+	void tenantThatMakesNearlyAllCallsAndFailsEverywherePausesNoInstance() {
+		start(4);
+		this.firstTenantShare = 0.9;
+		assertThat(runTenants(40, (tenant, instance) -> tenant == 0)).isZero();
+		assertThat(this.mostEjected).isZero();
+	}
+
+	@Test
+	void onlyInstanceOfThePreferredZoneIsEjectedAlthoughItHasOneTenant() {
+		start(4);
+		this.zoneFilter = (callable) -> callable.contains(this.instances.get(0)) ? callable.subList(0, 1) : callable;
+		runTenants(1, (tenant, instance) -> instance == 0);
+		assertThat(this.failures).isLessThan(60);
+	}
+
+	@Test
+	void strayFailuresOfTheOthersDoNotShieldASickInstanceWithOneTenant() {
+		start(4);
+		AtomicInteger sickCalls = new AtomicInteger();
+		AtomicInteger otherCalls = new AtomicInteger();
+		runTenants(1, (tenant, instance) -> (instance == 0) ? sickCalls.incrementAndGet() > 0
+				: otherCalls.incrementAndGet() % 20 == 1);
+		assertThat(sickCalls).hasValueLessThan(60);
+	}
+
+	@Test
+	void instanceIsNotEjectedInFavorOfOneThatRejectsEveryCall() {
+		start(2);
+		for (int i = 0; i < 1000; i++) {
+			complete(begin(this.instances.get(0)), this.instances.get(0), (i % 3 == 0) ? 500 : 200);
+			complete(begin(this.instances.get(1)), this.instances.get(1), 404);
+			assertThat(isEjected()).isFalse();
+		}
+	}
+
+	@Test
+	void sickInstanceIsEjectedBesideATenantThatFailsEverywhere() {
+		start(4);
+		runTenants(40, (tenant, instance) -> tenant == 0 || instance == 2);
+		assertThat(this.instances).filteredOn(this.ejections::isEjectedOrAwaitingTrial)
+			.containsExactly(this.instances.get(2));
+		assertThat(this.mostEjected).isOne();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1000, true", "40, false" })
+	void cancellationCountsOnlyAfterAMuchLongerWaitThanElsewhere(long waitMillis, boolean isEjected) {
+		start(2);
+		for (int i = 0; i < 40 && !isEjected(); i++) {
+			Request<Object> healthy = begin(this.instances.get(1));
+			this.now += TimeUnit.MILLISECONDS.toNanos(20);
+			complete(healthy, this.instances.get(1), 200);
+			begin(this.instances.get(0));
+			this.now += TimeUnit.MILLISECONDS.toNanos(waitMillis);
+			this.check.onCancelled(this.check.takeStartedCall());
+		}
+		assertThat(isEjected()).isEqualTo(isEjected);
 	}
 
 	@Test
@@ -275,14 +367,44 @@ class OutlierDetectorTests {
 		assertThat(run(2)).isEqualTo(2 * CALLS_PER_SECOND / 5);
 	}
 
-	private PassiveHealthCheck check(ServiceSettings.OutlierDetection detection) {
+	private CallTracker check(ServiceSettings.OutlierDetection detection) {
 		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-		return new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf, this.index, this.ejections,
-				new LoadBalancerCacheEvictor(beans, (delay) -> Runnable::run),
-				new ServiceSettingsLookup(
-						new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, false, detection),
-						Map.of()),
-				beans);
+		ServiceSettingsLookup settings = new ServiceSettingsLookup(new ServiceSettings(Duration.ZERO, false,
+				new ServiceSettings.Affinity("tenant", null, null), false, detection), Map.of());
+		this.healthCheck = new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf, this.index,
+				this.ejections, new LoadBalancerCacheEvictor(beans, (delay) -> Runnable::run), settings, beans);
+		return new CallTracker(settings, new InstanceLoadTracker(() -> this.now), this.healthCheck);
+	}
+
+	/**
+	 * Makes calls with affinity keys for two minutes.
+	 * @return the number of calls of tenants other than 0 that have left their instance
+	 */
+	private int runTenants(int tenants, BiPredicate<Integer, Integer> fails) {
+		int disturbed = 0;
+		for (int i = 0; i < 120 * CALLS_PER_SECOND; i++) {
+			this.now += TimeUnit.SECONDS.toNanos(1) / CALLS_PER_SECOND;
+			int tenant = (this.random.nextDouble() < this.firstTenantShare) ? 0 : this.random.nextInt(tenants);
+			List<ServiceInstance> callable = this.instances.stream()
+				.filter((instance) -> !this.ejections.isEjected(instance))
+				.toList();
+			List<ServiceInstance> candidates = this.healthCheck.candidatesFor("t" + tenant,
+					this.zoneFilter.apply(callable));
+			int number = tenant % this.instances.size();
+			while (!candidates.contains(this.instances.get(number))) {
+				number = (number + 1) % this.instances.size();
+			}
+			Request<Object> request = new DefaultRequest<>(new RequestDataContext(
+					new RequestData(HttpMethod.GET, URI.create("/"), null, null, Map.of("tenant", "t" + tenant))));
+			this.check.onStartRequest(request, new DefaultResponse(this.instances.get(number)));
+			boolean failed = fails.test(tenant, number);
+			complete(request, this.instances.get(number), failed ? 500 : 200);
+			this.failures += failed ? 1 : 0;
+			disturbed += (tenant != 0 && number != tenant % this.instances.size()) ? 1 : 0;
+			this.mostEjected = Math.max(this.mostEjected,
+					(int) this.instances.stream().filter(this.ejections::isEjected).count());
+		}
+		return disturbed;
 	}
 
 	private void start(int count) {

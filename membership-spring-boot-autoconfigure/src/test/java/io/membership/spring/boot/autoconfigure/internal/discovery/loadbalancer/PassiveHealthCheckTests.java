@@ -22,7 +22,9 @@ import org.springframework.cloud.client.loadbalancer.CompletionContext.Status;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
+import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.http.client.ClientHttpResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.then;
@@ -40,15 +42,18 @@ class PassiveHealthCheckTests {
 
 	private final ServiceIndex index = new ServiceIndex();
 
-	private final EjectedInstanceTracker ejected = new EjectedInstanceTracker(this.membership,
-			TestServiceInstances::memberOf, () -> 0);
+	private long now;
 
-	private final PassiveHealthCheck check = new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf,
-			this.index, this.ejected,
-			new LoadBalancerCacheEvictor(new DefaultListableBeanFactory(), (delay) -> Runnable::run),
-			new ServiceSettingsLookup(
-					new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, false, null), Map.of()),
-			new DefaultListableBeanFactory());
+	private final EjectedInstanceTracker ejected = new EjectedInstanceTracker(this.membership,
+			TestServiceInstances::memberOf, () -> this.now);
+
+	private final ServiceSettingsLookup settings = new ServiceSettingsLookup(
+			new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, false, null), Map.of());
+
+	private final CallTracker calls = new CallTracker(this.settings, new InstanceLoadTracker(() -> this.now),
+			new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf, this.index, this.ejected,
+					new LoadBalancerCacheEvictor(new DefaultListableBeanFactory(), (delay) -> Runnable::run),
+					this.settings, new DefaultListableBeanFactory()));
 
 	@BeforeEach
 	void setUp() {
@@ -78,6 +83,26 @@ class PassiveHealthCheckTests {
 	}
 
 	@Test
+	void postWithoutAResponseDoesNotEndAnEjection() {
+		complete(Status.FAILED, new ConnectException(), new DefaultResponse(this.instance));
+		Request<Object> request = new DefaultRequest<>();
+		this.calls.onStartRequest(request, new DefaultResponse(this.instance));
+		this.calls.onComplete(new CompletionContext<>(Status.SUCCESS, request, new DefaultResponse(this.instance),
+				mock(ClientHttpResponse.class)));
+		assertThat(this.ejected.isEjected(this.instance)).isTrue();
+	}
+
+	@Test
+	void trialCallThatIsCancelledEarlyDoesNotExtendTheEjection() {
+		complete(Status.FAILED, new ConnectException(), new DefaultResponse(this.instance));
+		this.now += EjectedInstanceTracker.INITIAL_EJECTION_TIME.toNanos();
+		this.calls.onStartRequest(new DefaultRequest<>(), new DefaultResponse(this.instance));
+		assertThat(this.ejected.isEjected(this.instance)).isTrue();
+		this.calls.onCancelled(this.calls.takeStartedCall());
+		assertThat(this.ejected.isEjected(this.instance)).isFalse();
+	}
+
+	@Test
 	void ignoresFailuresAfterTheConnectionWasEstablished() {
 		complete(Status.FAILED, new SocketTimeoutException("Read timed out"), new DefaultResponse(this.instance));
 		complete(Status.FAILED, new IllegalStateException(), new DefaultResponse(this.instance));
@@ -96,7 +121,11 @@ class PassiveHealthCheckTests {
 	}
 
 	private void complete(Status status, @Nullable Throwable error, @Nullable Response<ServiceInstance> response) {
-		this.check.onComplete(new CompletionContext<>(status, error, new DefaultRequest<>(), response, null));
+		Request<Object> request = new DefaultRequest<>();
+		if (response != null) {
+			this.calls.onStartRequest(request, response);
+		}
+		this.calls.onComplete(new CompletionContext<>(status, error, request, response, null));
 	}
 
 	private static ServiceInstance other(int port) {

@@ -31,8 +31,10 @@ class ReachableInstanceFilterTests {
 	private final EjectedInstanceTracker ejected = new EjectedInstanceTracker(this.membership,
 			TestServiceInstances::memberOf, () -> 0);
 
+	private List<ServiceInstance> doubtful = List.of();
+
 	private final ReachableInstanceFilter filter = new ReachableInstanceFilter(this.membership,
-			TestServiceInstances::memberOf, this.ejected);
+			TestServiceInstances::memberOf, this.ejected, (service) -> this.doubtful);
 
 	private final MembershipServiceInstance a = instance("a:1");
 
@@ -75,6 +77,14 @@ class ReachableInstanceFilterTests {
 	}
 
 	@Test
+	void usesDoubtfulInstancesOnlyIfThereIsNoOther() {
+		this.doubtful = List.of(this.b, this.c);
+		this.ejected.recordFailure(this.c);
+		assertThat(filter(this.a)).containsExactly(this.a);
+		assertThat(filter()).containsExactly(this.b);
+	}
+
+	@Test
 	void keepsInstancesOfOtherRegistries() {
 		ServiceInstance other = new DefaultServiceInstance("id", "orders", "d", 80, false);
 		this.ejected.recordFailure(this.a);
@@ -82,7 +92,7 @@ class ReachableInstanceFilterTests {
 	}
 
 	private List<ServiceInstance> filter(ServiceInstance... instances) {
-		return this.filter.filter(Arrays.asList(instances));
+		return this.filter.filter("orders", Arrays.asList(instances));
 	}
 
 	private void markIndirectlyReachable(MembershipServiceInstance instance) {

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure.balance;
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.io.IOException;
 import java.util.Map;
@@ -26,13 +26,13 @@ import org.springframework.web.client.RestTemplate;
  * {@code RestTemplateBuilder} and HTTP service group, so this class decorates that bean.
  * Only a {@code RestTemplate} bean gets a different interceptor.
  */
-final class RequestAttributesPropagator implements BeanPostProcessor {
+public final class RequestAttributesPropagator implements BeanPostProcessor {
 
 	private static final ThreadLocal<Map<String, Object>> current = new ThreadLocal<>();
 
 	private final ListableBeanFactory beans;
 
-	RequestAttributesPropagator(ListableBeanFactory beans) {
+	public RequestAttributesPropagator(ListableBeanFactory beans) {
 		this.beans = beans;
 	}
 

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure.balance;
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -6,9 +6,9 @@ import org.springframework.cloud.client.ServiceInstance;
  * The host and port of a service instance. Unlike the instance object, the address stays
  * equal if a gateway wraps the instance or the instance changes its metadata.
  */
-record ServerAddress(String host, int port) {
+public record ServerAddress(String host, int port) {
 
-	static ServerAddress of(ServiceInstance instance) {
+	public static ServerAddress of(ServiceInstance instance) {
 		return new ServerAddress(instance.getHost(), instance.getPort());
 	}
 

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure.balance;
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -15,17 +15,29 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the keys
  * @param <V> the type of the values, which must not refer to their keys
  */
-final class WeakIdentityMap<K, V> {
+public final class WeakIdentityMap<K, V> {
 
 	private final Map<Key<K>, V> entries = new ConcurrentHashMap<>();
 
 	private final ReferenceQueue<K> collectedKeys = new ReferenceQueue<>();
 
-	V computeIfAbsent(K key, Supplier<V> factory) {
+	public V computeIfAbsent(K key, Supplier<V> factory) {
+		return this.entries.computeIfAbsent(newKey(key), (absent) -> factory.get());
+	}
+
+	void put(K key, V value) {
+		this.entries.put(newKey(key), value);
+	}
+
+	@Nullable V remove(K key) {
+		return this.entries.remove(newKey(key));
+	}
+
+	private Key<K> newKey(K key) {
 		while (this.collectedKeys.poll() instanceof Key<?> collected) {
 			this.entries.remove(collected);
 		}
-		return this.entries.computeIfAbsent(new Key<>(key, this.collectedKeys), (absent) -> factory.get());
+		return new Key<>(key, this.collectedKeys);
 	}
 
 	private static final class Key<K> extends WeakReference<K> {

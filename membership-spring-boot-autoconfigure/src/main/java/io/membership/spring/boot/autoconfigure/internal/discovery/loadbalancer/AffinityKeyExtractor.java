@@ -1,9 +1,8 @@
-package io.membership.spring.boot.autoconfigure.balance;
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.loadbalancer.Request;
@@ -16,7 +15,7 @@ import org.springframework.http.HttpHeaders;
  * load balancer sends all requests with the same affinity key to the same instance. The
  * result does not depend on which HTTP client sends the request. Thread-safe.
  */
-final class AffinityKeyExtractor {
+public final class AffinityKeyExtractor {
 
 	private final @Nullable String attribute;
 
@@ -26,7 +25,7 @@ final class AffinityKeyExtractor {
 
 	private final @Nullable String cookie;
 
-	AffinityKeyExtractor(ServiceSettings.Affinity settings) {
+	public AffinityKeyExtractor(ServiceSettings.Affinity settings) {
 		this.attribute = settings.attribute();
 		this.header = settings.header();
 		this.cookie = settings.cookie();
@@ -34,7 +33,7 @@ final class AffinityKeyExtractor {
 				? Pattern.compile("(?:^|;) *+" + Pattern.quote(this.cookie) + "=\"?([^;\"]*)") : null;
 	}
 
-	boolean isEnabled() {
+	public boolean isEnabled() {
 		return this.attribute != null || this.header != null || this.cookie != null;
 	}
 
@@ -42,7 +41,7 @@ final class AffinityKeyExtractor {
 	 * Returns the key, or {@code null} if the request has none. Must be called on the
 	 * thread that sends the request.
 	 */
-	@Nullable String extract(@Nullable Request<?> request) {
+	public @Nullable String extract(@Nullable Request<?> request) {
 		RequestData requestData = (request != null && request.getContext() instanceof RequestDataContext context)
 				? context.getClientRequest() : null;
 		if (requestData == null) {

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure.balance;
+package io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
  * The active calls and the typical response time of one instance, as this application
  * observes them. Thread-safe.
  */
-final class InstanceLoad {
+public final class InstanceLoad {
 
 	/**
 	 * A call counts as active for one to two such periods. A plain counter would grow
-	 * indefinitely, because Spring Cloud does not report the end of a cancelled call.
+	 * indefinitely with a client that does not report the end of every call.
 	 */
 	static final long ACTIVE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -24,6 +24,15 @@ final class InstanceLoad {
 
 	/** Added to each response time, so that fractions of a millisecond do not matter. */
 	private static final double LATENCY_FLOOR_MILLIS = 1;
+
+	/** The weight that the latest call has in the error rate. */
+	private static final double ERROR_WEIGHT = 1.0 / 32;
+
+	/** Error rates within this factor count as alike. */
+	private static final double ERROR_FACTOR = 1.5;
+
+	/** A difference of error rates that one recent error exceeds. */
+	private static final double ERROR_MARGIN = 0.02;
 
 	private long period;
 
@@ -41,7 +50,8 @@ final class InstanceLoad {
 
 	private volatile double latencyMillis = Double.NaN;
 
-	private volatile boolean hasLastCallFailed;
+	/** The moving average of the share of rejections and failures. */
+	private volatile double errorRate;
 
 	InstanceLoad(long now) {
 		this.period = periodOf(now);
@@ -52,7 +62,7 @@ final class InstanceLoad {
 		this.activeSinceCurrentPeriod++;
 	}
 
-	synchronized void onCallEnd(long startNanos, long now, boolean failed) {
+	synchronized void onCallEnd(long startNanos, long now, CallOutcome outcome, double responseMillis) {
 		advance(now);
 		long age = this.period - periodOf(startNanos);
 		if (age == 0 && this.activeSinceCurrentPeriod > 0) {
@@ -61,17 +71,19 @@ final class InstanceLoad {
 		else if (age == 1 && this.activeSincePreviousPeriod > 0) {
 			this.activeSincePreviousPeriod--;
 		}
-		this.hasLastCallFailed = failed;
-		double sample = Math.log(Math.max(0, now - startNanos) / 1e6 + LATENCY_FLOOR_MILLIS);
-		// An instance must not look fast because it fails quickly
-		if (!failed || (this.samples > 0 && sample > this.logLatency)) {
+		if (outcome != CallOutcome.CANCELLED) {
+			this.errorRate += ((outcome.isError() ? 1 : 0) - this.errorRate) * ERROR_WEIGHT;
+		}
+		double sample = Math.log(responseMillis + LATENCY_FLOOR_MILLIS);
+		// Only a successful response can make an instance look fast
+		if (outcome == CallOutcome.SUCCESS || (this.samples > 0 && sample > this.logLatency)) {
 			this.samples = Math.min(this.samples + 1, SMOOTHING);
 			this.logLatency += (sample - this.logLatency) / this.samples;
 			this.latencyMillis = (this.samples >= MIN_SAMPLES) ? Math.exp(this.logLatency) : Double.NaN;
 		}
 	}
 
-	synchronized int activeCalls(long now) {
+	public synchronized int activeCalls(long now) {
 		advance(now);
 		return this.activeSinceCurrentPeriod + this.activeSincePreviousPeriod;
 	}
@@ -79,12 +91,15 @@ final class InstanceLoad {
 	/**
 	 * Returns the typical response time plus one millisecond, or NaN if it is unknown.
 	 */
-	double latencyMillis() {
+	public double latencyMillis() {
 		return this.latencyMillis;
 	}
 
-	boolean hasLastCallFailed() {
-		return this.hasLastCallFailed;
+	/**
+	 * Returns whether this instance has recently rejected or failed more of its calls.
+	 */
+	public boolean hasMoreErrorsThan(InstanceLoad other) {
+		return this.errorRate > ERROR_FACTOR * other.errorRate + ERROR_MARGIN;
 	}
 
 	/** Returns whether this object has been neither read nor updated for a while. */
@@ -93,7 +108,7 @@ final class InstanceLoad {
 	}
 
 	/** Describes the load for the dashboard. */
-	String describe(long now) {
+	public String describe(long now) {
 		double latency = this.latencyMillis;
 		return "active calls: " + activeCalls(now) + (Double.isNaN(latency) ? ""
 				: String.format(Locale.ROOT, ", response time: %.1f ms", latency - LATENCY_FLOOR_MILLIS));
