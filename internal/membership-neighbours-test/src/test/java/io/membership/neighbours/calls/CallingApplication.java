@@ -18,6 +18,7 @@ import reactor.netty.http.client.HttpClient;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnNotWebApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
@@ -255,8 +256,10 @@ final class CallingApplication implements AutoCloseable {
 	@EnableFeignClients(clients = AnyService.class)
 	static class Clients {
 
+		/** The Web MVC gateway would use this builder for its own calls. */
 		@Bean
 		@LoadBalanced
+		@ConditionalOnNotWebApplication
 		RestClient.Builder rest() {
 			return RestClient.builder();
 		}

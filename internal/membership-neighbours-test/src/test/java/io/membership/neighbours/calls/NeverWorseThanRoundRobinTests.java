@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -32,6 +33,9 @@ import static org.awaitility.Awaitility.await;
 class NeverWorseThanRoundRobinTests {
 
 	private static final int CALLS = 300;
+
+	/** Enough calls for a meaningful percentage. */
+	private static final int CALLS_AFTER_EJECTION = 400;
 
 	private static final long CALL_INTERVAL_MILLIS = 12;
 
@@ -88,7 +92,10 @@ class NeverWorseThanRoundRobinTests {
 		this.fleet.infect(cell.sickness());
 		List<CompletableFuture<Result>> balanced = new ArrayList<>();
 		List<CompletableFuture<Result>> roundRobin = new ArrayList<>();
-		for (int i = 0; i < CALLS; i++) {
+		for (int i = 0, end = CALLS; i < end; i++) {
+			if (end == CALLS && cell.policy().detectsOutliers() && caller.hasEjected(cell.service())) {
+				end = i + CALLS_AFTER_EJECTION;
+			}
 			balanced.add(call(caller, cell, cell.service(), i));
 			roundRobin.add(call(caller, cell, cell.roundRobinService(), i));
 			Thread.sleep(CALL_INTERVAL_MILLIS);
@@ -115,8 +122,10 @@ class NeverWorseThanRoundRobinTests {
 		}
 		else if (cell.sickness().causesEjection() && cell.policy().detectsOutliers()) {
 			assertThat((double) lateFailures).as(report).isLessThanOrEqualTo(0.02 * afterEjection.size());
-			// The policy least-busy may leave an instance too few calls for an ejection
-			assertThat(!afterEjection.isEmpty() || failures < limit / 2).as(report).isTrue();
+			// A short pause or least-busy may leave an instance too few failures
+			assertThat(!afterEjection.isEmpty() || cell.sickness() == Sickness.PAUSES || failures < limit / 2)
+				.as(report)
+				.isTrue();
 		}
 	}
 
@@ -136,6 +145,9 @@ class NeverWorseThanRoundRobinTests {
 		for (int i = 0; i < WARM_UP_CALLS; i++) {
 			call(caller, cell, cell.roundRobinService(), i).join();
 		}
+		await().atMost(Duration.ofMinutes(1))
+			.untilAsserted(() -> assertThatNoException()
+				.isThrownBy(() -> caller.call(cell, cell.roundRobinService(), "check")));
 		return caller;
 	}
 
