@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalLockState {
 
+	/** A request that lasts this long does not come from a single burst of calls. */
+	public static final long CONTINUOUS_CALLS_MILLIS = 2 * SessionEndReason.STALE_MILLIS;
+
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.exclusive.Duty");
 
@@ -74,6 +77,8 @@ public final class LocalLockState {
 	private boolean hasCheckedFencing;
 
 	private boolean handsOverAfterRun;
+
+	private long requestedByPreferredSince;
 
 	private final Set<String> unservedJobs = ConcurrentHashMap.newKeySet();
 
@@ -252,10 +257,14 @@ public final class LocalLockState {
 	 * <p>
 	 * That instance may just have skipped a call that this instance has yet to make. If
 	 * the job cannot catch up, both would skip it after a handover. Such a lock is
-	 * therefore handed over only at the end of a run. An unscheduled call may be one of
-	 * many in a loop, so its lock is not handed over at all.
+	 * therefore handed over only at the end of a run. An unscheduled call may be one of a
+	 * loop that the other instance has already skipped. Its lock therefore moves only
+	 * while that instance keeps calling.
 	 */
 	public synchronized void setRequestedByPreferred(boolean isRequested) {
+		if (!this.handsOverAfterRun) {
+			this.requestedByPreferredSince = this.clock.millis();
+		}
 		this.handsOverAfterRun = isRequested;
 		if (isRequested && jobs().stream().allMatch(ExclusiveJob::canCatchUp)) {
 			handOverIfIdle();
@@ -269,7 +278,8 @@ public final class LocalLockState {
 
 	/** Gives up a requested lock after a run, and returns whether the lease has ended. */
 	public synchronized boolean handOverAfterRunOf(ExclusiveJob job) {
-		if (this.handsOverAfterRun && job.schedule() != null
+		boolean isCalledContinuously = this.clock.millis() - this.requestedByPreferredSince >= CONTINUOUS_CALLS_MILLIS;
+		if (this.handsOverAfterRun && (job.schedule() != null || isCalledContinuously)
 				&& jobs().stream().allMatch((other) -> other == job || other.canCatchUp())) {
 			handOverIfIdle();
 		}

@@ -102,11 +102,16 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	void lockOfAnUnscheduledCallDoesNotMoveByChoice() {
-		LocalLockState lock = new Instance(Idle.class).acquireLock().work.registry().lock(LOCK);
+	void lockOfAnUnscheduledCallMovesOnlyToAnInstanceThatKeepsCalling() {
+		Instance holder = new Instance(Idle.class).acquireLock();
+		LocalLockState lock = holder.work.registry().lock(LOCK);
+		ExclusiveJob calls = lock.jobs().iterator().next();
 		synchronized (lock) {
 			lock.setRequestedByPreferred(true);
-			assertThat(lock.handOverAfterRunOf(lock.jobs().iterator().next())).isFalse();
+			assertThat(lock.handOverAfterRunOf(calls)).isFalse();
+			holder.skew = LocalLockState.CONTINUOUS_CALLS_MILLIS;
+			lock.setRequestedByPreferred(true);
+			assertThat(lock.handOverAfterRunOf(calls)).isTrue();
 		}
 	}
 
