@@ -253,9 +253,8 @@
 							<exclude>io.membership.spring.boot.autoconfigure.internal</exclude>
 							<!-- Public only as a member of a package-private interface, so no application could use it -->
 							<exclude>io.membership.spring.boot.autoconfigure.event.EventObserver$Outcome</exclude>
-							<!-- These attributes have default values, but japicmp mistakes them for new abstract methods -->
-							<exclude>io.membership.spring.boot.exclusive.Exclusive#resumable()</exclude>
-							<exclude>io.membership.spring.boot.exclusive.Exclusive#retries()</exclude>
+							<!-- This attribute has a default value, but japicmp mistakes it for a new abstract method -->
+							<exclude>io.membership.spring.boot.exclusive.Exclusive#job()</exclude>
 						</excludes>
 					</parameter>
 				</configuration>

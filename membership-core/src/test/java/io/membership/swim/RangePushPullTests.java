@@ -426,7 +426,11 @@ class RangePushPullTests {
 				() -> nodes.stream()
 					.allMatch((each) -> each.member(uri(13)).payload().containsKey("k")
 							&& each.member(uri(14)).payload().containsKey("k")));
-		nodes.forEach((each) -> assertThat(each.environment().counts().dropped()).as("%s", each).isEmpty());
+		// A member without extensions refuses an introduction that overtakes the join
+		for (int i = 0; i < nodes.size(); i++) {
+			assertThat(nodes.get(i).environment().counts().dropped()).as("%s", nodes.get(i))
+				.isSubsetOf((i % 2 == 0) ? List.of() : List.of(DropReason.FORWARD_REFUSED));
+		}
 	}
 
 	private void begin() {

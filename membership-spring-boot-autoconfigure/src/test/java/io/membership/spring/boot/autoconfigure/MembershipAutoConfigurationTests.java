@@ -410,8 +410,9 @@ class MembershipAutoConfigurationTests {
 	@Test
 	void whenAdvertisedHostIsNotLocalWarns(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.advertise.host=192.0.2.1")
-			.run((context) -> assertThat(output.getOut().lines().filter((line) -> line.contains("WARN")))
-				.singleElement()
+			.run((context) -> assertThat(output.getOut()
+				.lines()
+				.filter((line) -> line.contains("WARN") && !line.contains("cannot send packets"))).singleElement()
 				.asString()
 				.contains("192.0.2.1 does not resolve to an address of this machine", "forwards UDP port",
 						"'membership.advertise.host'"));

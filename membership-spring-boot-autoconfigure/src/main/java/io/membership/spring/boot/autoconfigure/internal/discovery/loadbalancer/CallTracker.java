@@ -35,7 +35,7 @@ public final class CallTracker implements LoadBalancerLifecycle<Object, Object, 
 	private final WeakIdentityMap<Request<?>, Call> calls = new WeakIdentityMap<>();
 
 	/** Passes a call from Spring Cloud's {@code WebClient} filter to the next filter. */
-	private final ThreadLocal<WeakReference<Call>> startedOnThisThread = new ThreadLocal<>();
+	private static final ThreadLocal<WeakReference<Call>> startedOnThisThread = new ThreadLocal<>();
 
 	private final Map<ServiceSettings.Affinity, AffinityKeyExtractor> keyExtractors = new ConcurrentHashMap<>();
 
@@ -67,7 +67,7 @@ public final class CallTracker implements LoadBalancerLifecycle<Object, Object, 
 			.extract(request);
 		Call call = new Call(instance, key, this.loads.nanoTime());
 		this.calls.put(request, call);
-		this.startedOnThisThread.set(new WeakReference<>(call));
+		startedOnThisThread.set(new WeakReference<>(call));
 		Map<String, Object> exchange = GatewayAttributes.ofWebFlux(request.getContext());
 		// A gateway that retries has given up its previous attempt
 		if (exchange != null && exchange.put(GATEWAY_CALL, call) instanceof Call previous) {
@@ -81,8 +81,8 @@ public final class CallTracker implements LoadBalancerLifecycle<Object, Object, 
 
 	/** Returns the call that this thread has just started, and forgets it. */
 	@Nullable Call takeStartedCall() {
-		WeakReference<Call> started = this.startedOnThisThread.get();
-		this.startedOnThisThread.remove();
+		WeakReference<Call> started = startedOnThisThread.get();
+		startedOnThisThread.remove();
 		return (started != null) ? started.get() : null;
 	}
 
