@@ -15,11 +15,15 @@ record Cell(Sickness sickness, int instances, Client client, boolean hasCircuitB
 			new Cell(Sickness.HANGS, 2, Client.WEB_CLIENT, true, "GET", Policy.OUTLIERS));
 
 	/** Cells that cover every pair of values, and the cancellations of each client. */
-	static final List<Cell> OTHERS = Stream.concat(pairs(), cancellations())
+	private static final List<Cell> OTHERS = Stream.concat(pairs(), cancellations())
 		.distinct()
 		.filter((cell) -> !QUICK.contains(cell))
 		.sorted(Comparator.comparing(Cell::client))
 		.toList();
+
+	static final List<Cell> WITH_REST_CLIENT = OTHERS.stream().filter(Cell::usesRestClient).toList();
+
+	static final List<Cell> WITHOUT_REST_CLIENT = OTHERS.stream().filter((cell) -> !cell.usesRestClient()).toList();
 
 	private static Stream<Cell> pairs() {
 		List<Sickness> sicknesses = List.of(Sickness.values());
@@ -40,6 +44,10 @@ record Cell(Sickness sickness, int instances, Client client, boolean hasCircuitB
 
 	static List<Cell> all() {
 		return Stream.concat(QUICK.stream(), OTHERS.stream()).toList();
+	}
+
+	private boolean usesRestClient() {
+		return this.client.name().startsWith("REST_");
 	}
 
 	/** Each cell has its own service, so that it begins without a history of calls. */

@@ -1,0 +1,136 @@
+package io.membership.neighbours.calls;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Sends the same calls to the same servers, through a policy and by plain round robin. A
+ * call that a healthy server has received does not count as failed, because only an
+ * overloaded machine makes it fail.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(180)
+abstract class AbstractRoundRobinComparison {
+
+	private static final int CALLS = 300;
+
+	/** Enough calls for a meaningful percentage. */
+	private static final int CALLS_AFTER_EJECTION = 400;
+
+	private static final long CALL_INTERVAL_MILLIS = 12;
+
+	private static final int WARM_UP_CALLS = 20;
+
+	private final ServiceFleet fleet = new ServiceFleet();
+
+	private final ExecutorService users = Executors.newCachedThreadPool();
+
+	private @Nullable CallingApplication application;
+
+	AbstractRoundRobinComparison() throws IOException {
+	}
+
+	@AfterAll
+	void stop() throws IOException {
+		this.users.shutdownNow();
+		if (this.application != null) {
+			this.application.close();
+		}
+		this.fleet.close();
+	}
+
+	void compare(Cell cell) throws InterruptedException {
+		CallingApplication caller = prepare(cell);
+		this.fleet.infect(cell.sickness());
+		List<CompletableFuture<Result>> balanced = new ArrayList<>();
+		List<CompletableFuture<Result>> roundRobin = new ArrayList<>();
+		for (int i = 0, end = CALLS; i < end; i++) {
+			if (end == CALLS && cell.policy().detectsOutliers() && caller.hasEjected(cell.service())) {
+				end = i + CALLS_AFTER_EJECTION;
+			}
+			balanced.add(call(caller, cell, cell.service(), i));
+			roundRobin.add(call(caller, cell, cell.roundRobinService(), i));
+			Thread.sleep(CALL_INTERVAL_MILLIS);
+		}
+		List<Result> results = balanced.stream().map(CompletableFuture::join).toList();
+		long limit = roundRobin.stream().map(CompletableFuture::join).filter(Result::hasFailed).count();
+		long failures = results.stream().filter(Result::hasFailed).count();
+		List<Result> afterEjection = results.stream().filter(Result::isAfterEjection).toList();
+		long lateFailures = afterEjection.stream().filter(Result::hasFailed).count();
+		String report = "%s: failed=%d roundRobin=%d afterEjection=%d/%d".formatted(cell.values(), failures, limit,
+				lateFailures, afterEjection.size());
+		System.out.println(report);
+
+		// Four standard deviations, because affinity keys choose their instances by
+		// chance
+		assertThat((double) failures).as(report).isLessThanOrEqualTo(limit + 4 * Math.sqrt(limit + 1.0));
+		if (cell.sickness() == Sickness.NONE) {
+			assertThat(caller.hasEjected(cell.service())).as(report).isFalse();
+			assertThat(
+					results.stream().collect(Collectors.groupingBy(Result::receiver, Collectors.counting())).values())
+				.as(report)
+				.hasSize(cell.instances())
+				.allMatch((calls) -> calls >= CALLS / cell.instances() / 2);
+		}
+		else if (cell.sickness().causesEjection() && cell.policy().detectsOutliers()) {
+			assertThat((double) lateFailures).as(report).isLessThanOrEqualTo(0.02 * afterEjection.size());
+			// A short pause or least-busy may leave an instance too few failures
+			assertThat(!afterEjection.isEmpty() || cell.sickness() == Sickness.PAUSES || failures < limit / 2)
+				.as(report)
+				.isTrue();
+		}
+	}
+
+	private CallingApplication prepare(Cell cell) {
+		CallingApplication.Kind kind = CallingApplication.Kind.of(cell.client());
+		if (this.application == null || this.application.kind() != kind) {
+			if (this.application != null) {
+				this.application.close();
+			}
+			this.application = new CallingApplication(kind, this.fleet);
+		}
+		CallingApplication caller = this.application;
+		this.fleet.infect(Sickness.NONE);
+		this.fleet.offer(cell);
+		await().atMost(Duration.ofMinutes(1)).until(() -> caller.countInstances(cell.service()) == cell.instances());
+		caller.prepareLoadBalancer(cell.service());
+		for (int i = 0; i < WARM_UP_CALLS; i++) {
+			call(caller, cell, cell.roundRobinService(), i).join();
+		}
+		await().atMost(Duration.ofMinutes(1))
+			.untilAsserted(() -> assertThatNoException()
+				.isThrownBy(() -> caller.call(cell, cell.roundRobinService(), "check")));
+		return caller;
+	}
+
+	private CompletableFuture<Result> call(CallingApplication caller, Cell cell, String service, int number) {
+		String id = service + "-" + number;
+		return CompletableFuture.supplyAsync(() -> {
+			boolean isAfterEjection = caller.hasEjected(service);
+			boolean hasFailed = catchThrowable(() -> caller.call(cell, service, id)) != null;
+			int receiver = this.fleet.receiverOf(id);
+			return new Result(hasFailed && receiver == 0, receiver, isAfterEjection);
+		}, this.users);
+	}
+
+	private record Result(boolean hasFailed, int receiver, boolean isAfterEjection) {
+
+	}
+
+}
