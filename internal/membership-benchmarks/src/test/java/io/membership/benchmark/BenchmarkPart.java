@@ -3,6 +3,7 @@ package io.membership.benchmark;
 import java.util.Locale;
 
 import io.membership.benchmark.engine.BenchmarkedEngine;
+import io.membership.benchmark.engine.BenchmarkedEngines;
 
 /**
  * The scenarios that run on one cluster, in the order in which they run. The setting
@@ -60,7 +61,7 @@ enum BenchmarkPart {
 	boolean appliesTo(BenchmarkedEngine engine, int nodes) {
 		return engine.formsCluster() && switch (this) {
 			case PAYLOAD -> engine.hasPayload();
-			case WATCH -> nodes >= BenchmarkScenarios.LARGE && engine.id().equals(PerformanceGoals.SUBJECT);
+			case WATCH -> nodes >= BenchmarkScenarios.LARGE && engine.id().equals(BenchmarkedEngines.SUBJECT);
 			case STARVE -> nodes == BenchmarkScenarios.STARVATION_CLUSTER_SIZE;
 			case TENTH -> nodes >= 10;
 			case REJECT -> nodes >= 5;

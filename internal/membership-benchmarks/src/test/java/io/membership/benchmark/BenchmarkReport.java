@@ -128,11 +128,8 @@ final class BenchmarkReport {
 
 	private final Path directory;
 
-	private final MissedGoalExplanations explanations;
-
-	BenchmarkReport(Path directory, MissedGoalExplanations explanations) {
+	BenchmarkReport(Path directory) {
 		this.directory = directory;
-		this.explanations = explanations;
 	}
 
 	private static Table event(String title, String metric) {
@@ -164,12 +161,6 @@ final class BenchmarkReport {
 		Stream.of(single, remote, remoteRelease).map(SavedResults::machinesOf).forEach(machines::addAll);
 		MarkdownPageBuilder section = new MarkdownPageBuilder(PAGE)
 			.paragraph(INTRODUCTION.formatted(describeMachines(machines)));
-		new PerformanceGoals(results, single, remote, remoteRelease).write(this.explanations, section);
-		Set<String> builds = new TreeSet<>(saved.currentBuilds());
-		Stream.of(single, remote).filter((other) -> !other.isEmpty()).map(SavedResults::buildOf).forEach(builds::add);
-		if (!builds.isEmpty()) {
-			section.paragraph("The goals are judged on build `" + String.join("` and `", builds) + "`.");
-		}
 		TABLES.forEach((table) -> table.write(saved, section));
 		writeCpuLimitTable(saved, section);
 		writeFailures(results, section);
@@ -373,7 +364,7 @@ final class BenchmarkReport {
 			samples.forEach((id, sizes) -> {
 				List<String> row = new ArrayList<>(List.of(BenchmarkedEngines.of(id).product()));
 				columns.forEach((nodes) -> row.add(text(sizes.getOrDefault(nodes, SampleDistribution.of(List.of())))));
-				if (!id.startsWith("membership-") || id.equals(PerformanceGoals.RELEASE)) {
+				if (!id.startsWith("membership-") || id.equals(BenchmarkedEngines.RELEASE)) {
 					rows.add(row);
 				}
 				plot.line(id,
@@ -392,7 +383,8 @@ final class BenchmarkReport {
 		}
 
 		private String text(SampleDistribution sample) {
-			return (this.showsTotals && !sample.isEmpty()) ? PerformanceGoals.total(sample)
+			return (this.showsTotals && !sample.isEmpty()) ? ReportNumberFormat.count(sample.sum()) + " in "
+					+ sample.size() + ((sample.size() == 1) ? " run" : " runs")
 					: ReportNumberFormat.count(sample.median());
 		}
 

@@ -31,8 +31,7 @@ class BenchmarkReportTests {
 		failed.addFailure("all see all 1000");
 		failed.addCommand("full engines=jgroups nodes=1000");
 		failed.save(this.directory.resolve(SavedResults.file("jgroups", 1000, BenchmarkPart.KILL)));
-		new BenchmarkReport(this.directory, MissedGoalExplanations.parse("## kill-20\n\nThe cause is unknown."))
-			.write(this.directory.resolve("docs"));
+		new BenchmarkReport(this.directory).write(this.directory.resolve("docs"));
 		this.report = Files.readString(this.directory.resolve("docs/benchmarks.md"));
 	}
 
@@ -100,14 +99,8 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void goalsComeFirst() {
-		assertThat(this.report).containsSubsequence("## Goals", "met: 1, missed: 1,", "The cause is unknown",
-				"judged on build `aaaa`", "## A member is killed");
-	}
-
-	@Test
 	void releaseHasARowBesideTheCurrentEngine() throws IOException {
-		save(PerformanceGoals.RELEASE, 20, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 0.04);
+		save(BenchmarkedEngines.RELEASE, 20, BenchmarkScenarios.KILL + BenchmarkScenarios.LAST, 0.04);
 		write();
 		assertThat(this.report).contains("| membership | 0.25 | 0.50 |\n| membership, release 3414fb0f | 0.04 | – |");
 		assertThat(this.directory.resolve("docs/benchmarks.tsv")).content().contains("\t0.04\t1\t3414fb0f\n");

@@ -172,17 +172,16 @@ public final class ClusterBenchmark {
 		if (parts.contains("beside")) {
 			benchmark.runSideBySide(ids);
 		}
-		if (parts.contains("remote") && ids.contains(PerformanceGoals.SUBJECT)) {
+		if (parts.contains("remote") && ids.contains(BenchmarkedEngines.SUBJECT)) {
 			benchmark.runRemoteMembers(false);
 		}
-		if (parts.contains("remote") && ids.contains(PerformanceGoals.RELEASE)) {
+		if (parts.contains("remote") && ids.contains(BenchmarkedEngines.RELEASE)) {
 			benchmark.runRemoteMembers(true);
 		}
-		if (parts.contains("operations") && ids.contains(PerformanceGoals.SUBJECT)) {
+		if (parts.contains("operations") && ids.contains(BenchmarkedEngines.SUBJECT)) {
 			benchmark.runOperations();
 		}
-		new BenchmarkReport(benchmark.resultsDirectory(), MissedGoalExplanations.load())
-			.write(Path.of(benchmark.settings.text("output")));
+		new BenchmarkReport(benchmark.resultsDirectory()).write(Path.of(benchmark.settings.text("output")));
 		Runtime.getRuntime().halt(0);
 	}
 
@@ -210,8 +209,8 @@ public final class ClusterBenchmark {
 	 */
 	private void runSideBySide(List<String> selected) throws IOException, InterruptedException {
 		List<BenchmarkedEngine> engines = Stream
-			.of(PerformanceGoals.SUBJECT, PerformanceGoals.RELEASE, PerformanceGoals.ECHO, PerformanceGoals.MEMBERLIST,
-					PerformanceGoals.SCALECUBE)
+			.of(BenchmarkedEngines.SUBJECT, BenchmarkedEngines.RELEASE, BenchmarkedEngines.ECHO, "memberlist",
+					"scalecube")
 			.filter(selected::contains)
 			.map(BenchmarkedEngines::of)
 			.toList();

@@ -90,22 +90,12 @@ final class SavedResults {
 
 	/** Returns this project's commit for a figure, or the version of another product. */
 	String build(String engine, int nodes, String metric) {
-		if (engine.equals(PerformanceGoals.RELEASE)) {
+		if (engine.equals(BenchmarkedEngines.RELEASE)) {
 			return ReleasedEngine.BUILD;
 		}
-		return (engine.startsWith(PerformanceGoals.SUBJECT) || engine.equals(PerformanceGoals.ECHO))
+		return (engine.startsWith(BenchmarkedEngines.SUBJECT) || engine.equals(BenchmarkedEngines.ECHO))
 				? this.builds.getOrDefault(new Figure(engine, nodes, metric), "unknown")
 				: BenchmarkedEngines.of(engine).title();
-	}
-
-	/** Returns all builds from which the current engine has figures. */
-	Set<String> currentBuilds() {
-		return this.builds.entrySet()
-			.stream()
-			.filter((entry) -> entry.getKey().engine().equals(PerformanceGoals.SUBJECT)
-					&& !entry.getKey().metric().equals(BenchmarkScenarios.IDLE))
-			.map(Map.Entry::getValue)
-			.collect(Collectors.toCollection(TreeSet::new));
 	}
 
 	/**
@@ -114,8 +104,8 @@ final class SavedResults {
 	 */
 	String describeBuilds(String metric) {
 		Map<String, List<String>> sizes = new LinkedHashMap<>();
-		for (int nodes : this.byEngine.get(PerformanceGoals.SUBJECT).keySet()) {
-			String build = this.builds.get(new Figure(PerformanceGoals.SUBJECT, nodes, metric));
+		for (int nodes : this.byEngine.get(BenchmarkedEngines.SUBJECT).keySet()) {
+			String build = this.builds.get(new Figure(BenchmarkedEngines.SUBJECT, nodes, metric));
 			if (build != null) {
 				sizes.computeIfAbsent(build, (key) -> new ArrayList<>()).add(String.valueOf(nodes));
 			}

@@ -14,6 +14,13 @@ public final class BenchmarkedEngines {
 	 */
 	public static final String TARANTOOL_DIRECTORY_PROPERTY = "membership.benchmark.reference";
 
+	/** The ID of this project's engine. */
+	public static final String SUBJECT = "membership";
+
+	public static final String RELEASE = SUBJECT + "-" + ReleasedEngine.BUILD;
+
+	public static final String ECHO = "echo";
+
 	private BenchmarkedEngines() {
 	}
 
