@@ -14,10 +14,7 @@ public enum MembershipExtension {
 	 * A node that shows signs of being slow itself lengthens its protocol period, ack
 	 * timeout and gossip period, to avoid suspecting healthy members (Lifeguard §IV.A,
 	 * <em>local health aware probe</em>). It does the same when acks arrive too late,
-	 * which indicates that other members or the network are overloaded. A node whose
-	 * protocol thread has a backlog, or that is suspected repeatedly, also gossips less.
-	 * A node is slower to suspect members after recent suspicions were refuted. A slow
-	 * node verifies many simultaneous deaths with fewer packets.
+	 * which indicates that other members or the network are overloaded.
 	 */
 	LOCAL_HEALTH,
 
@@ -53,12 +50,11 @@ public enum MembershipExtension {
 	ADAPTIVE_TIMEOUT,
 
 	/**
-	 * A node forwards new updates immediately, within a budget, and repeats them in
-	 * dedicated gossip rounds, in addition to piggybacking them on probes. The number of
-	 * retransmissions depends on the cluster size instead of the time to live that the
-	 * sender attached, and is lower for an update that was forwarded immediately. This
-	 * extension is required to {@linkplain Membership#publish publish} and receive
-	 * events.
+	 * A node forwards new updates immediately, and repeats them in dedicated gossip
+	 * rounds, in addition to piggybacking them on probes. The number of retransmissions
+	 * depends on the cluster size instead of the time to live that the sender attached,
+	 * and is lower for an update that was forwarded immediately. This extension is
+	 * required to {@linkplain Membership#publish publish} and receive events.
 	 */
 	GOSSIP,
 

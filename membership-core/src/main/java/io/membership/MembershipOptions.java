@@ -372,9 +372,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the interval between gossip rounds. New updates do not wait for a round,
-		 * unless they exceed a budget that refills faster with a shorter interval. The
-		 * default is 200 ms.
+		 * Sets the interval between gossip rounds. New updates do not wait for a round.
+		 * The default is 200 ms.
 		 * @param gossipPeriod at least 1 ms
 		 * @return this builder
 		 */

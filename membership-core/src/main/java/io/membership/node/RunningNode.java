@@ -146,7 +146,7 @@ final class RunningNode {
 		this.addressManager = addressManager;
 		RandomGenerator random = platform.createRandom();
 		RandomGenerator secureRandom = SeededPlatform.createSecureRandom(platform);
-		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0, false);
+		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0);
 		this.memberList = memberList;
 		this.changeLogger = new MemberChangeLogger(platform::nanoTime);
 		this.listeners = listeners;

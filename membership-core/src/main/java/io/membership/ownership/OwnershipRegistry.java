@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import io.membership.Evidence;
-import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
@@ -230,11 +229,6 @@ public final class OwnershipRegistry implements MembershipObserver {
 
 	Collection<RendezvousOwnership> ownerships() {
 		return this.ownerships.values();
-	}
-
-	/** Returns a member's smoothed round-trip time, or {@code null} if it is unknown. */
-	@Nullable Duration roundTripTime(MemberUri member) {
-		return this.node.member(member).map(Member::roundTripTime).orElse(null);
 	}
 
 	MemberUri self() {

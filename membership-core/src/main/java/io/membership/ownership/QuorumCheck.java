@@ -1,6 +1,5 @@
 package io.membership.ownership;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,7 +12,6 @@ import io.membership.MemberUri;
 import io.membership.message.Hash64;
 import io.membership.swim.SwimProtocol;
 import io.membership.swim.state.ProtocolEnvironment;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to confirm that the quorums of some jobs are reachable. A participant
@@ -46,19 +44,6 @@ final class QuorumCheck {
 	 */
 	private static final int MAX_RETRIES_WITHOUT_QUORUM = 8;
 
-	/**
-	 * The number of delayed acks that a congested check has at least. A pause of this
-	 * process delays only the few acks that are in flight, and a check of fewer members
-	 * costs too little to cause an overload.
-	 */
-	private static final int MIN_DELAYED_ACKS = 3;
-
-	/**
-	 * The number of unanswered members from which a check is too costly to repeat at
-	 * once.
-	 */
-	private static final int MANY_UNANSWERED_MEMBERS = 8;
-
 	private final OwnershipRegistry registry;
 
 	private final ProtocolEnvironment environment;
@@ -88,10 +73,6 @@ final class QuorumCheck {
 	private int rounds;
 
 	private long lastPingNanos;
-
-	private int directAcks;
-
-	private int delayedAcks;
 
 	QuorumCheck(OwnershipRegistry registry, ProtocolEnvironment environment, SwimProtocol protocol,
 			List<RendezvousOwnership> jobs, PingHistory history) {
@@ -127,19 +108,6 @@ final class QuorumCheck {
 			sendRound();
 		}
 		return !hasEnded;
-	}
-
-	/**
-	 * Returns whether several acks were delayed, and either the check has failed or most
-	 * of its acks were delayed. A missing ack does not indicate congestion, because the
-	 * member may be down or cut off.
-	 */
-	boolean wasCongested() {
-		return this.delayedAcks >= MIN_DELAYED_ACKS && (isAnyQuorumMissing() || 2 * this.delayedAcks > this.directAcks);
-	}
-
-	boolean hasFailedAfterManyPings() {
-		return isAnyQuorumMissing() && this.unanswered.size() >= MANY_UNANSWERED_MEMBERS;
 	}
 
 	private void sendRound() {
@@ -202,14 +170,12 @@ final class QuorumCheck {
 
 	private void ping(MemberUri member) {
 		long sentNanos = this.environment.nanoTime();
-		Duration usualRoundTrip = this.registry.roundTripTime(member);
 		this.lastPingNanos = sentNanos;
 		this.history.slowMembers().add(member);
 		if (!this.responders.contains(member)) {
 			this.unanswered.add(member);
 		}
-		this.protocol.call(member, member,
-				() -> onDirectAck(member, this.environment.nanoTime() - sentNanos, usualRoundTrip));
+		this.protocol.call(member, member, () -> onDirectAck(member, this.environment.nanoTime() - sentNanos));
 	}
 
 	/**
@@ -228,10 +194,8 @@ final class QuorumCheck {
 		});
 	}
 
-	private void onDirectAck(MemberUri member, long roundTripNanos, @Nullable Duration usualRoundTrip) {
+	private void onDirectAck(MemberUri member, long roundTripNanos) {
 		long period = this.registry.handoverNanos();
-		this.directAcks++;
-		this.delayedAcks += QuorumCheckBackoff.isDelayed(roundTripNanos, usualRoundTrip, period) ? 1 : 0;
 		if (roundTripNanos < period / ROUNDS_PER_PERIOD / 2) {
 			this.history.slowMembers().remove(member);
 		}

@@ -13,10 +13,8 @@ package io.membership.swim;
  * responses from seed nodes or members but gets none.
  * @param answeredNanos when this node last received a response. While this node has
  * nobody to expect a response from, the time advances as if responses were arriving.
- * @param detectionDelayed whether this node is withholding suspicions because recent ones
- * were false
  */
 public record ProtocolState(long periodBegunNanos, long periodNanos, int pendingRumors, int tombstones,
-		boolean duplicateUri, boolean unanswered, long answeredNanos, boolean detectionDelayed) {
+		boolean duplicateUri, boolean unanswered, long answeredNanos) {
 
 }

@@ -17,10 +17,8 @@ import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.LocalMemberAnnouncer;
-import io.membership.swim.gossip.MassFailureVerifier;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.gossip.PiggybackSender;
-import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.gossip.TarantoolIntroducer;
 import io.membership.swim.gossip.TarantoolPayloadLimit;
@@ -41,7 +39,9 @@ import io.membership.swim.probe.LateAckDetector;
 import io.membership.swim.probe.LifelineMonitor;
 import io.membership.swim.probe.OneShotPinger;
 import io.membership.swim.probe.PingHandler;
+import io.membership.swim.probe.PingSender;
 import io.membership.swim.probe.Probe;
+import io.membership.swim.probe.ProbeContext;
 import io.membership.swim.probe.ProbeRouting;
 import io.membership.swim.probe.ProbeSchedule;
 import io.membership.swim.probe.SameHostCrashProber;
@@ -56,7 +56,6 @@ import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.ProtocolRunState;
 import io.membership.swim.state.Suspicion;
 import io.membership.swim.sync.AntiEntropyScheduler;
-import io.membership.swim.sync.ExchangePeerSelector;
 import io.membership.swim.sync.MemberListDivergenceTracker;
 import io.membership.swim.sync.PauseRecovery;
 import io.membership.swim.sync.PushPullExchange;
@@ -70,10 +69,6 @@ import org.jspecify.annotations.Nullable;
  * listener or callback instead, and this class forwards the call.
  */
 final class ProtocolWiring {
-
-	private final ProtocolEnvironment environment;
-
-	private final Supplier<MembershipOptions> options;
 
 	private final LocalHealth health;
 
@@ -98,8 +93,6 @@ final class ProtocolWiring {
 	private final LifelineMonitor lifelines;
 
 	private final IcmpRefusalFilter refusalFilter;
-
-	private final RefutationMonitor refutations;
 
 	private final DeathVerifier verifier;
 
@@ -126,6 +119,8 @@ final class ProtocolWiring {
 	private final ProbeRouting routing;
 
 	private final InflightProbes probes;
+
+	private final ProbeContext probeContext;
 
 	private final OneShotPinger pinger;
 
@@ -156,8 +151,6 @@ final class ProtocolWiring {
 	ProtocolWiring(ProtocolEnvironment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
 			Function<EventProtocolBridge, EventProtocolBridge.EventProtocol> eventProtocolFactory,
 			Runnable onCapabilitiesChanged) {
-		this.environment = environment;
-		this.options = options;
 		this.health = new LocalHealth(environment, environment, options);
 		this.clock = new PauseAwareClock(environment, environment, options, this.health, new ClockListener());
 		this.runState = new ProtocolRunState(this.clock);
@@ -183,12 +176,8 @@ final class ProtocolWiring {
 				this.limiter, this::onLifelineBroken);
 		this.refusalFilter = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
 				this.capabilities, this.lifelines);
-		this.refutations = new RefutationMonitor(environment, options);
-		VerifierRequests verifierRequests = new VerifierRequests();
-		MassFailureVerifier massFailure = new MassFailureVerifier(environment, options, this.health, this.table,
-				this.refutations, verifierRequests);
-		this.verifier = new DeathVerifier(options, this.health, this.table, this.capabilities, this.refusalFilter,
-				this.disseminator, massFailure, verifierRequests);
+		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusalFilter, this.disseminator,
+				new VerifierRequests());
 		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
 				this.clock, this.table, this.capabilities, this.disseminator, this::contact);
 		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
@@ -196,7 +185,7 @@ final class ProtocolWiring {
 		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
 				this.capabilities, this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
 		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.disseminator, this.announcer,
-				this.verifier, this.refutations, clusterFilter, this.admission, payloadLimit);
+				this.verifier, clusterFilter, this.admission, payloadLimit);
 		HostNameWarning hostNameWarning = new HostNameWarning(environment, options, this.table);
 
 		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner, hostNameWarning);
@@ -213,7 +202,6 @@ final class ProtocolWiring {
 				this.capabilities, this.pushPull);
 		this.antiEntropy = new AntiEntropyScheduler(environment, environment, environment, options, this.clock,
 				this.health, this.table, this.capabilities, this.disseminator, this.pushPull, this.divergence,
-				new ExchangePeerSelector(options, this.table, this.capabilities, this.joiner::aliveSeeds),
 				this.gossip::receive);
 		this.pauseRecovery = new PauseRecovery(environment, options, this.clock, this.health, this.table,
 				this.disseminator, this.antiEntropy, this::contact);
@@ -223,6 +211,10 @@ final class ProtocolWiring {
 		LateAckDetector lateAcks = new LateAckDetector(options, this.health);
 		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.limiter, lateAcks,
 				this::newProbe);
+		this.probeContext = new ProbeContext(environment, environment, environment, options, this.clock, this.health,
+				this.table, this.routing,
+				new PingSender(options, this.table, this.capabilities, this.limiter, this.piggyback, this.antiEntropy),
+				this.probes);
 		this.pinger = new OneShotPinger(environment, this.table, this.limiter, this.runState, this.probes,
 				this.piggyback);
 		SelfReachabilityCheck selfCheck = new SelfReachabilityCheck(this.table);
@@ -232,7 +224,7 @@ final class ProtocolWiring {
 				this.probes, this::probeOnSameHost);
 		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.limiter);
 		this.detector = new FailureDetector(environment, options, this.clock, this.health, this.table, this.probes,
-				this.verifier, this.refutations, this.refusalFilter, this.joiner, this.isolation, schedule, selfCheck,
+				this.verifier, this.refusalFilter, this.joiner, this.isolation, schedule, selfCheck,
 				this.sameHostProber, this.reporter);
 		this.finalPingSender = new FinalPingSender(this.health, this.table, this.probes, this.routing,
 				this.verifier::onFinalPingUnanswered);
@@ -258,9 +250,7 @@ final class ProtocolWiring {
 	}
 
 	private Probe newProbe(Probe.Reason reason, ProbeData data, Probe.Listener listener) {
-		return new Probe(this.environment, this.environment, this.environment, this.options, this.clock, this.health,
-				this.table, this.capabilities, this.limiter, this.piggyback, this.routing, this.antiEntropy,
-				this.probes, reason, data, listener);
+		return new Probe(this.probeContext, reason, data, listener);
 	}
 
 	// Callbacks to components that are constructed later
@@ -412,7 +402,6 @@ final class ProtocolWiring {
 
 		@Override
 		public void onMissedPeriod() {
-			ProtocolWiring.this.refutations.onMissedPeriod();
 			ProtocolWiring.this.pauseRecovery.onMissedPeriod();
 		}
 

@@ -499,7 +499,7 @@ public final class SwimProtocol {
 		return new ProtocolState(this.wiring.detector().periodStartNanos(), this.wiring.detector().periodNanos(),
 				this.wiring.disseminator().size(), this.wiring.table().departed().tombstones(),
 				this.wiring.duplicateDetector().hasDuplicate(), this.wiring.isolation().isIsolated(),
-				this.wiring.isolation().lastResponseNanos(), this.wiring.detector().isDetectionDelayed());
+				this.wiring.isolation().lastResponseNanos());
 	}
 
 	/**

@@ -31,8 +31,7 @@
  * <li>{@code GossipHandler} applies each piggybacked rumor to the
  * {@code MemberTable}.</li>
  * <li>{@code RumorDisseminator} queues the rumors that changed the table for further
- * gossip, and {@code RumorBroadcaster} forwards the new ones immediately if its budget
- * allows.</li>
+ * gossip, and {@code RumorBroadcaster} forwards the new ones immediately.</li>
  * <li>{@code MessageDispatcher} passes a PING to {@code PingHandler}, an ACK or NACK to
  * {@code AckHandler}, a sync message to {@code AntiEntropyScheduler}, and an application
  * event to {@code EventBroadcaster}.</li>

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import io.membership.Evidence;
 import io.membership.Member;
@@ -25,29 +24,19 @@ import io.membership.swim.FakePeer;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Tests how many pings a {@link QuorumCheck} sends, and when it reports congestion or a
- * costly failure. The random seed is 3.
- */
+/** Tests for {@link QuorumCheck}. The random seed is 3. */
 class QuorumCheckTests {
 
 	private static final String JOB = "job";
 
 	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE;
 
-	private static final Duration USUAL_ROUND_TRIP = Duration.ofMillis(100);
-
-	/** Less than a quarter of a protocol period above the usual round trip. */
-	private static final Duration PROMPT = Duration.ofMillis(340);
-
-	/** More than a quarter of a protocol period above the usual round trip. */
-	private static final Duration DELAYED = Duration.ofMillis(360);
+	private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
 	private static final Duration STEP = Duration.ofMillis(1);
 
@@ -70,42 +59,12 @@ class QuorumCheckTests {
 	private int participants;
 
 	@ParameterizedTest
-	@CsvSource({
-	// @formatter:off
-			// Columns: prompt acks, delayed acks, silent participants, expected result
-			"0, 2, 1, false",
-			"0, 2, 0, false",
-			"9, 3, 1, true",
-			"3, 3, 0, false",
-			"2, 3, 0, true",
-			"0, 0, 9, false"
-			// @formatter:on
-	})
-	void threeDelayedAcksShowCongestionIfTheCheckFailsOrTheyAreTheMajority(int prompt, int delayed, int silent,
-			boolean isCongested) {
-		addAnswering(prompt, PROMPT);
-		addAnswering(delayed, DELAYED);
-		addSilent(silent);
-		QuorumCheck check = runCheck(this.participants);
-		assertThat(this.job.isQuorumLost()).isEqualTo(silent > 0);
-		assertThat(check.wasCongested()).isEqualTo(isCongested);
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "7, false", "8, true" })
-	void failureIsCostlyFromEightSilentParticipants(int silent, boolean isCostly) {
-		addSilent(silent);
-		assertThat(runCheck(silent).hasFailedAfterManyPings()).isEqualTo(isCostly);
-	}
-
-	@Test
-	void successfulCheckIsNotACostlyFailure() {
-		addAnswering(4, PROMPT);
+	@CsvSource({ "4, false", "3, true" })
+	void quorumIsLostIfTooFewParticipantsAnswer(int answering, boolean isLost) {
+		addAnswering(answering, ROUND_TRIP);
 		addSilent(20);
-		QuorumCheck check = runCheck(4);
-		assertThat(this.silentParticipants).filteredOn((peer) -> !peer.received().isEmpty())
-			.hasSizeGreaterThanOrEqualTo(8);
-		assertThat(check.hasFailedAfterManyPings()).isFalse();
+		runCheck(4);
+		assertThat(this.job.isQuorumLost()).isEqualTo(isLost);
 	}
 
 	@ParameterizedTest
@@ -122,7 +81,7 @@ class QuorumCheckTests {
 			.hasSize(requiredAcks + 2 * pingsPerRetry);
 	}
 
-	private QuorumCheck runCheck(int requiredAcks) {
+	private void runCheck(int requiredAcks) {
 		this.job.setMinimumMembers(requiredAcks + 1);
 		this.job.takePart();
 		QuorumCheck check = new QuorumCheck(this.registry, this.node.environment(), this.node.protocol(),
@@ -134,7 +93,6 @@ class QuorumCheckTests {
 				this.answerDelays.entrySet().removeIf((entry) -> tryAnswer(entry.getKey(), entry.getValue()));
 			}
 		}
-		return check;
 	}
 
 	/** Schedules the ack of a participant's first ping, if that ping has arrived. */
@@ -175,7 +133,7 @@ class QuorumCheckTests {
 	private static Member participant(MemberUri uri) {
 		Map<String, @Nullable Object> payload = new HashMap<>();
 		payload.put(Ownership.PAYLOAD_KEY, JobWeights.toPayload(Map.of(JobWeights.jobId(Hash64.of(JOB)), 1)));
-		return new Member(uri, MemberStatus.ALIVE, 1, payload, Instant.EPOCH, null, USUAL_ROUND_TRIP, null);
+		return new Member(uri, MemberStatus.ALIVE, 1, payload, Instant.EPOCH, null, ROUND_TRIP, null);
 	}
 
 	/** Returns the few operations of a node that the registry uses during a check. */
@@ -183,7 +141,6 @@ class QuorumCheckTests {
 		return (Membership) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Membership.class },
 				(proxy, method, arguments) -> switch (method.getName()) {
 					case "myself" -> participant(this.node.uri());
-					case "member" -> Optional.of(participant((MemberUri) arguments[0]));
 					case "options" -> OPTIONS;
 					case "setPayload" -> null;
 					default -> throw new UnsupportedOperationException(method.getName());

@@ -20,6 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests for {@link FinalPingSender} in a complete node, with random seed 40.
+ * <p>
+ * Without final pings, the deployment scenario {@code firewall} has false deaths, and
+ * {@code pause} takes several times as long.
  */
 class FinalPingSenderTests {
 

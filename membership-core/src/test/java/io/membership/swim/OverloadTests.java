@@ -8,7 +8,6 @@ import io.membership.Evidence;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.RumorExtensionFields;
 import io.membership.swim.probe.Probe;
@@ -47,34 +46,6 @@ class OverloadTests {
 				(known) -> this.parts.table().apply(known.as(MemberStatus.SUSPECT).with(accusation), RUMOR_EVIDENCE));
 		this.cluster.advance(Duration.ofMillis(1));
 		assertThat(this.parts.probes().count(Probe.Reason.SAME_HOST)).isEqualTo(SameHostCrashProber.MAX_REFUSAL_PROBES);
-	}
-
-	@Test
-	void gossipValidatesNoMoreAddressesWhileValidationsArePending() {
-		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
-		List<FakePeer> unvalidated = this.peers.subList(3, 100);
-		unvalidated.forEach((peer) -> this.parts.table().apply(peer.alive(1), RUMOR_EVIDENCE));
-		Rumor large = SwimTestData.rumor(unvalidated.get(0).uri(), MemberStatus.ALIVE, 2,
-				SwimTestData.payloadOfSize(500));
-		this.parts.gossip().applyAndGossip(large.withTimeToLive(0), RUMOR_EVIDENCE);
-		this.cluster.advance(Duration.ofMillis(900));
-		assertThat(unvalidated).filteredOn((peer) -> !peer.received(Message.Ping.class).isEmpty()).hasSizeBetween(1, 3);
-	}
-
-	@Test
-	void gossipValidatesNoAddressWhileManyMembersAreChanging() {
-		this.peers.forEach(FakePeer::answering);
-		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
-		this.cluster.advance(Duration.ofMillis(5050));
-		this.peers.forEach(FakePeer::clearReceived);
-		List<FakePeer> unvalidated = this.peers.subList(3, 100);
-		unvalidated.forEach((peer) -> this.parts.gossip()
-			.applyAndGossip(
-					peer.alive(1).with(RumorExtensionFields.ofSelf(RumorExtensionFields.UNKNOWN, 1)).withTimeToLive(0),
-					RUMOR_EVIDENCE));
-		this.cluster.advance(Duration.ofMillis(900));
-		assertThat(this.peers).filteredOn((peer) -> !peer.received().isEmpty()).hasSizeGreaterThanOrEqualTo(3);
-		assertThat(unvalidated).allSatisfy((peer) -> assertThat(peer.received()).isEmpty());
 	}
 
 	@Test

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.membership.Evidence;
 import io.membership.MemberUri;
@@ -18,11 +17,9 @@ import io.membership.swim.gossip.DuplicateUriDetector;
 import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.LocalMemberAnnouncer;
-import io.membership.swim.gossip.MassFailureVerifier;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.PiggybackSender;
-import io.membership.swim.gossip.RefutationMonitor;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.gossip.TarantoolPayloadLimit;
 import io.membership.swim.probe.EventReplayProtection;
@@ -39,7 +36,6 @@ import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.Suspicion;
 import io.membership.swim.sync.AntiEntropyScheduler;
-import io.membership.swim.sync.ExchangePeerSelector;
 import io.membership.swim.sync.MemberListDivergenceTracker;
 import io.membership.swim.sync.PushPullExchange;
 
@@ -153,10 +149,7 @@ public final class ProtocolFixture {
 
 	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
 			DeathVerifier.VerificationPinger requests) {
-		return new DeathVerifier(this.options, this.health, this.table, this.capabilities, refusals, dissemination,
-				new MassFailureVerifier(this.environment, this.options, this.health, this.table,
-						new RefutationMonitor(this.environment, this.options), requests),
-				requests);
+		return new DeathVerifier(this.options, this.table, this.capabilities, refusals, dissemination, requests);
 	}
 
 	public ForeignClusterFilter newForeignClusterFilter(RumorDisseminator dissemination, Consumer<MemberUri> contact) {
@@ -173,7 +166,7 @@ public final class ProtocolFixture {
 	public GossipHandler newGossipHandler(RumorDisseminator dissemination, LocalMemberAnnouncer self,
 			DeathVerifier verifier, ForeignClusterFilter foreignClusterFilter, MemberAdmission admission) {
 		return new GossipHandler(this.clock, this.table, this.capabilities, dissemination, self, verifier,
-				new RefutationMonitor(this.environment, this.options), foreignClusterFilter, admission,
+				foreignClusterFilter, admission,
 				new TarantoolPayloadLimit(this.environment, this.options, this.table, this.capabilities));
 	}
 
@@ -193,7 +186,7 @@ public final class ProtocolFixture {
 		PushPullExchange exchange = newPushPullExchange();
 		return new AntiEntropyScheduler(this.environment, this.environment, this.environment, this.options, this.clock,
 				this.health, this.table, this.capabilities, dissemination, exchange, newDivergenceTracker(exchange),
-				new ExchangePeerSelector(this.options, this.table, this.capabilities, Stream::empty), onRumor);
+				onRumor);
 	}
 
 	public Suspicion newSuspicion(MemberUri suspect) {

@@ -2,21 +2,18 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Message.Capability;
+import io.membership.message.Rumor;
+import io.membership.message.RumorExtensionFields;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
 
 import static io.membership.swim.SwimTestData.EVIDENCE;
 import static io.membership.swim.SwimTestData.rumor;
@@ -26,6 +23,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests which rumors a node broadcasts, and when it falls back to gossip rounds. The
  * cluster has 20 members, and the node sends no periodic probes.
+ * <p>
+ * Without broadcasts, the deployment scenario {@code cold-start} takes four times as
+ * long, and {@code rolling-deployment} needs a third more bytes.
  */
 class RumorBroadcastTests {
 
@@ -117,6 +117,10 @@ class RumorBroadcastTests {
 		assertThat(transmissionsOf(crash)).isEqualTo(3 + gossiped);
 	}
 
+	/**
+	 * Without the wait, the deployment scenario {@code rolling-deployment} needs a sixth
+	 * more bytes.
+	 */
 	@Test
 	void gossipRoundsWaitForTheEndOfTheBroadcast() {
 		List<Rumor> updates = IntStream.range(1, 4).mapToObj((i) -> apply(this.peers.get(i).alive(2))).toList();
@@ -137,37 +141,12 @@ class RumorBroadcastTests {
 	}
 
 	@Test
-	void churnFallsBackToGossipRounds() {
+	void churnIsBroadcastInAtMostEightBatchesPerGossipPeriod() {
 		churn(Duration.ofSeconds(2));
-		this.peers.forEach(FakePeer::clearReceived);
-		churn(Duration.ofSeconds(10));
-		int rounds = 50;
-		int batches = 25;
-		assertThat(this.peers.stream().mapToInt((peer) -> peer.received().size()).sum()).isBetween(3 * (rounds - 10),
-				3 * (rounds + batches + 1));
-	}
-
-	@Test
-	void budgetRecoversAfterChurn() {
-		churn(Duration.ofSeconds(2));
-		this.cluster.advance(Duration.ofSeconds(10));
-		assertThat(broadcastsInARow()).isGreaterThanOrEqualTo(16);
-	}
-
-	@Test
-	void poorLocalHealthShrinksTheBudget() {
-		this.parts.health().adjust(7);
-		assertThat(broadcastsInARow()).isEqualTo(2);
-	}
-
-	@Test
-	void crashReportIsBroadcastWithoutBudget() {
-		this.parts.health().adjust(8);
-		broadcastsInARow();
-		this.parts.health().onPacketReceived();
-		Rumor crash = apply(crashReport(successor(5).uri(), 99));
-		this.cluster.advance(BATCH_INTERVAL.plus(MOMENT));
-		assertThat(recipientsOf(crash)).contains(successor(0));
+		FakePeer successor = successor(0);
+		successor.clearReceived();
+		churn(PERIOD.multipliedBy(10));
+		assertThat(successor.received()).hasSizeBetween(10 * 6, 10 * 8 + 10);
 	}
 
 	@Test
@@ -184,49 +163,6 @@ class RumorBroadcastTests {
 		this.parts.disseminator().removeAll((queued) -> queued.status() == MemberStatus.SUSPECT);
 		this.cluster.advance(PERIOD);
 		assertThat(recipientsOf(suspicion)).isEmpty();
-	}
-
-	@Test
-	void backlogStopsBroadcastsAndSlowsRoundsUntilItEnds() {
-		causeBacklog();
-		Rumor update = update();
-		runWithLag(Duration.ofSeconds(2));
-		assertThat(transmissionsOf(update)).as("at most the round that was already scheduled").isLessThanOrEqualTo(3);
-		this.cluster.advance(PERIOD.multipliedBy(7));
-		assertThat(transmissionsOf(update)).isEqualTo(15);
-	}
-
-	@Test
-	void backlogLeavesOldStatesAndPiggybackingToPushPull() {
-		FakePeer prober = this.peers.get(1);
-		this.parts.table().updateMeasurements(prober.uri(), Capability.VIEW_DIGEST.bit());
-		causeBacklog();
-		this.parts.gossip().applyAndGossip(this.peers.get(2).alive(2).withTimeToLive(0), EVIDENCE);
-		assertThat(this.parts.disseminator().queuedRumorAbout(this.peers.get(2).uri())).isNull();
-		update();
-		prober.ping(this.cluster.node.uri());
-		this.cluster.advance(MOMENT);
-		assertThat(SwimTestData.urisOf(prober.last(Message.Ack.class).rumors())).doesNotContain(this.subject);
-	}
-
-	@Test
-	void refutationAndOwnStateAreBroadcastDespiteABacklog() {
-		apply(this.peers.get(1).rumor(MemberStatus.SUSPECT, 1));
-		causeBacklog();
-		Rumor refutation = apply(this.peers.get(1).alive(2));
-		this.cluster.node.protocol().setPayload(Map.of("ready", false));
-		runWithLag(PERIOD);
-		assertThat(recipientsOf(refutation)).contains(successor(0));
-		assertThat(recipientsOf(this.parts.table().self())).contains(successor(0));
-	}
-
-	@Test
-	void backlogEndsWhenTheLagStaysModerate() {
-		causeBacklog();
-		runWithLag(Duration.ofSeconds(7), Duration.ofMillis(3));
-		Rumor update = update();
-		runWithLag(BATCH_INTERVAL.multipliedBy(2), Duration.ofMillis(3));
-		assertThat(recipientsOf(update)).contains(successor(0));
 	}
 
 	@Test
@@ -247,62 +183,6 @@ class RumorBroadcastTests {
 		this.cluster.advance(MOMENT);
 		assertThat(transmissionsOf(crashReport(member, 513))).as("only a gossip round").isEqualTo(3);
 		assertThat(recipientsOf(crashReport(member, 513))).doesNotContain(successor(0));
-	}
-
-	@Test
-	void shorterGossipPeriodRestoresTheBudgetSooner() {
-		this.cluster.node.protocol()
-			.setOptions(ScriptedCluster.OPTIONS.toBuilder().gossipPeriod(Duration.ofHours(1)).build());
-		update();
-		this.cluster.node.protocol().setOptions(ScriptedCluster.OPTIONS);
-		update();
-		this.cluster.advance(Duration.ofSeconds(10));
-		assertThat(broadcastsInARow()).isGreaterThanOrEqualTo(16);
-	}
-
-	@Test
-	void singlePauseCausesNoBacklog() {
-		update();
-		this.cluster.network.time().schedule(Duration.ZERO, () -> freeze(Duration.ofMillis(100)));
-		this.cluster.advance(Duration.ofMillis(110));
-		Rumor second = update();
-		this.cluster.advance(BATCH_INTERVAL.plus(MOMENT));
-		assertThat(recipientsOf(second)).hasSize(3);
-	}
-
-	private void causeBacklog() {
-		update();
-		runWithLag(Duration.ofSeconds(1));
-	}
-
-	/** Runs the node as if each task took 20 ms. */
-	private void runWithLag(Duration duration) {
-		runWithLag(duration, Duration.ofMillis(20));
-	}
-
-	private void runWithLag(Duration duration, Duration lag) {
-		Duration end = this.cluster.network.time().elapsed().plus(duration);
-		while (this.cluster.network.time().stepWithin(end)) {
-			freeze(lag);
-		}
-	}
-
-	private void freeze(Duration duration) {
-		this.cluster.network.time().freeze(duration);
-	}
-
-	/** Counts the updates in a row that reach the successor within one batch interval. */
-	private int broadcastsInARow() {
-		int count = 0;
-		while (count < 100) {
-			Rumor update = update();
-			this.cluster.advance(BATCH_INTERVAL.plus(MOMENT));
-			if (!recipientsOf(update).contains(successor(0))) {
-				break;
-			}
-			count++;
-		}
-		return count;
 	}
 
 	private void churn(Duration duration) {

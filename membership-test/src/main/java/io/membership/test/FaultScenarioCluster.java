@@ -271,6 +271,10 @@ final class FaultScenarioCluster implements AutoCloseable {
 		return List.copyOf(this.stopped);
 	}
 
+	boolean checksQuorums() {
+		return this.scenario.has(FaultScenarioSetting.OWNERS);
+	}
+
 	boolean hasFault(InjectedFault.Kind kind) {
 		return this.scenario.faults().stream().anyMatch((fault) -> fault.kind() == kind);
 	}

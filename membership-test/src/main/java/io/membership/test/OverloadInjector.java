@@ -34,6 +34,12 @@ final class OverloadInjector {
 
 	private static final double MAX_MODERATE_HEADROOM = 25;
 
+	/**
+	 * The headroom after a dip if the nodes check a quorum, which costs up to a hundred
+	 * times the idle traffic. On an uplink, it amounts to about 1 Mbit/s for each node.
+	 */
+	private static final double QUORUM_HEADROOM = 1000;
+
 	private static final long MAX_DIP_MILLIS = 30_000;
 
 	private static final Duration MAX_QUEUE_DELAY = Duration.ofSeconds(1);
@@ -112,6 +118,9 @@ final class OverloadInjector {
 	private void dip(List<FaultScenarioNode> nodes, DoubleConsumer limit, boolean isIsolated, SplittableRandom random) {
 		double low = random.nextDouble(MIN_DIP_HEADROOM, MAX_DIP_HEADROOM);
 		double moderate = random.nextDouble(MIN_MODERATE_HEADROOM, MAX_MODERATE_HEADROOM);
+		if (this.cluster.checksQuorums()) {
+			moderate = QUORUM_HEADROOM;
+		}
 		Duration length = FaultScenarioCluster.randomDuration(MAX_DIP_MILLIS, random);
 		this.cluster.log("%d of %d members have a headroom of %.1f for %s, and then of %.0f%s".formatted(nodes.size(),
 				this.cluster.running().size(), low, length, moderate, isIsolated ? " while they recover" : ""));

@@ -2,7 +2,6 @@ package io.membership.test;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,32 +38,14 @@ class OverloadMeasurement {
 	private static final Map<String, String> DEFAULTS = Map.of("seeds", "3", "first-seed", "1", "scenario",
 			"host,link,quorum", "limit", "300");
 
-	private final Map<String, String> settings = parse(System.getProperty("membership.overload", ""));
-
-	private static Map<String, String> parse(String text) {
-		Map<String, String> settings = new HashMap<>();
-		for (String setting : text.split("\\s+", -1)) {
-			// Maven sets a property without a value to "true"
-			if (!setting.isEmpty() && !setting.equals("true")) {
-				String[] parts = setting.split("=", 2);
-				assertThat(parts).as("the setting '%s' has the form name=value", setting).hasSize(2);
-				assertThat(parts[0]).as("the name of a setting").isIn(DEFAULTS.keySet());
-				settings.put(parts[0], parts[1]);
-			}
-		}
-		return settings;
-	}
-
-	private String setting(String name) {
-		return this.settings.getOrDefault(name, DEFAULTS.getOrDefault(name, ""));
-	}
+	private final MeasurementSettings settings = new MeasurementSettings("membership.overload", DEFAULTS);
 
 	@Test
 	void measure() {
 		Logger nodes = (Logger) LoggerFactory.getLogger("io.membership");
 		nodes.setLevel(Level.OFF);
 		try {
-			for (String name : setting("scenario").split(",", -1)) {
+			for (String name : this.settings.list("scenario")) {
 				measure(OverloadScenario.valueOf(name.toUpperCase(Locale.ROOT)));
 			}
 		}
@@ -74,12 +55,12 @@ class OverloadMeasurement {
 	}
 
 	private void measure(OverloadScenario scenario) {
-		int seeds = Integer.parseInt(setting("seeds"));
+		int seeds = Integer.parseInt(this.settings.get("seeds"));
 		assertThat(seeds).as("the setting 'seeds'").isPositive();
-		long firstSeed = Long.parseLong(setting("first-seed"));
+		long firstSeed = Long.parseLong(this.settings.get("first-seed"));
 		List<Result> results = new ArrayList<>();
 		for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-			Result result = scenario.run(seed, Duration.ofSeconds(Long.parseLong(setting("limit"))));
+			Result result = scenario.run(seed, Duration.ofSeconds(Long.parseLong(this.settings.get("limit"))));
 			print(scenario, "seed " + seed, result);
 			results.add(result);
 		}
@@ -100,7 +81,7 @@ class OverloadMeasurement {
 	private void print(OverloadScenario scenario, String label, Result result) {
 		String recovery = Double.isFinite(result.recoverySeconds())
 				? "recovered after " + result.recoverySeconds() + " s"
-				: "not recovered after " + setting("limit") + " s";
+				: "not recovered after " + this.settings.get("limit") + " s";
 		System.out.printf(Locale.ROOT, "%s %-8s %s; per member %.1f false deaths seen and %.0f kB sent%n",
 				scenario.name().toLowerCase(Locale.ROOT), label + ":", recovery, result.falseDeathsPerMember(),
 				result.bytesSent() / 1000.0 / OverloadScenario.MEMBERS);

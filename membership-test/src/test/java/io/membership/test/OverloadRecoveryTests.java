@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OverloadRecoveryTests {
 
 	@ParameterizedTest(name = "{0}, seed {1}")
-	@CsvSource({ "HOST, 1, 20, 30", "LINK, 1, 45, 2", "QUORUM, 1, 90, 70" })
+	@CsvSource({ "HOST, 1, 20, 30", "LINK, 1, 45, 2", "QUORUM, 1, 30, 70" })
 	void clusterRecovers(OverloadScenario scenario, long seed, int maxSeconds, double maxFalseDeaths) {
 		OverloadScenario.Result result = scenario.run(seed, Duration.ofSeconds(maxSeconds));
 		assertThat(result.recoverySeconds()).isLessThanOrEqualTo(maxSeconds);

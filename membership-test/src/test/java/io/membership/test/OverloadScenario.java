@@ -53,15 +53,15 @@ enum OverloadScenario {
 
 		@Override
 		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
-			return limitUplink(network, hosts, 10);
+			return limitUplink(network, hosts, 10, 10 * IDLE_BYTES_PER_SECOND);
 		}
 
 	},
 
 	/**
 	 * All members participate in a job that requires a majority. 70 of them share an
-	 * uplink with a headroom of 13, which falls to 0.5 for 10 s. Recovery includes that
-	 * every member has its quorum again.
+	 * uplink with a headroom of 13, which falls to 0.5 for 10 s. Each then has 1 Mbit/s.
+	 * Recovery includes that every member has its quorum again.
 	 */
 	QUORUM {
 
@@ -78,7 +78,7 @@ enum OverloadScenario {
 
 		@Override
 		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
-			return limitUplink(network, hosts.subList(30, MEMBERS), 13);
+			return limitUplink(network, hosts.subList(30, MEMBERS), 13, 1_000_000 / 8);
 		}
 
 	};
@@ -109,14 +109,15 @@ enum OverloadScenario {
 		return true;
 	}
 
-	private static Runnable limitUplink(VirtualNetwork network, List<VirtualHost> hosts, double headroom) {
+	private static Runnable limitUplink(VirtualNetwork network, List<VirtualHost> hosts, double headroom,
+			int bytesPerNodeAfterwards) {
 		double idleDemand = hosts.size() * (double) IDLE_BYTES_PER_SECOND;
 		VirtualUplink uplink = network.uplink(headroom * idleDemand, Duration.ofSeconds(1));
 		hosts.forEach((host) -> host.sendThrough(uplink));
 		return () -> {
 			uplink.setRate(0.5 * idleDemand);
 			network.run(Duration.ofSeconds(10));
-			uplink.setRate(headroom * idleDemand);
+			uplink.setRate((double) hosts.size() * bytesPerNodeAfterwards);
 		};
 	}
 

@@ -84,27 +84,6 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
-	void gracePeriodOfAProbeDoesNotDelayDetectingAPartition() {
-		startWithMinimum(5);
-		// Make each other member refute repeatedly
-		for (int pause = 0; pause < 12; pause++) {
-			VirtualHost paused = this.hosts.get(1 + pause % 4);
-			paused.freeze();
-			this.network.run(Duration.ofMillis(2500));
-			paused.thaw();
-			this.network.run(Duration.ofSeconds(2));
-		}
-		this.network.run(Duration.ofSeconds(8));
-		assertThat(this.nodes.get(0).state().period()).isEqualTo(this.options.protocolPeriod());
-		assertThat(KEYS).anyMatch(job(0)::isMine);
-		this.network.isolate(this.hosts.subList(0, 1));
-		// One period until the next probe, one until it would fail without a grace
-		// period, and two for the quorum check
-		this.network.run(this.options.protocolPeriod().multipliedBy(4));
-		assertThat(KEYS).noneMatch(job(0)::isMine);
-	}
-
-	@Test
 	void quorumLossIsDetectedWithoutExtensions() {
 		this.options = MembershipOptions.builder().extensions(Set.of()).build();
 		startWithMinimum(15);
@@ -199,18 +178,13 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
-	void membersWithoutQuorumDoNotFloodACongestedNetwork() {
-		int size = 30;
-		startWithMinimum(size);
-		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(600))));
+	void quorumsReturnSoonAfterACongestion() {
+		startWithMinimum(30);
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofSeconds(2))));
 		this.network.run(Duration.ofSeconds(10));
-		this.packets = 0;
-		this.network.run(Duration.ofSeconds(4));
 		assertThat(KEYS).allMatch((key) -> owners(key) == 0);
-		assertThat(this.packets / size / 4).as("packets per member and period").isLessThan(20);
 		this.network.links(Link.LAN);
-		Duration longestPauseBetweenAttempts = Duration.ofSeconds(16);
-		this.network.run(longestPauseBetweenAttempts.plusSeconds(6));
+		this.network.run(Duration.ofSeconds(10));
 		assertEachKeyHasOneOwner();
 	}
 
@@ -225,15 +199,12 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
-	void delayedAcksSuspendTheQuorumUntilTheDelayEnds() {
+	void delayedAcksDoNotSuspendTheQuorum() {
 		startWithMinimum(12);
 		pauseRepeatedly(this.hosts.subList(0, 1));
 		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(200))));
-		this.network.run(Duration.ofSeconds(6));
-		assertThat(KEYS).noneMatch(job(0)::isMine);
-		this.network.links(Link.LAN);
-		this.network.run(Duration.ofSeconds(22));
-		assertEachKeyHasOneOwner();
+		this.network.run(Duration.ofSeconds(5));
+		during(Duration.ofSeconds(15), this::assertEachKeyHasOneOwner);
 	}
 
 	@Test

@@ -28,6 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests crash detection for processes that share a host, when it relies on ICMP port
  * unreachable instead of idle TCP connections. The host's rate limit allows only a few
  * such ICMP messages per peer.
+ * <p>
+ * Without the probes of members on the same host, the deployment scenario
+ * {@code lost-zone} takes a quarter longer.
  */
 class SharedHostTests {
 

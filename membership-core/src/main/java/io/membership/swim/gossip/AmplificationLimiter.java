@@ -313,10 +313,6 @@ public final class AmplificationLimiter {
 
 	// Queuing
 
-	boolean isValidating() {
-		return !this.queues.isEmpty();
-	}
-
 	/**
 	 * Queues an action until an address is validated, and returns whether the action was
 	 * queued.

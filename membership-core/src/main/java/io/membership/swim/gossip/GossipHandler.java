@@ -49,8 +49,6 @@ public final class GossipHandler {
 
 	private final DeathVerifier verifier;
 
-	private final RefutationMonitor refutations;
-
 	private final ForeignClusterFilter clusterFilter;
 
 	private final MemberAdmission admission;
@@ -68,14 +66,12 @@ public final class GossipHandler {
 
 	public GossipHandler(PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities,
 			RumorDisseminator disseminator, LocalMemberAnnouncer announcer, DeathVerifier verifier,
-			RefutationMonitor refutations, ForeignClusterFilter clusterFilter, MemberAdmission admission,
-			TarantoolPayloadLimit payloadLimit) {
+			ForeignClusterFilter clusterFilter, MemberAdmission admission, TarantoolPayloadLimit payloadLimit) {
 		this.table = table;
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
 		this.announcer = announcer;
 		this.verifier = verifier;
-		this.refutations = refutations;
 		this.clusterFilter = clusterFilter;
 		this.admission = admission;
 		this.payloadLimit = payloadLimit;
@@ -91,24 +87,12 @@ public final class GossipHandler {
 		if (this.table.isSelf(rumor.uri())) {
 			this.announcer.refuteIfWrong(rumor, evidence);
 		}
-		else if (!this.clusterFilter.rejectIfUnverified(rumor, evidence.reporter())
-				&& !isOutdatedSuspicion(rumor, evidence.reporter())) {
+		else if (!this.clusterFilter.rejectIfUnverified(rumor, evidence.reporter())) {
 			this.table.clearStale(rumor.uri());
 			if (!this.table.isRedundant(rumor)) {
 				applyIfVerified(rumor, evidence);
 			}
 		}
-	}
-
-	/**
-	 * Returns whether to ignore a reported suspicion, see {@link RefutationMonitor}. A
-	 * Tarantool node declares its suspects dead without a final ping, so its suspicions
-	 * must be forwarded in order to be refuted.
-	 */
-	private boolean isOutdatedSuspicion(Rumor rumor, @Nullable MemberUri reporter) {
-		return rumor.status() == MemberStatus.SUSPECT && this.refutations.areSuspicionsOutdated()
-				&& this.table.hasStatus(rumor.uri(), MemberStatus.ALIVE) && reporter != null
-				&& this.capabilities.hasAnyCapability(reporter);
 	}
 
 	/** Applies a rumor. A rumor that reports a death must pass verification first. */
@@ -139,21 +123,9 @@ public final class GossipHandler {
 	public void applyAndGossip(Rumor received, Evidence evidence) {
 		Rumor rumor = withWitnesses(received);
 		Long deadSince = (rumor.isAlive() && !this.table.isTarantoolMode()) ? this.table.deadSince(rumor.uri()) : null;
-		Rumor before = this.table.get(rumor.uri());
-		boolean refutes = deadSince != null
-				|| (rumor.isAlive() && before != null && before.status() == MemberStatus.SUSPECT);
 		if (this.admission.tryAdmit(rumor, evidence) && this.table.apply(rumor, evidence)) {
-			this.refutations.onRumorApplied(rumor, before);
-			if (refutes) {
-				boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
-				this.disseminator.addRefutation(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);
-			}
-			else if (before == null && rumor.isAlive() && !this.table.isSelf(rumor.uri())) {
-				this.disseminator.addJoin(rumor);
-			}
-			else {
-				this.disseminator.add(rumor);
-			}
+			boolean refutesOwnDeath = deadSince != null && rumor.uri().equals(evidence.reporter());
+			this.disseminator.add(refutesOwnDeath ? this.disseminator.withFreshTimeToLive(rumor) : rumor);
 			if (deadSince != null) {
 				scheduleLeaveRepeat(deadSince - MAX_DETECTION_DELAY.toNanos());
 			}

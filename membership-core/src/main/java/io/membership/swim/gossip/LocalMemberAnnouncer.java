@@ -194,7 +194,7 @@ public final class LocalMemberAnnouncer {
 			return;
 		}
 		if (!rumor.isAlive()) {
-			this.health.onOwnRefutation();
+			this.health.degrade();
 		}
 		else if (!this.duplicateDetector.mayRefute(rumor, evidence.reporter())) {
 			return;

@@ -23,8 +23,7 @@ import io.membership.swim.state.SendResult;
  * <ol>
  * <li>the state of the recipient, so that the recipient can refute it;</li>
  * <li>the state of this node;</li>
- * <li>queued rumors, unless this node is overloaded and the recipient compares member
- * list digests;</li>
+ * <li>queued rumors;</li>
  * <li>the states of random members, called <em>filler</em>, in any remaining space.</li>
  * </ol>
  */
@@ -123,10 +122,7 @@ public final class PiggybackSender {
 	}
 
 	private SendResult send(OutgoingPacket packet, boolean withFiller) {
-		if (!this.disseminator.reliesOnPushPull()
-				|| !this.capabilities.isSupportedBy(packet.to(), Capability.VIEW_DIGEST)) {
-			this.disseminator.addQueuedRumors(packet);
-		}
+		this.disseminator.addQueuedRumors(packet);
 		if (withFiller) {
 			addFiller(packet);
 		}

@@ -34,12 +34,6 @@ import io.membership.swim.state.Suspicion;
  * every member. The other two recipients are random, which keeps the number of hops low.
  * Random forwarding alone would need several times as many packets. When the broadcast
  * ends, a few gossip rounds make up for lost packets.
- * <p>
- * The {@link BroadcastBudget} limits broadcasts, and an overloaded node broadcasts only
- * refutations and its own state. Under churn or overload, most rumors are therefore only
- * gossiped. {@linkplain Rumor#isCrashReport() Crash reports} are exempt, because
- * applications are waiting for the failover. An overload causes no crash reports, because
- * a slow member's port is not closed.
  */
 final class RumorBroadcaster {
 
@@ -67,10 +61,6 @@ final class RumorBroadcaster {
 	private final CapabilityNegotiator capabilities;
 
 	private final RumorDisseminator disseminator;
-
-	private final BroadcastBudget budget;
-
-	private final BacklogMonitor backlog;
 
 	/** The latest rumor about each member in the current broadcast, oldest first. */
 	private Map<MemberUri, NumberedRumor> rumors = new LinkedHashMap<>(0);
@@ -104,23 +94,19 @@ final class RumorBroadcaster {
 	private long startNanos;
 
 	RumorBroadcaster(Scheduler scheduler, Supplier<MembershipOptions> options, PauseAwareClock clock,
-			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator disseminator,
-			BroadcastBudget budget, BacklogMonitor backlog) {
+			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator disseminator) {
 		this.scheduler = scheduler;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
-		this.budget = budget;
-		this.backlog = backlog;
 		this.batchTimer = clock.timer();
 		this.finishTimer = clock.timer();
 	}
 
 	/**
-	 * Adds a rumor to the broadcast, unless the broadcast is full or the rumor exceeds
-	 * the budget.
+	 * Adds a rumor to the broadcast, unless the broadcast is full.
 	 * @return whether the rumor is broadcast, or was already broadcast to members that
 	 * all forward it while this node was verifying it
 	 */
@@ -148,8 +134,7 @@ final class RumorBroadcaster {
 		boolean startsBatch = !this.batchTimer.isScheduled();
 		NumberedRumor earlier = this.rumors.get(rumor.uri());
 		boolean isOutdated = earlier != null && earlier.rumor().supersedes(rumor);
-		if (isOutdated || this.lastNumber == MAX_RUMORS
-				|| !(rumor.isCrashReport() || this.budget.tryConsume(rumor, startsBatch))) {
+		if (isOutdated || this.lastNumber == MAX_RUMORS) {
 			return false;
 		}
 		if (startsBatch) {
@@ -197,7 +182,6 @@ final class RumorBroadcaster {
 		this.mayHaveMissedMembers |= !reachesAll;
 		this.disseminator.onBatch(this.rumors.keySet(), reachesAll);
 		recipients.forEach(this::sendNewRumors);
-		this.backlog.sample();
 	}
 
 	/**

@@ -280,16 +280,6 @@ public final class ClusterJoiner {
 		return areLost ? List.copyOf(seeds()) : List.of();
 	}
 
-	/**
-	 * Returns the alive members that are seeds. A seed that was discovered by IP address
-	 * may be in the member list under its host name.
-	 */
-	public Stream<MemberUri> aliveSeeds() {
-		return Stream.concat(this.seeds.stream(), this.discovered.stream())
-			.flatMap((seed) -> isAlive(seed) ? Stream.of(seed)
-					: this.resolver.membersAt(seed).stream().filter(this::isAlive));
-	}
-
 	public boolean isSeed(MemberUri uri) {
 		return this.seeds.contains(uri) || this.discovered.contains(uri);
 	}

@@ -96,7 +96,7 @@ public final class AckHandler {
 		if (probe != null) {
 			markSenderFresh(probe);
 			updateRoute(probe, ack.sender());
-			recordSuccess(probe, ack.data(), this.capabilities.recordTargetAnnouncement(ack.data()), false);
+			recordSuccess(probe, ack.data(), this.capabilities.recordTargetAnnouncement(ack.data()));
 			if (probe.reason() != Probe.Reason.REQUESTED || !omitsSenderState(ack)) {
 				probe.close();
 			}
@@ -136,7 +136,7 @@ public final class AckHandler {
 				markSenderFresh(probe);
 			}
 			recordSuccess(probe, (ack.answeredAt() > 0) ? probe.data().withAnsweredAt(ack.answeredAt()) : probe.data(),
-					ack.digest(), true);
+					ack.digest());
 			probe.close();
 		}
 	}
@@ -182,13 +182,11 @@ public final class AckHandler {
 	 * its suspicion timeout restarts. To become alive again, the target must refute the
 	 * suspicion.
 	 */
-	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest, boolean isShortAck) {
+	private void recordSuccess(Probe probe, ProbeData answer, @Nullable Long digest) {
 		MemberUri target = probe.target();
 		Duration elapsed = probe.elapsed();
 		if (probe.reason().suspectsOnFailure() && !this.table.isSelf(target)) {
-			this.routing.recordResponseTime(elapsed);
-			// Only the first PING of a probe is a short one
-			this.lateAcks.onAck(probe, isShortAck, this.table.measurements(target).roundTripTime());
+			this.lateAcks.onAck(probe);
 		}
 		if (probe.isDirect() && !probe.isSinglePing()) {
 			this.table.updateMeasurements(target, (measurements) -> measurements.withAmbiguousSample(elapsed));

@@ -19,6 +19,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +101,10 @@ public final class FailureReporter {
 			this.pendingPenalties.put(target, probe.indirect().healthPenalty(now, this.options.get().ackTimeout()));
 		}
 		suspect(probe);
+		Suspicion suspicion = this.table.suspicionOf(target);
+		if (suspicion != null && probe.reason() == Probe.Reason.VERIFY_DEATH) {
+			suspicion.onDeathReported();
+		}
 	}
 
 	/**

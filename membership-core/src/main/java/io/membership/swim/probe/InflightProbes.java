@@ -104,7 +104,6 @@ public final class InflightProbes {
 		}
 		while (this.bySequence.putIfAbsent(sequence, probe) != null);
 		this.lastSequence = isValid ? sequence : this.lastSequence;
-		probe.setSequence(sequence);
 		return sequence;
 	}
 

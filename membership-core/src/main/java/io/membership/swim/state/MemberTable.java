@@ -105,8 +105,6 @@ public final class MemberTable {
 
 	private final CrashWitnessQuorum witnessQuorum;
 
-	private final MassJoinDetector massJoin;
-
 	private final Listener listener;
 
 	/**
@@ -127,7 +125,6 @@ public final class MemberTable {
 				suspicionListener);
 		this.departed = new DepartedMembers(scheduler::nanoTime);
 		this.witnessQuorum = new CrashWitnessQuorum(resolver, this);
-		this.massJoin = new MassJoinDetector(scheduler::nanoTime, options);
 		this.listener = listener;
 		this.storage = storage;
 		this.self = self;
@@ -225,16 +222,8 @@ public final class MemberTable {
 		return this.suspicions.isEmpty() ? List.of() : List.copyOf(this.suspicions.values());
 	}
 
-	public int suspectCount() {
-		return this.suspicions.size();
-	}
-
 	public @Nullable Suspicion suspicionOf(MemberUri uri) {
 		return this.suspicions.get(uri);
-	}
-
-	public MassJoinDetector massJoin() {
-		return this.massJoin;
 	}
 
 	public CrashWitnessQuorum witnessQuorum() {
@@ -448,9 +437,6 @@ public final class MemberTable {
 		this.storage.touch(slot, this.scheduler.nowMicros());
 		if (before != null && rumor.incarnation() > before.incarnation()) {
 			preferAnnouncedCapabilities(slot, rumor, before);
-		}
-		if (before == null && known.isAlive()) {
-			this.massJoin.onJoin();
 		}
 		recordFlags(rumor, before, fullEvidence);
 		this.listener.onRumorApplied(known);

@@ -77,8 +77,6 @@ public final class AntiEntropyScheduler {
 
 	private final MemberListDivergenceTracker divergence;
 
-	private final ExchangePeerSelector peerSelector;
-
 	private final PauseAwareClock.Timer fullStateTimer;
 
 	private final Backoff fullStateBackoff;
@@ -122,8 +120,7 @@ public final class AntiEntropyScheduler {
 	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, ProtocolOutput output,
 			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
 			CapabilityNegotiator capabilities, RumorDisseminator disseminator, PushPullExchange pushPull,
-			MemberListDivergenceTracker divergence, ExchangePeerSelector peerSelector,
-			BiConsumer<Rumor, Evidence> applyRumor) {
+			MemberListDivergenceTracker divergence, BiConsumer<Rumor, Evidence> applyRumor) {
 		this.scheduler = scheduler;
 		this.transport = transport;
 		this.output = output;
@@ -135,7 +132,6 @@ public final class AntiEntropyScheduler {
 		this.applyRumor = applyRumor;
 		this.pushPull = pushPull;
 		this.divergence = divergence;
-		this.peerSelector = peerSelector;
 		this.fullStateTimer = clock.timer();
 		this.fullStateBackoff = newBackoff();
 		this.rangeBackoff = newBackoff();
@@ -306,7 +302,6 @@ public final class AntiEntropyScheduler {
 			this.neverCompared = false;
 			this.differingSinceNanos = null;
 			this.disseminator.onMatchingDigest();
-			this.table.massJoin().onMatchingDigest();
 			return;
 		}
 		this.differingSinceNanos = Objects.requireNonNullElse(this.differingSinceNanos, now);
@@ -314,15 +309,8 @@ public final class AntiEntropyScheduler {
 		if (this.rangeExchange != null || this.pushPull.isSendingTo(peer)) {
 			return;
 		}
-		if (this.neverCompared) {
+		if (this.neverCompared || isRangeExchangeDue(now, now - this.differingSinceNanos)) {
 			startRangeExchange(peer, now);
-		}
-		else if (isRangeExchangeDue(now, now - this.differingSinceNanos)) {
-			MemberUri selected = this.peerSelector.select(peer,
-					(this.lastStartNanos != null) ? now - this.lastStartNanos : Long.MAX_VALUE);
-			if (selected != null) {
-				startRangeExchange(selected, now);
-			}
 		}
 	}
 
@@ -397,16 +385,9 @@ public final class AntiEntropyScheduler {
 			boolean corrected = range.complete()
 					? this.pushPull.pushNewerStates(exchange.peer, range, exchange.localList)
 					: this.pushPull.pushDepartures(exchange.peer, range);
-			boolean changed = this.table.digest() != before;
-			boolean useful = corrected || changed;
+			boolean useful = corrected || this.table.digest() != before;
 			if (useful) {
 				this.divergence.clearMismatch(exchange.peer);
-			}
-			if (changed) {
-				this.peerSelector.onStatesReceived();
-			}
-			if (corrected) {
-				this.peerSelector.onStatesPushed();
 			}
 			this.rangeExchange = new RangeExchange(exchange.peer, exchange.localList, this.scheduler.nanoTime(), true,
 					exchange.useful || useful);

@@ -101,7 +101,7 @@ class AddressValidationCreditTests {
 		this.addresses.onPacketReceived(PEER, 100);
 		assertThat(this.addresses.send(PEER, gossip(bytes))).isEqualTo(SendResult.SENT);
 		assertThat(this.sent).hasSize(isSent ? 1 : 0);
-		assertThat(this.addresses.isValidating()).isEqualTo(!isSent);
+		assertThat(this.pinged.contains(PEER)).isEqualTo(!isSent);
 	}
 
 	@Test
@@ -150,7 +150,9 @@ class AddressValidationCreditTests {
 	@Test
 	void updatesCutFromAPingToANonMemberWaitWithoutCredit() {
 		this.addresses.send(PEER, ping(List.of(SwimTestData.alive(9))));
-		assertThat(this.addresses.isValidating()).isTrue();
+		assertThat(this.sent).flatMap(Message::rumors).isEmpty();
+		this.addresses.markValidated(PEER);
+		assertThat(this.sent).flatMap(Message::rumors).hasSize(1);
 	}
 
 	@ParameterizedTest
@@ -163,7 +165,7 @@ class AddressValidationCreditTests {
 		int cut = size(new Message.Ack(SELF, ProbeData.of(PEER, SELF, 1), List.of()));
 		setCredit(cut + left, isMember);
 		this.addresses.send(PEER, ack);
-		assertThat(this.addresses.isValidating()).isEqualTo(waits);
+		assertThat(this.pinged.contains(PEER)).isEqualTo(waits);
 	}
 
 	@Test

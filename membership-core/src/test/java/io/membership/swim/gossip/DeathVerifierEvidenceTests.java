@@ -13,7 +13,6 @@ import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.SwimTestData;
-import io.membership.swim.state.Suspicion;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,13 +43,11 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	private static final Rumor CONCLUSIVE = PLAIN.with(TWO_HOSTS);
 
-	private boolean refusalsShortenSuspicions = true;
-
 	private final FailureDetectorFixture fixture = new FailureDetectorFixture(new NoOpListeners() {
 
 		@Override
 		public boolean mayShortenSuspicion(MemberUri suspect) {
-			return DeathVerifierEvidenceTests.this.refusalsShortenSuspicions;
+			return true;
 		}
 
 	});
@@ -80,13 +77,13 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	@ParameterizedTest
 	@MethodSource
-	void anInconclusiveReportGetsTheFullProbe(RumorExtensionFields witnesses) {
+	void anInconclusiveReportOnlyProbes(RumorExtensionFields witnesses) {
 		verify(PLAIN.with(witnesses));
-		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+		assertOnlyProbes();
 		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
 
-	static Stream<RumorExtensionFields> anInconclusiveReportGetsTheFullProbe() {
+	static Stream<RumorExtensionFields> anInconclusiveReportOnlyProbes() {
 		return Stream.of(RumorExtensionFields.NONE,
 				// One witness
 				RumorExtensionFields.ofSuspicion(List.of(), List.of(uri(3))),
@@ -103,7 +100,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 	@Test
 	void aNonDecryptableRumorNeverProvesACrash() {
 		verify(rumor(TARGET, MemberStatus.NON_DECRYPTABLE, 1).with(TWO_HOSTS));
-		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+		assertOnlyProbes();
 	}
 
 	@Test
@@ -120,17 +117,6 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
 		breakLifeline();
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE, Step.SHORT_PING);
-	}
-
-	@Test
-	void aBrokenLifelineReplacesAQueuedProbeWithAShortPing() {
-		occupyAllProbes();
-		this.fixture.openLifeline(TARGET);
-		verify(CONCLUSIVE);
-		assertThat(this.steps).isEmpty();
-		breakLifeline();
-		this.verifier.onProbeEnded(uri(100), true, false);
-		assertThat(this.steps).containsExactly(Step.SHORT_PING);
 	}
 
 	@Test
@@ -196,37 +182,36 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "1, 0, FULL_PING", "1, 1, FULL_PROBE", "3, 0, FULL_PROBE" })
-	void aPingSufficesOneAckTimeoutAfterThisNodesOwnSuspicion(int suspecter, int nanosEarlier, Step expected) {
+	@CsvSource({ "1, 0, FULL_PING", "1, 1, FULL_PROBE", "3, 0, FULL_PING" })
+	void aPingSufficesOneAckTimeoutAfterASuspicion(int suspecter, int nanosEarlier, Step step) {
 		this.fixture.suspect(TARGET, List.of(uri(suspecter)), List.of());
 		this.fixture.advance(ACK_TIMEOUT.minusNanos(nanosEarlier));
 		verify(PLAIN);
-		assertThat(this.steps).containsExactly(expected);
+		assertThat(this.steps).containsExactly(step);
 		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void thisNodesOwnSuspicionCountsAlthoughTheListOfSuspectingMembersIsFull(boolean wasRefused) {
-		this.refusalsShortenSuspicions = false;
-		List<MemberUri> self = List.of(FailureDetectorFixture.SELF);
-		Suspicion suspicion = this.fixture.suspect(TARGET, List.of(uri(2, 1), uri(3), uri(3, 1), uri(4)),
-				TWO_HOSTS.refused());
-		suspicion.confirm(wasRefused ? RumorExtensionFields.ofSuspicion(List.of(), self)
-				: RumorExtensionFields.ofSuspicion(self, List.of()));
-		assertThat(suspicion.suspectingMembers()).doesNotContain(FailureDetectorFixture.SELF);
+	void aPingDoesNotSufficeIfOnlyDirectUdpMayHaveFailed(boolean hasLifeline) {
+		if (hasLifeline) {
+			this.fixture.openLifeline(TARGET);
+		}
+		else {
+			this.fixture.table.updateFlags(TARGET, (notes) -> notes.setVia(uri(3)));
+		}
+		this.fixture.suspect(TARGET, List.of(uri(3)), List.of());
 		this.fixture.advance(ACK_TIMEOUT);
 		verify(PLAIN);
-		assertThat(this.steps).containsExactly(Step.FULL_PING);
+		assertOnlyProbes();
 	}
 
 	@Test
-	void thisNodesOwnSuspicionDoesNotCountForTheNextIncarnation() {
-		this.fixture.suspect(TARGET, List.of(FailureDetectorFixture.SELF), List.of());
-		this.fixture.set(TARGET, MemberStatus.SUSPECT, 2);
+	void aPingDoesNotSufficeIfTheSuspectHasRefutedMeanwhile() {
+		this.fixture.suspect(TARGET, List.of(uri(3)), List.of());
 		this.fixture.advance(ACK_TIMEOUT);
 		verify(rumor(TARGET, MemberStatus.DEAD, 2));
-		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+		assertOnlyProbes();
 	}
 
 	@Test
@@ -250,7 +235,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 		this.fixture.suspect(TARGET, List.of(uri(3)), List.of()).expire();
 		this.verifier.onFinalPingUnanswered(TARGET);
 		verify(rumor(TARGET, MemberStatus.DEAD, 2));
-		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+		assertOnlyProbes();
 	}
 
 	@Test
@@ -272,46 +257,6 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 		assertThat(acceptedOf(CONCLUSIVE, later)).containsExactly(later);
 	}
 
-	@ParameterizedTest
-	@CsvSource({ "false, true, true", "false, false, false", "true, true, false", "true, false, false" })
-	void failedProbeConfirmsTheDeathOnlyOfASuspect(boolean isAnswered, boolean wasSuspect, boolean isAccepted) {
-		verify(PLAIN);
-		this.verifier.onProbeEnded(TARGET, isAnswered, wasSuspect);
-		assertThat(this.steps.contains(Step.ACCEPTED)).isEqualTo(isAccepted);
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "true, false, SUSPECT, 1, 2", "false, false, SUSPECT, 1, 1", "true, true, SUSPECT, 1, 1",
-			"true, false, ALIVE, 1, 1", "true, false, SUSPECT, 2, 1" })
-	void aReportThatIsRepeatedDuringAFailedProbeIsVerifiedAgain(boolean isRepeated, boolean isAnswered,
-			MemberStatus status, int incarnation, int probes) {
-		verify(PLAIN);
-		if (isRepeated) {
-			verify(PLAIN);
-		}
-		this.fixture.set(TARGET, status, incarnation);
-		this.verifier.onProbeEnded(TARGET, isAnswered, false);
-		assertThat(this.steps).hasSize(probes).containsOnly(Step.FULL_PROBE);
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "2, 7, 1", "2, 8, 0", "9, 3, 1", "9, 4, 0" })
-	void poorLocalHealthAllowsFewerConcurrentProbes(int multiplier, int inFlight, int started) {
-		this.fixture.context.health().adjust(multiplier - 1);
-		occupyProbes(inFlight);
-		verify(PLAIN);
-		assertThat(this.steps).hasSize(started);
-	}
-
-	@Test
-	void aQueuedReportThatWasRefutedIsNotProbed() {
-		occupyAllProbes();
-		verify(PLAIN);
-		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
-		this.verifier.onProbeEnded(uri(100), true, false);
-		assertThat(this.steps).isEmpty();
-	}
-
 	@Test
 	void reportsAreDroppedWhileFourMebibytesAreHeld() {
 		for (int i = 100; i < 228; i++) {
@@ -329,21 +274,10 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	@Test
 	void noReportIsAcceptedAfterTheNodeStops() {
-		verify(PLAIN);
 		verify(CONCLUSIVE);
 		this.verifier.stop();
-		this.verifier.onProbeEnded(TARGET, false, true);
 		this.verifier.onFinalPingUnanswered(TARGET);
-		assertThat(this.steps).containsExactly(Step.FULL_PROBE, Step.SHORT_PING);
-	}
-
-	@Test
-	void noQueuedReportIsProbedAfterTheNodeStops() {
-		occupyAllProbes();
-		verify(PLAIN);
-		this.verifier.stop();
-		this.verifier.onProbeEnded(uri(100), false, false);
-		assertThat(this.steps).isEmpty();
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
 	}
 
 	@Override
@@ -354,6 +288,11 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 	@Override
 	public void finalPing(Rumor rumor, boolean isShort) {
 		log(rumor, isShort ? Step.SHORT_PING : Step.FULL_PING);
+	}
+
+	private void assertOnlyProbes() {
+		this.verifier.onFinalPingUnanswered(TARGET);
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
 	}
 
 	private void verify(Rumor rumor) {
@@ -382,17 +321,6 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 	private void breakLifeline() {
 		this.fixture.breakLifeline(TARGET);
 		this.verifier.onLifelineBroken(TARGET);
-	}
-
-	private void occupyAllProbes() {
-		occupyProbes(DeathVerifier.MAX_CONCURRENT_PROBES);
-	}
-
-	private void occupyProbes(int count) {
-		for (int i = 100; i < 100 + count; i++) {
-			this.fixture.add(uri(i));
-			verify(rumor(uri(i), MemberStatus.DEAD, 1));
-		}
 	}
 
 	private static Rumor conclusiveReportOf32Kibibytes(MemberUri member) {

@@ -12,13 +12,12 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.RumorExtensionFields;
 import io.membership.swim.FakePeer;
-import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
+import io.membership.swim.probe.FinalPingSender;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +29,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests that a node does not declare an alive member dead on a rumor alone. The node
  * first pings the member with the rumor, so that the member can refute it.
+ * <p>
+ * Without verification, members that reach each other see each other as dead in the
+ * deployment scenario {@code partition}.
  */
 class DeathVerifierTests {
 
@@ -49,23 +51,6 @@ class DeathVerifierTests {
 	private final FakePeer witness = this.cluster.peer(2).answering();
 
 	private final FakePeer subject = this.cluster.peer(3);
-
-	@Test
-	void queuedRumorsAreLimitedInBytes() {
-		List<FakePeer> subjects = IntStream.range(10, 130).mapToObj((n) -> this.cluster.peer(n).answering()).toList();
-		begin(subjects.toArray(FakePeer[]::new));
-		Payload large = SwimTestData.payload("k", "x".repeat(60_000));
-		for (int round = 0; round < 2; round++) {
-			subjects.forEach(FakePeer::clearReceived);
-			subjects.forEach((each) -> this.node.protocol()
-				.inbox()
-				.receive(new Message.Leave(this.witness.uri(),
-						List.of(SwimTestData.rumor(each.uri(), MemberStatus.DEAD, 1, large)))));
-			run(Duration.ofMillis(20));
-			assertThat(subjects).filteredOn((each) -> !each.received(Message.Ping.class).isEmpty())
-				.hasSize(DeathVerifier.MAX_CONCURRENT_PROBES + (4 << 20) / 60_000 + 1);
-		}
-	}
 
 	@Nested
 	class DeadRumorAboutAnAliveMember {
@@ -136,14 +121,12 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isAppliedIfRepeatedAfterAFailedProbe() {
+		void makesASilentMemberDeadAfterTheSuspectTimeout() {
 			begin(subject());
 			report(MemberStatus.DEAD);
 			cluster().until("suspect", OPTIONS.protocolPeriod(), () -> node().sees(subject(), MemberStatus.SUSPECT));
-			run(OPTIONS.ackTimeout());
-			report(MemberStatus.DEAD);
-			assertDeadAfterTheFinalPing(node());
-			assertThat(node().member(subject().uri()).evidence().reporter()).isEqualTo(witness().uri());
+			run(OPTIONS.suspectTimeout());
+			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.DEAD);
 		}
 
 		@Test
@@ -204,13 +187,12 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isAppliedAfterThisNodesProbeFails() {
+		void shortensTheSuspicionToTheSuspectTimeout() {
 			reportSuspect(List.of(uri(6)), List.of());
 			reportDead();
 			assertThat(this.node.statusOf(subject())).isEqualTo(MemberStatus.SUSPECT);
-			run(OPTIONS.protocolPeriod());
+			run(OPTIONS.suspectTimeout().minus(OPTIONS.ackTimeout()));
 			assertThat(this.node.statusOf(subject())).isEqualTo(MemberStatus.DEAD);
-			assertThat(this.node.member(subject().uri()).evidence().reporter()).isEqualTo(witness().uri());
 		}
 
 		@Test
@@ -286,9 +268,9 @@ class DeathVerifierTests {
 	@Nested
 	class ManyDeadRumors {
 
-		private static final int MANY = 40;
+		private static final int MANY = 150;
 
-		private static final int BATCH_SIZE = 16;
+		private static final int BATCH_SIZE = FinalPingSender.MAX_IN_FLIGHT;
 
 		private final List<FakePeer> subjects = IntStream.range(0, MANY)
 			.mapToObj((i) -> cluster().peer(100 + i))
@@ -296,18 +278,18 @@ class DeathVerifierTests {
 
 		@Test
 		void areVerifiedInBatches() {
-			reportAllDead();
+			reportAllDead(true);
 			assertThat(pingedWithDeadRumor()).hasSize(BATCH_SIZE);
-			run(OPTIONS.protocolPeriod());
+			run(OPTIONS.ackTimeout());
 			assertThat(pingedWithDeadRumor()).hasSize(2 * BATCH_SIZE);
-			run(OPTIONS.protocolPeriod());
+			run(OPTIONS.ackTimeout());
 			assertThat(pingedWithDeadRumor()).hasSize(MANY);
 		}
 
 		@Test
 		void areVerifiedWithoutDelayWhenMembersAnswer() {
 			this.subjects.forEach(FakePeer::answering);
-			reportAllDead();
+			reportAllDead(true);
 			run(OPTIONS.ackTimeout());
 			assertThat(pingedWithDeadRumor()).hasSize(MANY);
 		}
@@ -319,23 +301,27 @@ class DeathVerifierTests {
 		@Test
 		void fromAPartitionedNodeChangeNoStatus() {
 			this.subjects.forEach(FakePeer::answering);
-			reportAllDead();
+			reportAllDead(false);
 			run(Duration.ofSeconds(30));
 			assertThat(node().events()).extracting((event) -> event.member().status()).containsOnly(MemberStatus.ALIVE);
 		}
 
 		@Test
 		void areDroppedWhenTheNodeStops() {
-			reportAllDead();
+			reportAllDead(true);
 			node().protocol().stop();
 			run(Duration.ofSeconds(10));
 			assertThat(pingedWithDeadRumor()).hasSize(BATCH_SIZE);
 		}
 
-		private void reportAllDead() {
+		private void reportAllDead(boolean areSuspect) {
 			begin(this.subjects.toArray(FakePeer[]::new));
 			node().protocol().setOptions(VirtualSwimCluster.MINIMAL_EXTENSIONS);
 			this.subjects.forEach((each) -> each.introduceTo(node()));
+			if (areSuspect) {
+				sendFullState(this.subjects.stream().map((each) -> each.rumor(MemberStatus.SUSPECT, 1)).toList());
+				run(OPTIONS.ackTimeout());
+			}
 			sendFullState(this.subjects.stream().map((each) -> each.rumor(MemberStatus.DEAD, 1)).toList());
 		}
 

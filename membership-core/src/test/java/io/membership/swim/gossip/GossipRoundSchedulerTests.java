@@ -23,17 +23,12 @@ class GossipRoundSchedulerTests {
 			VirtualSwimCluster.uri(1));
 
 	@ParameterizedTest
-	@CsvSource({ "1, 200", "3, 600", "4, 1000", "6, 2400", "9, 5000" })
-	void highMultiplierLengthensThePeriodMoreThanProportionally(int multiplier, long expectedMillis) {
+	@CsvSource({ "1, 200", "3, 600", "9, 1800" })
+	void localHealthMultiplierLengthensThePeriod(int multiplier, long expectedMillis) {
 		List<Long> roundMillis = new ArrayList<>();
-		BacklogMonitor backlog = new BacklogMonitor(this.environment, () -> MembershipOptions.DEFAULTS,
-				this.fixture.clock(), (lag) -> {
-				}, () -> {
-				});
 		this.fixture.health().adjust(multiplier - 1);
 		new GossipRoundScheduler(this.environment, () -> MembershipOptions.DEFAULTS, this.fixture.clock(),
-				this.fixture.health(), backlog, () -> false, () -> true,
-				() -> roundMillis.add(this.environment.time().elapsed().toMillis()))
+				this.fixture.health(), () -> true, () -> roundMillis.add(this.environment.time().elapsed().toMillis()))
 			.start();
 		this.environment.time().advance(Duration.ofSeconds(6));
 		assertThat(roundMillis).startsWith(0L, expectedMillis);

@@ -147,27 +147,10 @@ class AckTimeoutTests {
 		assertThat(this.routing.refusalProbeDelay(uri(3))).isEqualTo(Duration.ofMillis(200));
 	}
 
-	@ParameterizedTest
-	@CsvSource({ "7, 100, 100", "8, 100, 0", "8, 101, 100" })
-	void unmeasuredMemberGetsNoExtensionOnAFastNetwork(int acks, int lastMillis, int expectedMillis) {
-		withSecondPing();
-		recordQuickAcks(acks - 1);
-		this.routing.recordResponseTime(Duration.ofMillis(lastMillis));
-		assertThat(extensionFor(2)).hasMillis(expectedMillis);
-	}
-
 	@Test
-	void tarantoolMemberAndMemberThatAnsweredIndirectlyKeepTheExtension() {
+	void secondPingGetsHalfTheTimeoutAsExtraTime() {
 		withSecondPing();
-		recordQuickAcks(8);
-		this.table.recordAck(uri(2), Duration.ZERO, null);
-		assertThat(List.of(extensionFor(2), extensionFor(3))).containsOnly(Duration.ofMillis(100));
-	}
-
-	@Test
-	void nodeWithPoorLocalHealthKeepsTheExtension() {
-		withSecondPing();
-		recordQuickAcks(8);
+		assertThat(extensionFor(2)).hasMillis(100);
 		this.health.degrade();
 		assertThat(extensionFor(2)).hasMillis(200);
 	}
@@ -205,20 +188,15 @@ class AckTimeoutTests {
 		assertThat(cluster.time().micros() - request.data().sentAt()).isEqualTo(100_200);
 	}
 
-	/**
-	 * The ack timeout of 200 ms is normally extended by half for the second ping. The
-	 * node omits this extension after eight quick ACKs, and it receives at most one ACK
-	 * per period here.
-	 */
-	@ParameterizedTest(name = "after {0} periods: {1} ms")
-	@CsvSource({ "3, 300", "20, 200" })
-	void indirectProbeOfAnUnmeasuredMemberStartsEarlierAfterManyQuickAcks(int periods, int expectedMillis) {
+	/** The ack timeout of 200 ms is extended by half for the second ping. */
+	@Test
+	void indirectProbeOfAnUnmeasuredMemberWaitsForTheSecondPing() {
 		VirtualSwimCluster cluster = new VirtualSwimCluster(43);
 		VirtualNode node = cluster.node(1,
 				options(MembershipExtension.ADAPTIVE_TIMEOUT, MembershipExtension.REFUSAL_PROBE));
 		FakePeer prober = cluster.peer(2).answering();
 		node.begin(prober);
-		cluster.advance(node.protocol().options().protocolPeriod().multipliedBy(periods));
+		cluster.advance(node.protocol().options().protocolPeriod().multipliedBy(20));
 		FakePeer target = cluster.peer(3);
 		prober.gossip(node.uri(), target.announcing(Capability.GOSSIP.bit()).alive(1));
 		// Measure the wait with the cluster's clock, because the timestamp of a PING is
@@ -227,7 +205,7 @@ class AckTimeoutTests {
 				() -> !target.received(Message.Ping.class).isEmpty());
 		Duration waited = cluster.until("an indirect probe is requested", Duration.ofSeconds(1),
 				() -> hasIndirectProbeRequest(target, prober));
-		assertThat(waited).hasMillis(expectedMillis);
+		assertThat(waited).hasMillis(300);
 	}
 
 	/** A probe that the application requests always uses the configured timeout. */
@@ -255,14 +233,8 @@ class AckTimeoutTests {
 		return MembershipOptions.REFERENCE.toBuilder().extensions(List.of(extensions)).build();
 	}
 
-	private void recordQuickAcks(int count) {
-		for (int i = 0; i < count; i++) {
-			this.routing.recordResponseTime(Duration.ofMillis(1));
-		}
-	}
-
 	private Duration extensionFor(int member) {
-		return this.routing.timeoutExtension(uri(member), this.routing.timeout(uri(member)));
+		return this.routing.timeoutExtension(this.routing.timeout(uri(member)));
 	}
 
 	private void withSecondPing() {

@@ -99,6 +99,10 @@ class IcmpRefusalFilterTests {
 		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
 	}
 
+	/**
+	 * Without this rule, the deployment scenario {@code firewall} takes half as long
+	 * again.
+	 */
 	@Test
 	void refusalsByThreeHostsSuggestALocalFault() {
 		assertThat(this.refusals.record(uri(3))).isTrue();

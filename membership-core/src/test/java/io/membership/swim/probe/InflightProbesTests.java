@@ -134,7 +134,7 @@ class InflightProbesTests {
 	@Test
 	void shortAckIsMatchedBySequenceNumber() {
 		Probe probe = probe(uri(2));
-		int number = this.probes.assignSequence(probe);
+		int number = probe.assignSequence();
 		assertThat(this.probes.findBySequence(number)).isSameAs(probe);
 		assertThat(this.probes.findBySequence((number + 1) % 65536)).isNull();
 		assertThat(this.probes.findBySequence(number + (1L << 32))).isNull();
@@ -145,15 +145,15 @@ class InflightProbesTests {
 	@Test
 	void sequenceNumbersWrapAroundAndSkipInflightProbes() {
 		Probe first = probe(uri(2));
-		int inFlight = this.probes.assignSequence(first);
+		int inFlight = first.assignSequence();
 		Set<Integer> numbers = new HashSet<>();
 		for (int i = 0; i < 65535; i++) {
 			Probe probe = probe(uri(2));
-			numbers.add(this.probes.assignSequence(probe));
+			numbers.add(probe.assignSequence());
 			answer(probe);
 		}
 		assertThat(numbers).hasSize(65535).doesNotContain(inFlight).allMatch((number) -> number >= 0 && number < 65536);
-		assertThat(this.probes.assignSequence(probe(uri(2)))).isNotEqualTo(inFlight);
+		assertThat(probe(uri(2)).assignSequence()).isNotEqualTo(inFlight);
 	}
 
 	@Test

@@ -68,7 +68,7 @@ class CostRegressionTests {
 
 	@ParameterizedTest
 	@CsvSource({ "IDLE, 2.00 72.4 3100", "IDLE_ENCRYPTED, 2.00 160.4 12260",
-			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.9 14807", "BUSY, 8.81 581.8 19535", "GATHERING, 5.43 563.1 17650" })
+			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.8 16375", "BUSY, 8.81 581.8 19535", "GATHERING, 5.43 563.1 17650" })
 	void costPerMemberMatchesTheRecordedValues(CostWorkload workload, String recorded) {
 		ResourceCost before = ResourceCost.parse(recorded);
 		ResourceCost now = COSTS.get(workload);

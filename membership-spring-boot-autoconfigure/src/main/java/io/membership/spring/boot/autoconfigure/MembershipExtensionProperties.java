@@ -13,10 +13,9 @@ public class MembershipExtensionProperties {
 	private boolean enabled = true;
 
 	/**
-	 * Whether this node probes less often and uses longer timeouts while it appears to be
-	 * slow itself or its probes are answered too late (Lifeguard's local health), and
-	 * gossips less while it is overloaded. It is also slower to suspect members after
-	 * recent suspicions were refuted. Requires extensions to be enabled. Refreshable.
+	 * Whether this node probes and gossips less often and uses longer timeouts while it
+	 * appears to be slow itself or its probes are answered too late (Lifeguard's local
+	 * health). Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean localHealth = true;
 

@@ -74,8 +74,7 @@ public abstract class MembershipProtocolProperties {
 
 	/**
 	 * Interval between gossip rounds while there are updates to disseminate. New updates
-	 * do not wait for a round, unless many arrive or this node is overloaded.
-	 * Refreshable.
+	 * do not wait for a round. Refreshable.
 	 */
 	private @Nullable Duration gossipPeriod;
 

@@ -1,0 +1,105 @@
+package io.membership.swim.probe;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Capability;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.swim.gossip.AmplificationLimiter;
+import io.membership.swim.gossip.PiggybackSender;
+import io.membership.swim.state.CapabilityNegotiator;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.SendResult;
+import io.membership.swim.sync.AntiEntropyScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the PINGs of probes. A <em>full</em> PING carries the states of the sender and
+ * the target. A <em>short</em> PING carries only a digest of the member list instead.
+ */
+public final class PingSender {
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final CapabilityNegotiator capabilities;
+
+	private final AmplificationLimiter limiter;
+
+	private final PiggybackSender piggyback;
+
+	private final AntiEntropyScheduler antiEntropy;
+
+	public PingSender(Supplier<MembershipOptions> options, MemberTable table, CapabilityNegotiator capabilities,
+			AmplificationLimiter limiter, PiggybackSender piggyback, AntiEntropyScheduler antiEntropy) {
+		this.options = options;
+		this.table = table;
+		this.capabilities = capabilities;
+		this.limiter = limiter;
+		this.piggyback = piggyback;
+		this.antiEntropy = antiEntropy;
+	}
+
+	/**
+	 * Returns whether a short PING can be used. The target must be alive, because a
+	 * suspect or dead member may have restarted without support for short PINGs. The ack
+	 * timeout must not be zero, because there must be time to retry with a full PING.
+	 */
+	boolean canSendShort(Probe probe) {
+		return probe.startedWithStatus(MemberStatus.ALIVE) && this.table.self().isAlive()
+				&& this.capabilities.isSupportedBy(probe.target(), Capability.VIEW_DIGEST)
+				// Only a full ACK shows that a member without a boot id is not a
+				// Tarantool node
+				&& this.capabilities.hasExtensions(probe.target()) && !this.options.get().ackTimeout().isZero();
+	}
+
+	SendResult sendShort(Probe probe) {
+		return this.piggyback.send(probe.target(), shortPing(probe), !this.antiEntropy.isInSync());
+	}
+
+	/** Sends a full PING, with a rumor that the target can refute if one is given. */
+	SendResult sendFull(Probe probe, @Nullable Rumor rumor) {
+		return (rumor != null) ? this.piggyback.pingWithRumor(rumor, probe.data())
+				: this.piggyback.ping(probe.target(), probe.data());
+	}
+
+	/** Sends a PING without any rumor. */
+	void sendMinimal(Probe probe) {
+		this.limiter.send(probe.target(), canSendShort(probe) ? shortPing(probe).apply(List.of())
+				: new Message.Ping(this.table.selfUri(), probe.data(), List.of()));
+	}
+
+	/**
+	 * Sends the PING of a reachability check to the target or a relay. These checks are
+	 * most frequent during an overload, so they carry no gossip.
+	 */
+	void sendWithoutGossip(Probe probe, MemberUri recipient) {
+		if (recipient.equals(probe.target()) && canSendShort(probe)) {
+			sendMinimal(probe);
+		}
+		else {
+			this.piggyback.pingWithoutGossip(recipient, probe.data());
+		}
+	}
+
+	SendResult askProber(MemberUri prober, ProbeData request) {
+		return this.piggyback.ping(prober, request);
+	}
+
+	boolean promisesNack(MemberUri prober) {
+		return this.capabilities.isSupportedBy(prober, Capability.NEGATIVE_ACKS);
+	}
+
+	private Function<List<Rumor>, Message> shortPing(Probe probe) {
+		int sequence = probe.assignSequence();
+		return (rumors) -> new Message.ShortPing(this.table.selfUri(), sequence, this.table.digest(), rumors);
+	}
+
+}
