@@ -93,7 +93,6 @@ class DeathReportTests {
 
 	@Test
 	void reportDoesNotShortenTheSuspicionOfALaterIncarnation() {
-		reportSubject(MemberStatus.SUSPECT);
 		reportSubject(MemberStatus.DEAD);
 		this.cluster.advance(OPTIONS.protocolPeriod());
 		gossip(this.subject.rumor(MemberStatus.SUSPECT, 2));
@@ -103,13 +102,24 @@ class DeathReportTests {
 
 	@Test
 	void ackOfTheSuspectDiscardsTheReport() {
-		reportSubject(MemberStatus.SUSPECT);
 		reportSubject(MemberStatus.DEAD);
 		this.cluster.advance(OPTIONS.protocolPeriod());
 		this.subject.answering();
-		this.cluster.advance(OPTIONS.suspectTimeout().minusSeconds(1));
+		this.cluster.advance(OPTIONS.suspectTimeout());
 		assertThat(this.node.parts().table().suspicionOf(this.subject.uri()).remaining())
 			.isGreaterThan(OPTIONS.suspectTimeout());
+	}
+
+	@Test
+	void suspectThatIsReachedOnlyIndirectlyIsDeadAfterAFullProbe() {
+		this.node.parts().table().updateFlags(this.subject.uri(), (flags) -> flags.setVia(this.survivors.get(0).uri()));
+		reportSubject(MemberStatus.SUSPECT);
+		this.cluster.advance(OPTIONS.ackTimeout());
+		reportSubject(MemberStatus.DEAD);
+		this.cluster.advance(OPTIONS.protocolPeriod().minusMillis(50));
+		assertThat(this.node.statusOf(this.subject)).isEqualTo(MemberStatus.SUSPECT);
+		this.cluster.advance(Duration.ofMillis(100));
+		assertThat(this.node.statusOf(this.subject)).isEqualTo(MemberStatus.DEAD);
 	}
 
 	private int fullProbes() {
