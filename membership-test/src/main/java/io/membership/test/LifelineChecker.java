@@ -85,12 +85,17 @@ record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker
 	/**
 	 * Kills and restarts a node. The members that have a lifeline to the node must detect
 	 * the crash immediately. Gossip must then inform all other members within one
-	 * protocol period.
+	 * protocol period. A member that last reached the node indirectly takes a crash
+	 * report as no proof, and may need the suspect timeout.
 	 */
 	private FaultScenarioNode kill(FaultScenarioNode node) {
 		awaitLifelines();
 		boolean sendsPortUnreachable = this.cluster.network().hasRefusalsLeft(node.host().address())
 				&& !wasUdpBlocked();
+		boolean isReachedIndirectly = this.cluster.running()
+			.stream()
+			.map((other) -> other.membership().members().get(node.uri()))
+			.anyMatch((seen) -> seen != null && seen.via() != null);
 		this.cluster.log("lifelines: " + node + " is killed");
 		this.cluster.crash(node);
 		// Wait as long as the detection may take. A member whose lifeline breaks pings
@@ -104,6 +109,9 @@ record LifelineChecker(FaultScenarioCluster cluster) implements GuaranteeChecker
 			throw this.cluster.failure("Lifelines: no member immediately detected the crash of " + node);
 		}
 		this.cluster.run(node.options().protocolPeriod());
+		if (isReachedIndirectly) {
+			this.cluster.run(node.options().suspectTimeout());
+		}
 		for (FaultScenarioNode other : this.cluster.running()) {
 			if (!knowsOfDeath(other, node)) {
 				throw this.cluster.failure("Lifelines: the crash of " + node + " was not detected by " + other);
