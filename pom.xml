@@ -27,13 +27,13 @@
 		<module>membership-spring-boot-starter</module>
 		<module>membership-spring-boot-test</module>
 		<module>membership-spring-boot-starter-test</module>
-		<module>internal/membership-spring-boot-starter-smoke-test</module>
-		<module>internal/membership-spring-boot-discovery-smoke-test</module>
+		<module>smoke-tests/membership-spring-boot-starter-smoke-test</module>
+		<module>smoke-tests/membership-spring-boot-discovery-smoke-test</module>
 		<module>sample-app</module>
-		<module>internal/membership-docs-test</module>
-		<module>internal/membership-neighbours-test</module>
-		<module>internal/membership-exclusive-test</module>
-		<module>internal/membership-tracing-test</module>
+		<module>integration-tests/membership-docs-test</module>
+		<module>integration-tests/membership-neighbours-test</module>
+		<module>integration-tests/membership-exclusive-test</module>
+		<module>integration-tests/membership-tracing-test</module>
 	</modules>
 
 	<properties>
@@ -174,6 +174,7 @@
 									<breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
 									<!-- Internal supertypes of the released jars' internal classes, which have other names now -->
 									<ignoreMissingClassesByRegularExpressions>
+										<ignoreMissingClassesByRegularExpression>io\.membership\.(message|publication|node\.events)\..*</ignoreMissingClassesByRegularExpression>
 										<ignoreMissingClassesByRegularExpression>io\.membership\.swim\.Environment</ignoreMissingClassesByRegularExpression>
 										<ignoreMissingClassesByRegularExpression>io\.membership\.spring\.boot\.autoconfigure\.internal\..*</ignoreMissingClassesByRegularExpression>
 									</ignoreMissingClassesByRegularExpressions>
@@ -535,7 +536,7 @@
 			<!-- Adds the benchmark module, which is optional because it downloads 60 MB of other libraries -->
 			<id>benchmarks</id>
 			<modules>
-				<module>internal/membership-benchmarks</module>
+				<module>benchmarks</module>
 			</modules>
 		</profile>
 		<profile>

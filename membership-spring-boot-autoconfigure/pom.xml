@@ -251,6 +251,7 @@
 					<parameter>
 						<excludes>
 							<exclude>io.membership.spring.boot.autoconfigure.internal</exclude>
+							<exclude>io.membership.spring.boot.autoconfigure.*.internal</exclude>
 							<!-- Public only as a member of a package-private interface, so no application could use it -->
 							<exclude>io.membership.spring.boot.autoconfigure.event.EventObserver$Outcome</exclude>
 							<!-- This attribute has a default value, but japicmp mistakes it for a new abstract method -->

@@ -8,14 +8,14 @@ module io.membership.core {
 	requires org.slf4j;
 
 	exports io.membership;
-	exports io.membership.message;
+	exports io.membership.packet;
 	exports io.membership.net;
 	exports io.membership.swim;
 
-	exports io.membership.publication to io.membership.test;
+	exports io.membership.events to io.membership.test;
 	exports io.membership.node to io.membership.test;
 	exports io.membership.ownership to io.membership.spring.boot.autoconfigure;
-	exports io.membership.node.events to io.membership.spring.boot.autoconfigure;
+	exports io.membership.node.listeners to io.membership.spring.boot.autoconfigure;
 	exports io.membership.swim.state to io.membership.test;
 	exports io.membership.wire to io.membership.test;
 

@@ -30,9 +30,9 @@ class ArchitectureTests {
 
 	private static final String SWIM = "io.membership.swim..";
 
-	private static final String PUBLICATION = "io.membership.publication..";
+	private static final String EVENTS = "io.membership.events..";
 
-	private static final String MESSAGE = "io.membership.message..";
+	private static final String PACKET = "io.membership.packet..";
 
 	private static final String WIRE = "io.membership.wire..";
 
@@ -47,14 +47,14 @@ class ArchitectureTests {
 
 	@ArchTest
 	static final ArchRule protocolUsesNoSockets = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
+		.resideInAnyPackage(SWIM, EVENTS, SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage("java.net..", "java.nio.channels..");
 
 	@ArchTest
 	static final ArchRule protocolUsesNoThreads = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
+		.resideInAnyPackage(SWIM, EVENTS, SUPPORT)
 		.should()
 		.dependOnClassesThat(threadsAndLocks());
 
@@ -63,28 +63,28 @@ class ArchitectureTests {
 		.resideInAPackage(SUPPORT)
 		.should()
 		.dependOnClassesThat()
-		.resideInAnyPackage(MESSAGE, SWIM, PUBLICATION, WIRE, NET, NODE);
+		.resideInAnyPackage(PACKET, SWIM, EVENTS, WIRE, NET, NODE);
 
 	@ArchTest
-	static final ArchRule messagesUseNoHigherPackage = noClasses().that()
-		.resideInAPackage(MESSAGE)
+	static final ArchRule packetUsesNoHigherPackage = noClasses().that()
+		.resideInAPackage(PACKET)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(SWIM, WIRE, NET, NODE);
 
 	@ArchTest
 	static final ArchRule protocolUsesNeitherWireNorNetNorNode = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
+		.resideInAnyPackage(SWIM, EVENTS, SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(WIRE, NET, NODE);
 
 	@ArchTest
-	static final ArchRule lowerPackagesDoNotUsePublication = noClasses().that()
-		.resideInAnyPackage(SWIM, MESSAGE, WIRE, NET)
+	static final ArchRule lowerPackagesDoNotUseEvents = noClasses().that()
+		.resideInAnyPackage(SWIM, PACKET, WIRE, NET)
 		.should()
 		.dependOnClassesThat()
-		.resideInAPackage(PUBLICATION);
+		.resideInAPackage(EVENTS);
 
 	@ArchTest
 	static final ArchRule wireUsesNeitherProtocolNorNetNorNode = noClasses().that()
@@ -105,7 +105,7 @@ class ArchitectureTests {
 		.that(resideInAPackage(API).and(notPartOf("MembershipBuilder")))
 		.should()
 		.dependOnClassesThat()
-		.resideInAnyPackage(NODE, PUBLICATION, SWIM, MESSAGE, WIRE, NET);
+		.resideInAnyPackage(NODE, EVENTS, SWIM, PACKET, WIRE, NET);
 
 	/**
 	 * The buffers of msgpack-core use Unsafe, which prints warnings from JDK 24 on (JEP
@@ -168,7 +168,7 @@ class ArchitectureTests {
 	 */
 	@ArchTest
 	static final ArchRule allMessagesPassAddressValidation = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
+		.resideInAnyPackage(SWIM, EVENTS, SUPPORT)
 		.and()
 		.haveNameNotMatching(".*[.](AmplificationLimiter|LeaveAnnouncer)")
 		.should()

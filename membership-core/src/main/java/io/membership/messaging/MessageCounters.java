@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Counts what happens to messages, and logs problems at a limited rate. Thread-safe. */
 final class MessageCounters {
 
-	private static final Logger logger = LoggerFactory.getLogger(Messages.class);
+	private static final Logger logger = LoggerFactory.getLogger(MessageCounters.class);
 
 	private static final long WARNING_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 

@@ -11,7 +11,7 @@ import io.membership.MemberUri;
 import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.Messages;
-import io.membership.message.Hash64;
+import io.membership.packet.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**

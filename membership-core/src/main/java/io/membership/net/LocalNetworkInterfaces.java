@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalNetworkInterfaces {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.LocalNetworks");
+	private static final Logger logger = LoggerFactory.getLogger(LocalNetworkInterfaces.class);
 
 	/**
 	 * The names of host-local interfaces that Docker, Podman, LXC, libvirt and Kubernetes

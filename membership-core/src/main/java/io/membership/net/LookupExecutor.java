@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LookupExecutor implements Executor, AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.LookupThreads");
+	private static final Logger logger = LoggerFactory.getLogger(LookupExecutor.class);
 
 	private static final int IDLE_SECONDS = 5;
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeAddressManager {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.NodeAddress");
+	private static final Logger logger = LoggerFactory.getLogger(NodeAddressManager.class);
 
 	private static final int PORTS_TO_TRY = 100;
 

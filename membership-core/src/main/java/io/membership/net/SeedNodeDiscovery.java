@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SeedNodeDiscovery implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.SeedFinder");
+	private static final Logger logger = LoggerFactory.getLogger(SeedNodeDiscovery.class);
 
 	/**
 	 * The maximum number of concurrent queries. If all threads are busy, a source is

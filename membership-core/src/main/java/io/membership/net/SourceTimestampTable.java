@@ -4,7 +4,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-import io.membership.message.Hash64;
+import io.membership.packet.Hash64;
 
 /**
  * A compact hash table that stores one timestamp for each packet source (IP address and

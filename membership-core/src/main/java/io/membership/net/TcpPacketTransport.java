@@ -71,7 +71,7 @@ final class TcpPacketTransport implements StreamPort {
 	 */
 	private static final long IDLE_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.net.TcpStreams");
+	private static final Logger logger = LoggerFactory.getLogger(TcpPacketTransport.class);
 
 	private final EventLoopTenant loop;
 

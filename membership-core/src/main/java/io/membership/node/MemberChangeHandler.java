@@ -8,7 +8,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.net.AddressBook;
-import io.membership.node.events.ListenerRegistry;
+import io.membership.node.listeners.ListenerRegistry;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.node.transport.LargePacketLossDetector;
 import io.membership.node.transport.LifelineHandshake;

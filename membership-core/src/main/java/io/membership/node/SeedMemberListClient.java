@@ -20,14 +20,14 @@ import io.membership.Member;
 import io.membership.MemberUri;
 import io.membership.MembershipException;
 import io.membership.MembershipTransport;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
 import io.membership.net.AddressBook;
 import io.membership.net.DatagramPort;
 import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.SeedAddressResolver;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SeedMemberListClient implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Visitor");
+	private static final Logger logger = LoggerFactory.getLogger(SeedMemberListClient.class);
 
 	/**
 	 * The length of one round of requests. If no new member is learned for this long, the

@@ -8,10 +8,10 @@ import java.util.Set;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Payload;
 import io.membership.node.snapshot.NodeSnapshot;
 import io.membership.node.snapshot.SnapshotPersister;
 import io.membership.node.state.ReadableMemberList;
+import io.membership.packet.Payload;
 import io.membership.swim.SwimProtocol;
 
 /**

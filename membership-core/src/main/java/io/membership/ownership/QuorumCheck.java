@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.membership.MemberUri;
-import io.membership.message.Hash64;
+import io.membership.packet.Hash64;
 import io.membership.swim.SwimProtocol;
 import io.membership.swim.state.ProtocolEnvironment;
 

@@ -3,7 +3,7 @@ package io.membership.ownership;
 import io.membership.Member;
 import io.membership.MemberUri;
 import io.membership.Ownership;
-import io.membership.message.Hash64;
+import io.membership.packet.Hash64;
 
 /**
  * Weighted rendezvous (highest random weight) hashing. Each member has a score for each

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import io.membership.MemberUri;
 import io.membership.Ownership;
 import io.membership.OwnershipListener;
-import io.membership.message.Hash64;
+import io.membership.packet.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
-import io.membership.message.WireFormat;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
+import io.membership.packet.WireFormat;
 import io.membership.support.RandomOrderIterator;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.PacketBuilder;

@@ -2,8 +2,8 @@ package io.membership.swim;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
 import io.membership.swim.probe.AckHandler;
 import io.membership.swim.probe.EventReplayProtection;
 import io.membership.swim.probe.PingHandler;

@@ -5,8 +5,8 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.membership.message.Hash64;
-import io.membership.message.Payload;
+import io.membership.packet.Hash64;
+import io.membership.packet.Payload;
 import org.msgpack.core.ExtensionTypeHeader;
 import org.msgpack.value.ValueType;
 

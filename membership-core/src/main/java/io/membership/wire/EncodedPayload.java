@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-import io.membership.message.Payload;
+import io.membership.packet.Payload;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 

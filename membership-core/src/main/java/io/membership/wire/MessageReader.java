@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
-import io.membership.message.Publication;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Publication;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 

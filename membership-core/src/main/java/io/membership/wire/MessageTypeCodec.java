@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import org.jspecify.annotations.Nullable;
 
 /**

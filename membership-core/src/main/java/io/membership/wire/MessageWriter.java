@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Payload;
-import io.membership.message.ProbeData;
-import io.membership.message.Publication;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Message;
+import io.membership.packet.Payload;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Publication;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**

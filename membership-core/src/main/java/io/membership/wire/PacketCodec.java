@@ -12,10 +12,10 @@ import io.membership.EncryptionKey;
 import io.membership.InvalidPayloadException;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
-import io.membership.message.Message;
-import io.membership.message.Payload;
-import io.membership.message.Rumor;
-import io.membership.message.WireFormat;
+import io.membership.packet.Message;
+import io.membership.packet.Payload;
+import io.membership.packet.Rumor;
+import io.membership.packet.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.membership.wire;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.membership.Binary;
 import io.membership.MemberUri;
-import io.membership.message.ProbeData;
+import io.membership.packet.ProbeData;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 

@@ -6,8 +6,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 

@@ -2,8 +2,8 @@ package io.membership.wire;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.core.MessagePack.Code;
 import org.msgpack.value.ValueType;

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
 import io.membership.process.ParentProcessIo;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;

@@ -12,8 +12,8 @@ import io.membership.MemberUri;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.faults.NamespaceNetwork;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.wire.PacketCodec;
 
 /**

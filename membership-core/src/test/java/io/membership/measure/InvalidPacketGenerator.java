@@ -8,8 +8,8 @@ import java.util.Random;
 
 import io.membership.Encryption;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import io.membership.wire.PacketCodec;
 import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberUri;
 import io.membership.faults.NamespaceNetwork;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.wire.PacketCodec;
 
 /**

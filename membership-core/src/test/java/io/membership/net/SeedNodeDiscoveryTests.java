@@ -333,7 +333,7 @@ class SeedNodeDiscoveryTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.net.SeedFinder");
+		return (Logger) LoggerFactory.getLogger(SeedNodeDiscovery.class);
 	}
 
 	/** A resolver with scripted results. */

@@ -38,7 +38,7 @@ class LifelineNodeTests {
 
 	private static final int SIZE = 4;
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.Invitations");
+	private final Logger logger = (Logger) LoggerFactory.getLogger(LifelineHandshake.class);
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 

@@ -20,7 +20,7 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.SenderReplayCache;

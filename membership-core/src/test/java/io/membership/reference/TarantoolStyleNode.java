@@ -15,7 +15,7 @@ import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;

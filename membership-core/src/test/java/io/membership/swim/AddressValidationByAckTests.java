@@ -5,8 +5,8 @@ import java.util.List;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -10,12 +10,12 @@ import java.util.Set;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.CapabilityAnnouncement;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.CapabilityAnnouncement;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.MembershipExtension.GOSSIP;

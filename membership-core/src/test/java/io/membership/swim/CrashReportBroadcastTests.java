@@ -9,10 +9,10 @@ import io.membership.Evidence;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
 

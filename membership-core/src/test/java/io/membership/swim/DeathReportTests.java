@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.probe.Probe;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

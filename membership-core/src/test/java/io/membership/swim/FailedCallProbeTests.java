@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;

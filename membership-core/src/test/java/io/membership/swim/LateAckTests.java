@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.MemberStatus;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.ProbeData;
 import io.membership.swim.probe.LateAckDetector;
 import io.membership.swim.probe.Probe;
 import io.membership.swim.state.LocalHealth;

@@ -14,9 +14,9 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.state.MemberTable;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ class MaxMembersTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.swim.Admission");
+		return (Logger) LoggerFactory.getLogger(MemberAdmission.class);
 	}
 
 	@Nested

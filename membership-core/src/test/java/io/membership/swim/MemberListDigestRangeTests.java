@@ -7,9 +7,9 @@ import java.util.Set;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.MemberListDigest;
-import io.membership.message.MemberListDigest.Range;
-import io.membership.message.Rumor;
+import io.membership.packet.MemberListDigest;
+import io.membership.packet.MemberListDigest.Range;
+import io.membership.packet.Rumor;
 import io.membership.swim.state.MemberTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

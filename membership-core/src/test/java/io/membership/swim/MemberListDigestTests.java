@@ -10,11 +10,11 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.MemberListDigest;
-import io.membership.message.Message;
-import io.membership.message.Payload;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.MemberListDigest;
+import io.membership.packet.Message;
+import io.membership.packet.Payload;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.state.CompactMemberStorage;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;

@@ -1,6 +1,6 @@
 package io.membership.swim;
 
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.state.MemberSnapshot;
 import io.membership.swim.state.PeerMeasurements;
 

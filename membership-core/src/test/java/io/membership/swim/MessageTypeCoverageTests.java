@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DeathVerifier;
 import io.membership.swim.gossip.RumorDisseminator;

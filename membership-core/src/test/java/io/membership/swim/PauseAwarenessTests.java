@@ -12,7 +12,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
+import io.membership.packet.Message;
+import io.membership.swim.state.PauseAwareClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -127,7 +128,7 @@ class PauseAwarenessTests {
 	}
 
 	private static List<String> logLinesDuring(Runnable action) {
-		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.swim.Deadlines");
+		Logger logger = (Logger) LoggerFactory.getLogger(PauseAwareClock.class);
 		Level level = logger.getLevel();
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 import io.membership.MembershipExtension;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.VirtualSwimCluster.uri;

@@ -10,7 +10,7 @@ import io.membership.Evidence;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DeathVerifier;
 import io.membership.swim.gossip.DuplicateUriDetector;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.swim.join.ClusterJoiner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

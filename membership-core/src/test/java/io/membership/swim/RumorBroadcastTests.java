@@ -6,9 +6,9 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,9 +7,9 @@ import java.util.Map;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.ProbeData;
 
 /**
  * A test fixture with one real node and fake peers that the test controls. The node does

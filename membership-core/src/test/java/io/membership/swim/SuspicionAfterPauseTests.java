@@ -7,8 +7,8 @@ import java.util.Set;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.TarantoolIntroducer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.gossip.RumorDisseminator;
 import org.junit.jupiter.api.Test;
 

@@ -11,7 +11,7 @@ import java.util.Map;
 
 import io.membership.Binary;
 import io.membership.InvalidPayloadException;
-import io.membership.message.Payload;
+import io.membership.packet.Payload;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.wire.TestPackets.hex;

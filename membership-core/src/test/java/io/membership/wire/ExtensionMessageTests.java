@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
-import io.membership.message.Publication;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Publication;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.membership.EncryptionKey;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;

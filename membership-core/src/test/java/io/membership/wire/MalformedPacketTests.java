@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 import com.sun.management.ThreadMXBean;
 import io.membership.DropReason;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -8,10 +8,10 @@ import java.util.Map;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Payload;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Payload;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

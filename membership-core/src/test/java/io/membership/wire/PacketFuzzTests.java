@@ -10,7 +10,7 @@ import io.membership.Encryption;
 import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 import io.membership.Binary;
 import io.membership.MemberStatus;
-import io.membership.message.Message;
-import io.membership.message.Payload;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Payload;
+import io.membership.packet.Rumor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

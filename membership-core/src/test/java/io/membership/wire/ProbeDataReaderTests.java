@@ -11,8 +11,8 @@ import java.util.UUID;
 
 import io.membership.Binary;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

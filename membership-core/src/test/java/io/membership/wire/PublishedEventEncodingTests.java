@@ -5,7 +5,7 @@ import java.util.Map;
 
 import io.membership.InvalidPayloadException;
 import io.membership.MemberUri;
-import io.membership.message.Publication;
+import io.membership.packet.Publication;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

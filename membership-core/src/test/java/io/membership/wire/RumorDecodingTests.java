@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import io.membership.Binary;
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

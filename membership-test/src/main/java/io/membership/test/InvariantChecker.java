@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 import io.membership.MemberStatus;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.ProtocolState;
 import org.jspecify.annotations.Nullable;
 

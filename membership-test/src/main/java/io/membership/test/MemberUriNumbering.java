@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 
 /**
  * Assigns a small number to each member URI in a simulation. A corrupted packet can

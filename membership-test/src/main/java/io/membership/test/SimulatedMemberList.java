@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 
 import io.membership.MemberStatus;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 
 /**
  * Starts the members of a {@link SimulatedMesh}: individually, all at about the same

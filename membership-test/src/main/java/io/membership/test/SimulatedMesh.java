@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import io.membership.Encryption;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.SwimProtocol;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;

@@ -3,7 +3,7 @@ package io.membership.test;
 import java.util.Map;
 
 import io.membership.MemberStatus;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**

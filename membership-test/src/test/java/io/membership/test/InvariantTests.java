@@ -5,8 +5,8 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import org.junit.jupiter.api.Test;

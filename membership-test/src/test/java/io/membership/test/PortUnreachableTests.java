@@ -7,8 +7,8 @@ import java.util.Map;
 
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import io.membership.test.Traffic.Fate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

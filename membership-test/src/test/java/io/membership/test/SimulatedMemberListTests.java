@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.test.TestSeeds.vary;

@@ -323,7 +323,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 			}
 
 		};
-		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.Detours");
+		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.transport.TcpFallback");
 		appender.start();
 		logger.setLevel(Level.INFO);
 		logger.addAppender(appender);

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotFile {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.SnapshotFile");
+	private static final Logger logger = LoggerFactory.getLogger(SnapshotFile.class);
 
 	/**
 	 * The maximum number of symbolic links to follow, which is the same limit that Linux

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotPersister {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.SnapshotKeeper");
+	private static final Logger logger = LoggerFactory.getLogger(SnapshotPersister.class);
 
 	/** The interval between checks for changes. */
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ErrorReporter {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Failures");
+	private static final Logger logger = LoggerFactory.getLogger(ErrorReporter.class);
 
 	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 

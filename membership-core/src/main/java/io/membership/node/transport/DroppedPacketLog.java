@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DroppedPacketLog {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.DropLog");
+	private static final Logger logger = LoggerFactory.getLogger(DroppedPacketLog.class);
 
 	/** The minimum interval between any two log lines. */
 	static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);

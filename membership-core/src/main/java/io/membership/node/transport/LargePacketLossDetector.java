@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.support.BoundedMap;
 import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ public final class LargePacketLossDetector {
 
 	private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.LostDatagrams");
+	private static final Logger logger = LoggerFactory.getLogger(LargePacketLossDetector.class);
 
 	private final IntSupplier maxPacketSize;
 

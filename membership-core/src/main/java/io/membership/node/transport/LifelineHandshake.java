@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
 import io.membership.net.LifelinePort;
 import io.membership.node.state.ReadableMemberList;
+import io.membership.packet.Message;
 import io.membership.support.Backoff;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LifelineHandshake {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Invitations");
+	private static final Logger logger = LoggerFactory.getLogger(LifelineHandshake.class);
 
 	private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
 

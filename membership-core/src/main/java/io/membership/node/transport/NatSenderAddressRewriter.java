@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.function.Predicate;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 
 /**
  * Corrects the sender address in lookups. A lookup is a request for the member list from

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
-import io.membership.message.Message;
 import io.membership.net.AddressBook;
 import io.membership.net.PacketSourceFilter;
+import io.membership.packet.Message;
 import io.membership.swim.state.SendResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ public final class PacketSender {
 	 */
 	private static final int IPV6_HEADER_EXCESS = 20;
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Outbox");
+	private static final Logger logger = LoggerFactory.getLogger(PacketSender.class);
 
 	private final AddressBook addressBook;
 

@@ -6,10 +6,10 @@ import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
 import io.membership.net.AddressBook;
 import io.membership.net.NodeAddressManager;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,11 +17,11 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
-import io.membership.message.Message;
 import io.membership.net.DatagramPort;
 import io.membership.net.RefusalDetector;
 import io.membership.net.StreamPort;
 import io.membership.node.state.ReadableMemberList;
+import io.membership.packet.Message;
 import io.membership.support.BoundedMap;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ public final class TcpFallback {
 
 	private static final int MAX_LOGGED_MEMBERS = 10;
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.node.Detours");
+	private static final Logger logger = LoggerFactory.getLogger(TcpFallback.class);
 
 	private final MembershipTransport transport;
 

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.support.Backoff;
 import io.membership.support.BoundedMap;
 import io.membership.swim.state.CapabilityNegotiator;
@@ -52,7 +52,7 @@ public final class DuplicateUriDetector {
 	 */
 	private static final int MAX_PROCESSES = 16;
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.DuplicateUri");
+	private static final Logger logger = LoggerFactory.getLogger(DuplicateUriDetector.class);
 
 	private final Scheduler scheduler;
 

@@ -11,10 +11,10 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.PacketSizeValidator;
-import io.membership.message.Payload;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.PacketSizeValidator;
+import io.membership.packet.Payload;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.support.Backoff;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
@@ -57,7 +57,7 @@ public final class LocalMemberAnnouncer {
 	 */
 	private static final long MAX_INCARNATION_JUMP = 1L << 40;
 
-	private static final Logger logger = LoggerFactory.getLogger(GossipHandler.class);
+	private static final Logger logger = LoggerFactory.getLogger(LocalMemberAnnouncer.class);
 
 	private final Scheduler scheduler;
 

@@ -19,8 +19,8 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.support.Backoff;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberAdmission {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Admission");
+	private static final Logger logger = LoggerFactory.getLogger(MemberAdmission.class);
 
 	/**
 	 * A full table counts as having room again once one eighth of its slots is free. This

@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Message.Capability;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.RumorDisseminator.OutgoingPacket;
 import io.membership.swim.gossip.RumorDisseminator.QueuedRumor;
 import io.membership.swim.state.CapabilityNegotiator;

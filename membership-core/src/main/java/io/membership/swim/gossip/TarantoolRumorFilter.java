@@ -5,8 +5,8 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 

@@ -8,7 +8,7 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.support.Durations;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.state.CapabilityNegotiator;

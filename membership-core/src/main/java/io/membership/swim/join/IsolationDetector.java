@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Scheduler;
@@ -43,7 +43,7 @@ public final class IsolationDetector {
 			+ " this node is cut off. Check that they are running and reachable in both directions, and that"
 			+ " membership.encryption.key and membership.cluster-name match. Still retrying.";
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Isolation");
+	private static final Logger logger = LoggerFactory.getLogger(IsolationDetector.class);
 
 	private final Scheduler scheduler;
 

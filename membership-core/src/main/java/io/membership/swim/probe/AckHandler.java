@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.join.IsolationDetector;
 import io.membership.swim.state.AddressResolver;

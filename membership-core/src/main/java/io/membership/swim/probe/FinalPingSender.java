@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.Rumor;
 import io.membership.support.BoundedMap;
 import io.membership.swim.gossip.DeathVerifier;
 import io.membership.swim.state.AddressResolver;

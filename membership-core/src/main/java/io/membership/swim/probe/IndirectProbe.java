@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.state.CrashWitnessQuorum;
 import org.jspecify.annotations.Nullable;
 

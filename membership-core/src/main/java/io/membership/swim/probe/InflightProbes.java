@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 import io.membership.MemberUri;
-import io.membership.message.ProbeData;
+import io.membership.packet.ProbeData;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;

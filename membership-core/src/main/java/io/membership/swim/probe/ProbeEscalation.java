@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 import io.membership.MemberUri;
-import io.membership.message.ProbeData;
+import io.membership.packet.ProbeData;
 import io.membership.support.Durations;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.SendResult;

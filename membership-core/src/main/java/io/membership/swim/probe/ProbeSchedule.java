@@ -12,7 +12,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;

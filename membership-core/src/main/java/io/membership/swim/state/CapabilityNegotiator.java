@@ -7,11 +7,11 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.CapabilityAnnouncement;
-import io.membership.message.Message.Capability;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.CapabilityAnnouncement;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.ProbeData;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**

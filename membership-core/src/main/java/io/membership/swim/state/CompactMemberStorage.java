@@ -5,8 +5,8 @@ import java.util.Objects;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.MemberListDigest;
-import io.membership.message.Rumor;
+import io.membership.packet.MemberListDigest;
+import io.membership.packet.Rumor;
 import io.membership.support.UriIndex;
 import org.jspecify.annotations.Nullable;
 

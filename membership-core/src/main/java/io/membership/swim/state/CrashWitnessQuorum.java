@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
-import io.membership.message.Message.Capability;
-import io.membership.message.Rumor;
+import io.membership.packet.Message.Capability;
+import io.membership.packet.Rumor;
 
 /**
  * Decides whether there is enough evidence that the port of a target member is closed.

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 

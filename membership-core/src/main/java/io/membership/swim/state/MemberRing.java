@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
-import io.membership.message.Hash64;
-import io.membership.message.MemberListDigest;
+import io.membership.packet.Hash64;
+import io.membership.packet.MemberListDigest;
 import org.jspecify.annotations.Nullable;
 
 /**

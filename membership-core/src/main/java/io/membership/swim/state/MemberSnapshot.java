@@ -5,8 +5,8 @@ import java.time.temporal.ChronoUnit;
 
 import io.membership.Evidence;
 import io.membership.Member;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**

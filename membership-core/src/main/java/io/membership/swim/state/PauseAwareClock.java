@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PauseAwareClock {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Deadlines");
+	private static final Logger logger = LoggerFactory.getLogger(PauseAwareClock.class);
 
 	/** The minimum delay before a failed task is retried, which prevents a busy loop. */
 	static final Duration MIN_RETRY_DELAY = Duration.ofMillis(10);

@@ -2,7 +2,7 @@ package io.membership.swim.state;
 
 import java.time.Duration;
 
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
 
 /**

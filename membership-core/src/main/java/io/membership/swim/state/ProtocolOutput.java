@@ -6,7 +6,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**

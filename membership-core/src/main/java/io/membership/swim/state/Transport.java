@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.WireFormat;
+import io.membership.packet.Message;
+import io.membership.packet.WireFormat;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 

@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.function.BiConsumer;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.swim.state.PauseAwareClock;
 
 /**

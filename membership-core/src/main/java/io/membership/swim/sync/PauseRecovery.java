@@ -10,7 +10,7 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.state.LocalHealth;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 
 /**
  * Remembers which members have changed recently. Anti-entropy sends the states of these

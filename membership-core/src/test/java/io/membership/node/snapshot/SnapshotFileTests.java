@@ -68,7 +68,7 @@ class SnapshotFileTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.node.SnapshotFile");
+		return (Logger) LoggerFactory.getLogger(SnapshotFile.class);
 	}
 
 	@Test

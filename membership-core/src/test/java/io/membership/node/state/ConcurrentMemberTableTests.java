@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.MemberSnapshots;
 import io.membership.swim.state.MemberSnapshot;
 import org.junit.jupiter.api.RepeatedTest;

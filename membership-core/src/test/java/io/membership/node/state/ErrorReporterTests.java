@@ -43,7 +43,7 @@ class ErrorReporterTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.node.Failures");
+		return (Logger) LoggerFactory.getLogger(ErrorReporter.class);
 	}
 
 	@Test

@@ -66,7 +66,7 @@ class DroppedPacketLogTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.node.DropLog");
+		return (Logger) LoggerFactory.getLogger(DroppedPacketLog.class);
 	}
 
 	@Test

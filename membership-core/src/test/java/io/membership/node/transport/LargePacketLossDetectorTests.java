@@ -10,8 +10,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,7 +165,7 @@ class LargePacketLossDetectorTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.node.LostDatagrams");
+		return (Logger) LoggerFactory.getLogger(LargePacketLossDetector.class);
 	}
 
 }

@@ -13,11 +13,11 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
 import io.membership.net.LifelinePort;
 import io.membership.node.state.ReadableMemberList;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 import io.membership.swim.MemberSnapshots;
@@ -56,7 +56,7 @@ class LifelineHandshakeTests {
 		LifelinePort outdated = new LifelinePort() {
 		};
 		this.handshake = create(outdated);
-		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.Invitations");
+		Logger logger = (Logger) LoggerFactory.getLogger(LifelineHandshake.class);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.list = new CopyOnWriteArrayList<>();
 		log.start();
@@ -165,7 +165,7 @@ class LifelineHandshakeTests {
 
 	@Test
 	void repeatedFailuresAreLoggedOnce() {
-		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.Invitations");
+		Logger logger = (Logger) LoggerFactory.getLogger(LifelineHandshake.class);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();
 		logger.addAppender(log);

@@ -11,8 +11,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.swim.FakePeer;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
@@ -57,7 +57,7 @@ class ClusterJoinerTests {
 	}
 
 	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger("io.membership.swim.Isolation");
+		return (Logger) LoggerFactory.getLogger(IsolationDetector.class);
 	}
 
 	@Test

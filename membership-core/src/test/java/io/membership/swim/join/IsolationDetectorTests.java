@@ -34,7 +34,7 @@ class IsolationDetectorTests {
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger("io.membership.swim.Isolation");
+	private final Logger logger = (Logger) LoggerFactory.getLogger(IsolationDetector.class);
 
 	private final Level level = this.logger.getLevel();
 

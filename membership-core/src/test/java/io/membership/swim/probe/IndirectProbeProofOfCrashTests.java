@@ -3,7 +3,7 @@ package io.membership.swim.probe;
 import java.util.List;
 
 import io.membership.MemberUri;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import java.util.Map;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
+import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import io.membership.swim.FakePeer;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualNode;

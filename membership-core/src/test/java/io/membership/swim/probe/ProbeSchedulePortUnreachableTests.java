@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.FailureDetectorFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.SwimTestData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import java.util.Map;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Rumor;
+import io.membership.packet.Rumor;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
 import net.jqwik.api.Arbitraries;

@@ -15,7 +15,7 @@ import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MembershipEvent;
-import io.membership.message.Payload;
+import io.membership.packet.Payload;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
 import io.membership.test.ManualClock;

@@ -2,8 +2,8 @@ package io.membership.swim.state;
 
 import java.time.Duration;
 
-import io.membership.message.ProbeData;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.ProbeData;
+import io.membership.packet.RumorExtensionFields;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,8 +3,8 @@ package io.membership.swim.state;
 import java.time.Duration;
 
 import io.membership.MemberStatus;
-import io.membership.message.Rumor;
-import io.membership.message.RumorExtensionFields;
+import io.membership.packet.Rumor;
+import io.membership.packet.RumorExtensionFields;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

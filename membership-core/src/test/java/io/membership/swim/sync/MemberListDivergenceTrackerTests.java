@@ -3,7 +3,7 @@ package io.membership.swim.sync;
 import java.time.Duration;
 
 import io.membership.MembershipOptions;
-import io.membership.message.Message.Capability;
+import io.membership.packet.Message.Capability;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.VirtualEnvironment;

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import io.membership.MemberUri;
-import io.membership.message.Message;
+import io.membership.packet.Message;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.ProtocolEnvironment;

@@ -5,9 +5,9 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
-import io.membership.message.MemberListDigest;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
+import io.membership.packet.MemberListDigest;
+import io.membership.packet.Message;
+import io.membership.packet.Rumor;
 import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.VirtualEnvironment;

@@ -3,8 +3,8 @@ package io.membership.spring.boot.autoconfigure;
 import java.time.Clock;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

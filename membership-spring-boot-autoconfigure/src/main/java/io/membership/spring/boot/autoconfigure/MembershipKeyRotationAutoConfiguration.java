@@ -4,7 +4,7 @@ import io.membership.Membership;
 import io.membership.MessageException;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.rotation.KeyRotationResponder;
+import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

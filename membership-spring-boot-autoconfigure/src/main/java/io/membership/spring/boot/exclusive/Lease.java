@@ -2,7 +2,7 @@ package io.membership.spring.boot.exclusive;
 
 import java.time.Instant;
 
-import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.context.CurrentLease;
 
 /**
  * The permission for one run of an {@link Exclusive} method or of {@link ExclusiveWork}.

@@ -1,9 +1,12 @@
 package io.membership.spring.boot.autoconfigure;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
@@ -15,10 +18,10 @@ import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Checks the package structure: service discovery and exclusive jobs must each be
- * layered, and the Spring packages must have no dependency cycles.
+ * Checks the package structure: the dependencies between features, the layers of service discovery and of exclusive jobs, and the absence of cycles.
  */
 @AnalyzeClasses(packages = "io.membership.spring", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")
@@ -37,12 +40,20 @@ class LayerTests {
 		.and(DescribedPredicate.describe("are settings", (type) -> type.getName()
 			.matches(".*\\.Membership(\\w*Properties|\\w+Customizer|ConnectionDetails)(\\$.*)?")));
 
+	private static final String SHARED = "internal";
+
+	private static final String STARTER = "starter";
+
+	/**
+	 * The layers that read the public types of service discovery are not listed, because
+	 * they are above those types. {@link #packagesHaveNoCycles} covers them.
+	 */
 	@ArchTest
-	static final ArchRule discoveryIsLayered = layers("discovery",
-			List.of("index", "registration", "prometheus", "loadbalancer", "configserver"));
+	static final ArchRule discoveryIsLayered = layers("discovery", List.of("metadata", "index", "registration",
+			"prometheus", "configserver", "settings", "cache", "calls", "ejection"));
 
 	@ArchTest
-	static final ArchRule exclusiveIsLayered = layers("exclusive", List.of("time", "schedule", "storage", "lease",
+	static final ArchRule exclusiveIsLayered = layers("exclusive", List.of("context", "time", "schedule", "storage", "lease",
 			"job", "fencing", "coordination", "recovery", "integration"));
 
 	@ArchTest
@@ -50,6 +61,50 @@ class LayerTests {
 		.should()
 		.beFreeOfCycles()
 		.ignoreDependency(alwaysTrue(), SETTINGS);
+
+	@ArchTest
+	static void sharedPackageKnowsNoFeature(JavaClasses classes) {
+		assertThat(betweenFeatures(classes)).filteredOn((use) -> featureOf(use.getOriginClass()).equals(SHARED))
+			.isEmpty();
+	}
+
+	/** Every feature may also use the starter's own types and the shared package. */
+	@ArchTest
+	static void featuresUseOnlyTheListedFeatures(JavaClasses classes) {
+		assertThat(betweenFeatures(classes)
+			.map((use) -> featureOf(use.getOriginClass()) + " -> " + featureOf(use.getTargetClass()))
+			.distinct()).containsExactlyInAnyOrder("starter -> actuate", "starter -> discovery", "starter -> history",
+					"starter -> rotation", "actuate -> discovery", "actuate -> exclusive", "actuate -> history",
+					"actuate -> rotation", "dashboard -> discovery", "dashboard -> exclusive", "dashboard -> history",
+					"discovery -> actuate", "exclusive -> actuate", "ownership -> actuate", "messages -> event");
+	}
+
+	@ArchTest
+	static void featuresUseOnlyTheListedInternalTypesOfOtherFeatures(JavaClasses classes) {
+		assertThat(betweenFeatures(classes).map((use) -> use.getTargetClass().getBaseComponentType().getName())
+			.filter((name) -> name.contains(".internal."))
+			.map((name) -> name.replaceAll(".*\\.|\\$.*", ""))
+			.distinct()).containsExactlyInAnyOrder("ServiceDescription", "ServiceDescriptionReader",
+					"LoadBalancerShareReporter", "KeyRotationCoordinator", "KeyRotationResponder",
+					"RotationOutcome", "RotationRejectedException", "RotationReply");
+	}
+
+	private static Stream<Dependency> betweenFeatures(JavaClasses classes) {
+		return classes.stream()
+			.flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
+			.filter((use) -> use.getTargetClass().getPackageName().startsWith("io.membership.spring.boot."))
+			.filter((use) -> !List.of(SHARED, STARTER, featureOf(use.getOriginClass()))
+				.contains(featureOf(use.getTargetClass())));
+	}
+
+	private static String featureOf(JavaClass type) {
+		String path = type.getPackageName().replaceFirst("io\\.membership\\.spring\\.boot\\.(autoconfigure\\.?)?", "");
+		return switch (path) {
+			case "" -> STARTER;
+			case "balance", "grpc" -> "discovery";
+			default -> path.replaceFirst("\\..*", "");
+		};
+	}
 
 	/**
 	 * Returns the rule that each layer of a feature is used only by the layers above it.
@@ -59,7 +114,7 @@ class LayerTests {
 			.layer(feature)
 			.definedBy(ROOT + "." + feature);
 		for (String layer : lowestFirst) {
-			rule = rule.layer(layer).definedBy(ROOT + ".internal." + feature + "." + layer);
+			rule = rule.layer(layer).definedBy(ROOT + "." + feature + ".internal." + layer);
 		}
 		rule = rule.whereLayer(lowestFirst.get(0)).mayNotAccessAnyLayer();
 		for (int i = 1; i < lowestFirst.size(); i++) {

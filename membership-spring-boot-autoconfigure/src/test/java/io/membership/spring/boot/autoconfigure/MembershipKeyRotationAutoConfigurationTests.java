@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
 import io.membership.Messages;
-import io.membership.spring.boot.autoconfigure.internal.rotation.KeyRotationResponder;
+import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;

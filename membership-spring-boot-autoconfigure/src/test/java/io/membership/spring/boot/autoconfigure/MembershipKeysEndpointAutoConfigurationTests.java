@@ -6,7 +6,7 @@ import java.util.Map;
 import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
-import io.membership.spring.boot.autoconfigure.internal.rotation.KeyRotationResponder;
+import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -3,9 +3,9 @@ package io.membership.spring.boot.test;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.ClusterMessagesFactory;
-import io.membership.spring.boot.autoconfigure.internal.LockAcquisitionSwitch;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.LockAcquisitionSwitch;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import io.membership.spring.boot.autoconfigure.messages.internal.ClusterMessagesFactory;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import io.membership.Binary;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescriptionReader;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescriptionReader;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;

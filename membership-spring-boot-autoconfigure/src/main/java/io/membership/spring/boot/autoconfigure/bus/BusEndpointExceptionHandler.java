@@ -23,8 +23,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class BusEndpointExceptionHandler {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.bus.BusRefusalAdvice");
+	private static final Logger logger = LoggerFactory.getLogger(BusEndpointExceptionHandler.class);
 
 	@ExceptionHandler({ MembershipBusBridge.BusDeliveryException.class, EventRejectedException.class })
 	ResponseEntity<Map<String, Object>> handleRejection(RuntimeException rejection) {

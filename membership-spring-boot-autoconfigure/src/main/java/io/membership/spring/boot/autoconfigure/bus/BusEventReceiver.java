@@ -25,8 +25,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class BusEventReceiver extends PublishedEventReceiver {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.bus.BusReceiver");
+	private static final Logger logger = LoggerFactory.getLogger(BusEventReceiver.class);
 
 	private final ClusterBusTransport transport;
 

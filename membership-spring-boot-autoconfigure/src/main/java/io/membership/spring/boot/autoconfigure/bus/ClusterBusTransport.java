@@ -21,7 +21,7 @@ import org.springframework.cloud.bus.BusProperties;
  */
 final class ClusterBusTransport {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.spring.boot.autoconfigure.bus.BusMesh");
+	private static final Logger logger = LoggerFactory.getLogger(ClusterBusTransport.class);
 
 	static final String UNPROTECTED_MESSAGE = "Spring Cloud Bus does not use the cluster, because non-members could send"
 			+ " bus events. Configure all members to encrypt with aes-256-gcm and to accept no other cipher"

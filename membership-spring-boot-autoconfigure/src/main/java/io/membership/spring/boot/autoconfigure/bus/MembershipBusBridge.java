@@ -26,8 +26,7 @@ import org.springframework.cloud.bus.event.RemoteApplicationEvent;
  */
 final class MembershipBusBridge implements BusBridge {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.bus.MeshBusBridge");
+	private static final Logger logger = LoggerFactory.getLogger(MembershipBusBridge.class);
 
 	private final ObjectProvider<ClusterBusTransport> transportProvider;
 

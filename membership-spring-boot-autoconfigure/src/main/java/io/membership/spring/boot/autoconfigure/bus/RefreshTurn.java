@@ -25,8 +25,7 @@ final class RefreshTurn {
 				"org.springframework.boot.health.actuate.endpoint.HealthEndpoint")
 		.allMatch((name) -> ClassUtils.isPresent(name, RefreshTurn.class.getClassLoader()));
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.bus.OwnTurns");
+	private static final Logger logger = LoggerFactory.getLogger(RefreshTurn.class);
 
 	private final ServiceRefreshLock lock;
 

@@ -60,7 +60,7 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 
 	private static final Long VERSION = 1L;
 
-	private static final Logger logger = LoggerFactory.getLogger("io.membership.spring.boot.autoconfigure.bus.Turns");
+	private static final Logger logger = LoggerFactory.getLogger(RollingRefreshCoordinator.class);
 
 	private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 

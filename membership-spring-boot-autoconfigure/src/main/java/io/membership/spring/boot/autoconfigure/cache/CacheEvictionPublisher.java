@@ -56,8 +56,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle implements
 
 	private static final Duration LAST_BATCH_RETRY_DELAY = Duration.ofMillis(100);
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.cache.EvictionMail");
+	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionPublisher.class);
 
 	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cache.evictions",
 			"Cache eviction events sent to or received from other instances", "cache", "direction");

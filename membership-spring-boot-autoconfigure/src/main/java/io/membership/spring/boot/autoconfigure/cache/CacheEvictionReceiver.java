@@ -24,8 +24,7 @@ import org.springframework.cache.CacheManager;
  */
 final class CacheEvictionReceiver extends PublishedEventReceiver {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.cache.RemoteEvictions");
+	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionReceiver.class);
 
 	private final ClusteredCacheRegistry registry;
 

@@ -30,8 +30,7 @@ import org.springframework.util.ClassUtils;
  */
 final class ClusteredCacheRegistry implements ApplicationListener<ContextRefreshedEvent> {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.cache.ListedCaches");
+	private static final Logger logger = LoggerFactory.getLogger(ClusteredCacheRegistry.class);
 
 	private final AbstractApplicationContext context;
 

@@ -27,8 +27,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut implements MethodInterceptor {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.cache.TypedCaches");
+	private static final Logger logger = LoggerFactory.getLogger(CovariantGetCacheInterceptor.class);
 
 	private final Map<Cache, Object> proxies = new ConcurrentReferenceHashMap<>();
 

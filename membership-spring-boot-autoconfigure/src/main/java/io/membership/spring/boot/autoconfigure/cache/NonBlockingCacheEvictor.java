@@ -38,8 +38,7 @@ import org.springframework.util.ClassUtils;
  */
 final class NonBlockingCacheEvictor {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.cache.Evictor");
+	private static final Logger logger = LoggerFactory.getLogger(NonBlockingCacheEvictor.class);
 
 	/**
 	 * How long the calling thread waits for an eviction. After this time, the eviction is

@@ -1,7 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.discovery.internal.balancing.LoadBalancerShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.history.MembershipHistory;
 

@@ -44,8 +44,7 @@ import org.springframework.context.SmartLifecycle;
  */
 final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.dashboard.DashboardFeed");
+	private static final Logger logger = LoggerFactory.getLogger(DashboardEventStream.class);
 
 	/**
 	 * The lifecycle phase, which makes this bean stop between two other shutdown steps.

@@ -10,7 +10,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.ViewDifference;
-import io.membership.spring.boot.autoconfigure.internal.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.discovery.internal.balancing.LoadBalancerShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;

@@ -16,7 +16,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.Stranger;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.history.MembershipChange;
 import org.jspecify.annotations.Nullable;
 

@@ -21,8 +21,7 @@ import org.springframework.util.AntPathMatcher;
  */
 final class PathConflictDetector implements SmartInitializingSingleton {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.dashboard.TakenPaths");
+	private static final Logger logger = LoggerFactory.getLogger(PathConflictDetector.class);
 
 	private static final AntPathMatcher MATCHER = new AntPathMatcher();
 

@@ -1,7 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import io.membership.spring.boot.autoconfigure.discovery.internal.configserver.ConfigServerLocator;
 import io.membership.spring.boot.autoconfigure.internal.SpringBootVersionVerifier;
-import io.membership.spring.boot.autoconfigure.internal.discovery.configserver.ConfigServerLocator;
 
 import org.springframework.boot.bootstrap.BootstrapRegistry;
 import org.springframework.boot.context.event.ApplicationStartingEvent;

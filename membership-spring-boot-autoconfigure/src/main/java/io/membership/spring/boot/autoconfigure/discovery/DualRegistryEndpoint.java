@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.Locale;
 import java.util.Set;
 
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
 
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;

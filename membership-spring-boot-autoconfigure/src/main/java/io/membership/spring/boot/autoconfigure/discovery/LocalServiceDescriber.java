@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.LocalActuatorMetadata;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.LocalWebServer;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.PreferredAddressResolver;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.InstanceWeight;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescriptionReader;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalActuatorMetadata;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalWebServer;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.PreferredAddressResolver;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
-import io.membership.spring.boot.autoconfigure.internal.service.InstanceWeight;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescriptionReader;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 import io.membership.InvalidPayloadException;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

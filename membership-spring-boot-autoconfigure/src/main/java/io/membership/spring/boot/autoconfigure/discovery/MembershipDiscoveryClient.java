@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.util.List;
 
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;

@@ -1,7 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

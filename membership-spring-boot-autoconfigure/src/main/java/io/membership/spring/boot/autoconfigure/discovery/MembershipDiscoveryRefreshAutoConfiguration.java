@@ -31,7 +31,7 @@ public final class MembershipDiscoveryRefreshAutoConfiguration {
 	@Bean("membership.discoveryRefresher")
 	PropertyRefreshListener.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {
 		return new PropertyRefreshListener.Participant("The service description",
-				getClass().getPackageName() + ".DiscoveryRefresher", 1, registry::refresh);
+				1, registry::refresh);
 	}
 
 }

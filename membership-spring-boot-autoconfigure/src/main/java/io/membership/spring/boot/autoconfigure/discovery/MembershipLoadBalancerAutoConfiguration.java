@@ -1,20 +1,20 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.discovery.internal.cache.LoadBalancerCacheEvictor;
+import io.membership.spring.boot.autoconfigure.discovery.internal.calls.CallTracker;
+import io.membership.spring.boot.autoconfigure.discovery.internal.calls.GatewayCancellationReporter;
+import io.membership.spring.boot.autoconfigure.discovery.internal.calls.InstanceLoadTracker;
+import io.membership.spring.boot.autoconfigure.discovery.internal.calls.WebClientCancellationReporter;
+import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.EjectedInstanceTracker;
+import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.PassiveHealthCheck;
+import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.ReachableInstanceFilter;
+import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.ReachableInstancesConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.CallTracker;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.EjectedInstanceTracker;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.GatewayCancellationReporter;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.InstanceLoadTracker;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.PassiveHealthCheck;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstanceFilter;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstancesConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.WebClientCancellationReporter;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 

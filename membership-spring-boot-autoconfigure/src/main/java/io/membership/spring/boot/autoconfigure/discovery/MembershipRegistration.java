@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.serviceregistry.Registration;

@@ -4,9 +4,9 @@ import java.util.Locale;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.UnsupportedServiceStatusException;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.UnsupportedServiceStatusException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;

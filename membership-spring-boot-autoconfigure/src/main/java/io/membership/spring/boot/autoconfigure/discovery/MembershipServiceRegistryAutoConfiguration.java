@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceIndex;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.aop.support.AopUtils;

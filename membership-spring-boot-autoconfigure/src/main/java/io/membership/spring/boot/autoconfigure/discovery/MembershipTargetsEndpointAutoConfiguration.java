@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.prometheus.PrometheusScrapeTargets;
+import io.membership.spring.boot.autoconfigure.discovery.internal.prometheus.PrometheusScrapeTargets;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -4,7 +4,7 @@ import java.net.URI;
 import java.time.Instant;
 
 import io.membership.Member;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings.Affinity;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings.OutlierDetection;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings.Affinity;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings.OutlierDetection;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.MissingSpringCloudWarning;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.MissingSpringCloudWarning;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -42,8 +42,7 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 
 	private static final String TRANSACTIONAL_LISTENER = "org.springframework.transaction.event.TransactionalEventListener";
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.event.DeafListeners");
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListenerValidator.class);
 
 	private final AbstractApplicationContext context;
 

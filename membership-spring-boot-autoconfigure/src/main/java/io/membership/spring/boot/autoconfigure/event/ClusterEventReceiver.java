@@ -23,8 +23,7 @@ import org.springframework.context.support.AbstractApplicationContext;
  */
 final class ClusterEventReceiver extends PublishedEventReceiver {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.event.EventReceiver");
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventReceiver.class);
 
 	private final ObjectProvider<PayloadMapper> mapper;
 

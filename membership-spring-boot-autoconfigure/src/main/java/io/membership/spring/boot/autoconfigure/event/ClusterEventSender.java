@@ -46,8 +46,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ClusterEventSender implements GenericApplicationListener, InitializingBean, DisposableBean {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.event.EventSender");
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventSender.class);
 
 	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cluster.events",
 			"Cluster events sent to or received from other instances", "event", "outcome");

@@ -44,8 +44,7 @@ final class ClusterEventTypeRegistry implements SmartInitializingSingleton {
 	 */
 	static final String INDEX_RESOURCE = "META-INF/membership/cluster-events";
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.event.EventTypes");
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventTypeRegistry.class);
 
 	private final ApplicationContext context;
 

@@ -2,8 +2,8 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.util.List;
 
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.ExclusiveBeanPostProcessor;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
-import io.membership.spring.boot.autoconfigure.internal.exclusive.integration.ExclusiveBeanPostProcessor;
 import io.membership.spring.boot.exclusive.Exclusive;
 
 import org.springframework.aot.AotDetector;

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.time.Duration;
 
-import io.membership.spring.boot.autoconfigure.internal.exclusive.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 /**
  * Auto-configuration and properties for single-instance jobs with database locks. The
  * implementation is in the layers below {@code
- * io.membership.spring.boot.autoconfigure.internal.exclusive}.
+ * exclusive.internal}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.exclusive;

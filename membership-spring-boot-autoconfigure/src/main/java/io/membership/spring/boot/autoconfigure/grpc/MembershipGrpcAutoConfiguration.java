@@ -5,7 +5,9 @@ import io.grpc.NameResolver;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.grpc.GrpcPortPublisher;
+import io.membership.spring.boot.autoconfigure.discovery.internal.grpc.MembershipNameResolverProvider;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

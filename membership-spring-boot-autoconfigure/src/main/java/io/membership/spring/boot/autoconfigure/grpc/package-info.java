@@ -1,6 +1,5 @@
 /**
- * Auto-configuration that lets Spring gRPC channels discover their servers in the
- * cluster.
+ * The auto-configuration for gRPC. The implementation is in {@code discovery.internal.grpc}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.grpc;

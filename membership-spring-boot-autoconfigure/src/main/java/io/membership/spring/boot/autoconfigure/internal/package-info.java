@@ -1,7 +1,5 @@
 /**
- * Internal utilities that the other packages of this library share. Types in this package
- * and its subpackages are not API, even if they are public, and may change in any
- * release.
+ * Utilities that several features share. They know no feature. Types in a package named {@code internal} and in its subpackages are not API, even if they are public, and may change in any release.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal;

@@ -21,8 +21,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 final class SeedTableInitializer {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.jdbc.SeedTableSchema");
+	private static final Logger logger = LoggerFactory.getLogger(SeedTableInitializer.class);
 
 	private final DataSource dataSource;
 

@@ -3,10 +3,10 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.util.function.Supplier;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.ClusterMessagesFactory;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.autoconfigure.internal.trace.MessageTracing;
+import io.membership.spring.boot.autoconfigure.messages.internal.ClusterMessagesFactory;
 import io.membership.spring.boot.messages.ClusterMessages;
 import org.jspecify.annotations.Nullable;
 

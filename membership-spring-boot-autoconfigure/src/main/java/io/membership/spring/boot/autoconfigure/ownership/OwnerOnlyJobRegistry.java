@@ -47,8 +47,7 @@ import org.springframework.core.Ordered;
 final class OwnerOnlyJobRegistry implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
 		ApplicationListener<ApplicationContextEvent>, Ordered {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.ownership.OwnedWork");
+	private static final Logger logger = LoggerFactory.getLogger(OwnerOnlyJobRegistry.class);
 
 	private static final CounterDefinition CALLS = new CounterDefinition("membership.ownership.calls",
 			"Calls of @OwnerOnly methods that were run or skipped", "work", "outcome");

@@ -13,7 +13,7 @@ import io.membership.Membership;
 import io.membership.MembershipState;
 import io.membership.Ownership;
 import io.membership.net.Platform;
-import io.membership.node.events.CoalescingCallbackQueue;
+import io.membership.node.listeners.CoalescingCallbackQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +28,7 @@ import org.springframework.util.ClassUtils;
  */
 final class OwnerOnlyStartupGate {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.ownership.EarlyCalls");
+	private static final Logger logger = LoggerFactory.getLogger(OwnerOnlyStartupGate.class);
 
 	private static final long POLL_MILLIS = 20;
 

@@ -15,8 +15,7 @@ import org.springframework.context.support.AbstractApplicationContext;
  */
 final class RoleEventPublisher {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.ownership.StandingWork");
+	private static final Logger logger = LoggerFactory.getLogger(RoleEventPublisher.class);
 
 	private final RoleOwnershipTracker role;
 

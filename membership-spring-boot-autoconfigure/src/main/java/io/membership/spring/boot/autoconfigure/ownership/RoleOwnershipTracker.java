@@ -7,7 +7,7 @@ import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.OwnershipListener;
 import io.membership.net.Platform;
-import io.membership.node.events.CoalescingCallbackQueue;
+import io.membership.node.listeners.CoalescingCallbackQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +22,7 @@ import org.springframework.context.support.AbstractApplicationContext;
  */
 final class RoleOwnershipTracker implements OwnershipListener {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.ownership.OwnedRole");
+	private static final Logger logger = LoggerFactory.getLogger(RoleOwnershipTracker.class);
 
 	/**
 	 * How long shutdown waits for a listener that is still handling an ownership change.

@@ -27,7 +27,7 @@ import io.membership.Messages;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint.ClusterStepDescriptor;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint.MemberResultDescriptor;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
-import io.membership.spring.boot.autoconfigure.internal.rotation.KeyRotationResponder;
+import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import io.membership.MembershipEvent;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipHistoryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
 import org.awaitility.Awaitility;

@@ -5,7 +5,7 @@ import java.util.Map;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;

@@ -12,8 +12,8 @@ import javax.tools.ToolProvider;
 
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.balance.MembershipBalanceAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.ReachableInstancesConfiguration;
 import io.membership.spring.boot.autoconfigure.grpc.MembershipGrpcAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ReachableInstancesConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -14,7 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

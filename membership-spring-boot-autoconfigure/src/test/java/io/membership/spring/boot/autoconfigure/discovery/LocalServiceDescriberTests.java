@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -13,8 +13,8 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.LoadBalancerCacheEvictor;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.cache.LoadBalancerCacheEvictor;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	private static final String PACKAGE = MembershipDiscoveryAutoConfiguration.class.getPackageName();
 
-	private static final String INTERNAL_PACKAGE = "io.membership.spring.boot.autoconfigure.internal.discovery";
+	private static final String INTERNAL_PACKAGE = "io.membership.spring.boot.autoconfigure.discovery.internal";
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
@@ -173,8 +173,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 				.filteredOn((name) -> isInPackage(context, name, "io.membership"))
 				.allMatch((name) -> name.matches(
 						".*(Sanitizing|[tT]ally|CounterDefinition|ClusterEventTracing|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")
-						|| isInPackage(context, name, "io.membership.spring.boot.autoconfigure.exclusive")
-						|| isInPackage(context, name, "io.membership.spring.boot.autoconfigure.internal.exclusive")));
+						|| isInPackage(context, name, "io.membership.spring.boot.autoconfigure.exclusive")));
 	}
 
 	// Registration

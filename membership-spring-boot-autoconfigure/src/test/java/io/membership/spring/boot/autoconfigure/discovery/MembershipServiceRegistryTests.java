@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.mock.env.MockEnvironment;

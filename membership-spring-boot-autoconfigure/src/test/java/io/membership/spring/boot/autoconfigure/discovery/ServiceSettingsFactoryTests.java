@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettings;
-import io.membership.spring.boot.autoconfigure.internal.discovery.loadbalancer.ServiceSettingsLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

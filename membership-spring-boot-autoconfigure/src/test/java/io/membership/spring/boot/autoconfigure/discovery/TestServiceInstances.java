@@ -4,7 +4,7 @@ import java.util.Map;
 
 import io.membership.Member;
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 
 import org.springframework.cloud.client.ServiceInstance;
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.discovery.registration.MissingSpringCloudWarning;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.MissingSpringCloudWarning;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

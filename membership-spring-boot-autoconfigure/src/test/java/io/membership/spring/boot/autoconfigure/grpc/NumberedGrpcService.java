@@ -14,6 +14,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.membership.spring.boot.autoconfigure.discovery.internal.grpc.MembershipNameResolverProvider;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.client.ClientInterceptorsConfigurer;

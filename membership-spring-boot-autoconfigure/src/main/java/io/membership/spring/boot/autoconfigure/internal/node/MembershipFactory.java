@@ -38,8 +38,7 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
  */
 public final class MembershipFactory {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.MembershipFactory");
+	private static final Logger logger = LoggerFactory.getLogger(MembershipFactory.class);
 
 	private static final List<String> SERVER_PORT_PROPERTIES = List.of("server.port:8080", "management.server.port",
 			"spring.grpc.server.port", "spring.rsocket.server.port");

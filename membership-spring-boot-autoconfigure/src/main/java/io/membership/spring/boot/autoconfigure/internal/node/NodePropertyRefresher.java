@@ -50,7 +50,7 @@ public final class NodePropertyRefresher {
 	 */
 	public PropertyRefreshListener.Participant participant() {
 		return new PropertyRefreshListener.Participant("The node",
-				"io.membership.spring.boot.autoconfigure.MembershipRefresher", 0, this::refresh);
+				0, this::refresh);
 	}
 
 	private synchronized void refresh() {

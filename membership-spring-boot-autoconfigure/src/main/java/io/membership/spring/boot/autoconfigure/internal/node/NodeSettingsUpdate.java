@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeSettingsUpdate {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.SettingsChange");
+	private static final Logger logger = LoggerFactory.getLogger(NodeSettingsUpdate.class);
 
 	private final Membership membership;
 

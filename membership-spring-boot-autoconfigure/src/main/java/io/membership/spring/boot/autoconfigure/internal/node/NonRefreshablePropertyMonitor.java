@@ -22,8 +22,7 @@ import org.springframework.core.env.Environment;
  */
 final class NonRefreshablePropertyMonitor {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.RestartProperties");
+	private static final Logger logger = LoggerFactory.getLogger(NonRefreshablePropertyMonitor.class);
 
 	static final Map<String, Bindable<?>> PROPERTIES = PropertyNameChecker.ofMetadata().nonRefreshableProperties();
 

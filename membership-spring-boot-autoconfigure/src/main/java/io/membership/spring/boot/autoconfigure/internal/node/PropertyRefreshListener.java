@@ -26,6 +26,8 @@ import org.springframework.util.StringUtils;
  */
 public final class PropertyRefreshListener implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
 
+	private static final Logger logger = LoggerFactory.getLogger(PropertyRefreshListener.class);
+
 	private static final ConfigurationPropertyName ENCRYPTION_PREFIX = ConfigurationPropertyName
 		.of("membership.encryption");
 
@@ -59,26 +61,24 @@ public final class PropertyRefreshListener implements ApplicationListener<Enviro
 	 *
 	 * @param subject the component's name as the start of a log message, such as "The
 	 * node"
-	 * @param logger the name of the logger that reports a rejected refresh
 	 * @param order the position among the participants, lowest first; the node has 0
 	 * @param change applies the properties, or throws and changes nothing
 	 */
-	public record Participant(String subject, String logger, int order, Runnable change) {
+	public record Participant(String subject, int order, Runnable change) {
 
 		public void refresh() {
-			Logger log = LoggerFactory.getLogger(this.logger);
 			try {
 				this.change.run();
 			}
 			catch (BindException ex) {
-				log.error("{} keeps its previous configuration: Property {} has an invalid value{}", this.subject,
+				logger.error("{} keeps its previous configuration: Property {} has an invalid value{}", this.subject,
 						ex.getName(), reason(ex));
 			}
 			catch (InvalidMembershipPropertyException | InvalidPayloadException ex) {
-				log.error("{} keeps its previous configuration: {}", this.subject, ex.getMessage());
+				logger.error("{} keeps its previous configuration: {}", this.subject, ex.getMessage());
 			}
 			catch (RuntimeException ex) {
-				log.error("The properties of {} could not be applied", StringUtils.uncapitalize(this.subject), ex);
+				logger.error("The properties of {} could not be applied", StringUtils.uncapitalize(this.subject), ex);
 			}
 		}
 

@@ -40,8 +40,7 @@ public final class PropertyNameChecker {
 
 	static final String GROUP_REASON = "It is a group of properties and cannot have a value";
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.PropertyNames");
+	private static final Logger logger = LoggerFactory.getLogger(PropertyNameChecker.class);
 
 	private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 

@@ -44,8 +44,7 @@ import org.springframework.util.ClassUtils;
  */
 public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.PropertySpellingHandler");
+	private static final Logger logger = LoggerFactory.getLogger(PropertyValidatingBindHandler.class);
 
 	private static final String PACKAGE = ClassUtils.getPackageName(MembershipProperties.class);
 

@@ -37,8 +37,7 @@ import org.springframework.util.StringUtils;
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class ClusterEventTracing implements SmartInitializingSingleton {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing");
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventTracing.class);
 
 	private static final boolean TRACER_PRESENT = ClassUtils.isPresent("io.micrometer.tracing.Tracer",
 			ClusterEventTracing.class.getClassLoader());

@@ -28,8 +28,7 @@ import org.springframework.context.event.EventListener;
  */
 public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 
-	private static final Logger logger = LoggerFactory
-		.getLogger("io.membership.spring.boot.autoconfigure.internal.trace.TraceReaders");
+	private static final Logger logger = LoggerFactory.getLogger(TraceSupportAnnouncer.class);
 
 	/**
 	 * The key of the payload entry. Its value holds the format version and whether the

@@ -1,0 +1,137 @@
+package io.membership.node.listeners;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.membership.Member;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.MembershipObserver;
+import io.membership.Subscription;
+import io.membership.node.listeners.ListenerThread.Termination;
+import io.membership.node.state.ErrorReporter;
+import io.membership.ownership.OwnershipRegistry;
+
+/**
+ * Holds all listeners of a node and the dispatchers that notify them. A
+ * {@linkplain MembershipListener#isPrompt() prompt} listener is one that promises to
+ * return quickly. Prompt listeners receive each event first and on a separate thread, so
+ * that slow listeners cannot delay them. Thread-safe.
+ */
+public final class ListenerRegistry {
+
+	/**
+	 * The maximum number of events that are batched before the listener threads are
+	 * woken.
+	 */
+	private static final int MAX_BATCH_SIZE = 64;
+
+	private final EventDispatcher promptDispatcher;
+
+	private final EventDispatcher regularDispatcher;
+
+	private final PublishedEventDispatcher published;
+
+	private final CoalescingCallbackQueue ownership;
+
+	private final Consumer<Runnable> ownershipExecutor;
+
+	private final OwnershipRegistry ownershipRegistry;
+
+	private int unflushedCount;
+
+	/**
+	 * Creates an empty registry whose threads are not started yet.
+	 * @param executorFactory creates a single-thread executor from a thread factory
+	 * @param ownershipRegistry computes the owners of keys. It receives each event before
+	 * any listener does, directly on the thread that reports the event.
+	 */
+	public ListenerRegistry(MembershipObserver observer, ErrorReporter errors,
+			Function<ThreadFactory, ExecutorService> executorFactory, OwnershipRegistry ownershipRegistry) {
+		this.ownershipRegistry = ownershipRegistry;
+		this.promptDispatcher = new EventDispatcher(observer, errors, executorFactory, null);
+		this.regularDispatcher = new EventDispatcher(observer, errors, executorFactory, this.promptDispatcher);
+		this.published = new PublishedEventDispatcher(observer, errors, executorFactory,
+				HeapSizeEstimator.MAX_QUEUED_BYTES);
+		this.ownership = new CoalescingCallbackQueue("ownership", observer, errors, executorFactory);
+		this.ownershipExecutor = this.ownership::call;
+	}
+
+	public void start(String threadName) {
+		this.promptDispatcher.start(threadName + "-notes");
+		this.regularDispatcher.start(threadName + "-events");
+		this.published.start(threadName + "-published");
+		this.ownership.thread().start(threadName + "-ownership");
+	}
+
+	/** Stops all listener threads. See {@link ListenerThread#shutdown}. */
+	public Termination shutdown() {
+		return Termination.of(List.of(this.promptDispatcher.shutdown(), this.regularDispatcher.shutdown(),
+				this.published.shutdown(), this.ownership.thread().shutdown()));
+	}
+
+	public Subscription subscribe(MembershipListener listener, Map<MemberUri, Member> snapshot) {
+		return (listener.isPrompt() ? this.promptDispatcher : this.regularDispatcher).subscribe(listener, snapshot);
+	}
+
+	/** Returns the dispatcher for the events that other members publish. */
+	public PublishedEventDispatcher published() {
+		return this.published;
+	}
+
+	/**
+	 * Queues an event for all listeners. They may not receive it until {@link #flush()}
+	 * is called. This method and {@code flush()} must not be called concurrently.
+	 */
+	public void publish(MembershipEvent event) {
+		this.ownershipRegistry.onMembershipEvent(event);
+		this.promptDispatcher.publish(event);
+		this.regularDispatcher.publish(event);
+		if (++this.unflushedCount >= MAX_BATCH_SIZE) {
+			flush();
+		}
+	}
+
+	/**
+	 * Wakes the listener threads. Waking costs more than queuing, so it happens once for
+	 * each iteration of the event loop.
+	 */
+	public void flush() {
+		if (this.unflushedCount > 0) {
+			this.unflushedCount = 0;
+			this.promptDispatcher.flush();
+			this.regularDispatcher.flush();
+		}
+	}
+
+	/** Returns the length of the longest event queue. */
+	public int backlog() {
+		return Math.max(Math.max(this.promptDispatcher.backlog(), this.regularDispatcher.backlog()),
+				this.published.backlog());
+	}
+
+	/** Logs listeners that are slow. Must be called periodically. */
+	public void checkProgress(long nowNanos) {
+		this.promptDispatcher.checkProgress(nowNanos);
+		this.regularDispatcher.checkProgress(nowNanos);
+		this.published.checkProgress(nowNanos);
+		this.ownership.thread().checkProgress(nowNanos);
+	}
+
+	/**
+	 * Notifies the ownership listeners if keys of a job may have moved to other members
+	 * since the last call. A key can move when the membership changes, or when a delay
+	 * expires. This method must therefore be called after each membership change and
+	 * after each expired delay.
+	 * @return whether the owners may have changed
+	 */
+	public boolean checkOwners() {
+		return this.ownershipRegistry.notifyIfOwnersChanged(this.ownershipExecutor);
+	}
+
+}

@@ -1,0 +1,230 @@
+package io.membership.node.listeners;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.membership.Binary;
+import io.membership.MemberUri;
+import io.membership.MembershipObserver;
+import io.membership.PublishedEvent;
+import io.membership.PublishedEventListener;
+import io.membership.node.state.ErrorReporter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link PublishedEventDispatcher}.
+ */
+@Timeout(30)
+class PublishedEventDispatcherTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	private static final long MAX_BACKLOG = 3 * PublishedEventDispatcher.bytes(event("a", null));
+
+	private final AtomicInteger lost = new AtomicInteger();
+
+	private final AtomicInteger failed = new AtomicInteger();
+
+	private final PublishedEventDispatcher dispatcher = new PublishedEventDispatcher(new MembershipObserver() {
+
+		@Override
+		public void eventRefused() {
+			PublishedEventDispatcherTests.this.lost.incrementAndGet();
+		}
+
+		@Override
+		public void listenerFailed() {
+			PublishedEventDispatcherTests.this.failed.incrementAndGet();
+		}
+
+	}, new ErrorReporter(() -> {
+	}), Executors::newSingleThreadExecutor, MAX_BACKLOG);
+
+	private final List<String> received = new CopyOnWriteArrayList<>();
+
+	private final PublishedEventListener listener = (event) -> this.received.add(event.name());
+
+	private final CountDownLatch release = new CountDownLatch(1);
+
+	@AfterEach
+	void shutdown() {
+		this.release.countDown();
+		this.dispatcher.shutdown().await(TIMEOUT);
+	}
+
+	@Test
+	void eachListenerReceivesEachEventOnce() {
+		this.dispatcher.add(this.listener);
+		this.dispatcher.add(this.listener);
+		this.dispatcher.start("node");
+		publish("a", "b");
+		assertReceived("a", "b");
+	}
+
+	@Test
+	void removedListenerReceivesNothing() {
+		this.dispatcher.add(this.listener);
+		this.dispatcher.start("node");
+		this.dispatcher.remove(this.listener);
+		publish("a");
+		assertReceived();
+	}
+
+	@Test
+	void aListenerThatThrowsIsCountedAndTheOthersAreCalled() {
+		this.dispatcher.add((event) -> {
+			throw new IllegalStateException("on purpose");
+		});
+		this.dispatcher.add(this.listener);
+		this.dispatcher.start("node");
+		publish("a", "b");
+		assertReceived("a", "b");
+		assertThat(this.failed).hasValue(2);
+	}
+
+	@Test
+	void eventsBeyondTheQueueLimitAreDroppedAndCounted() throws InterruptedException {
+		CountDownLatch started = new CountDownLatch(1);
+		this.dispatcher.add((event) -> {
+			started.countDown();
+			await(this.release);
+			this.received.add(event.name());
+		});
+		this.dispatcher.start("node");
+		publish("a");
+		started.await();
+		publish("b", "c", "d", "e", "f");
+		assertThat(this.lost).hasValue(2);
+		this.release.countDown();
+		assertReceived("a", "b", "c", "d");
+		this.dispatcher.start("node");
+		publish("g");
+		assertReceived("a", "b", "c", "d", "g");
+	}
+
+	@Test
+	void theThreadDoesNotWaitForItself() {
+		this.dispatcher.add((event) -> this.dispatcher.shutdown().await(TIMEOUT));
+		this.dispatcher.add(this.listener);
+		this.dispatcher.start("node");
+		publish("a");
+		this.dispatcher.shutdown().await(TIMEOUT);
+		this.dispatcher.start("node");
+		publish("b");
+		assertReceived("a", "b");
+	}
+
+	@Test
+	void hangingListenerDoesNotDelayListenersOnOtherThreads() throws InterruptedException {
+		BlockingQueue<String> threads = new LinkedBlockingQueue<>();
+		this.dispatcher.add((event) -> await(this.release));
+		this.dispatcher.start("node");
+		this.dispatcher.add(new PublishedEventListener() {
+
+			@Override
+			public void onPublished(PublishedEvent event) {
+				threads.add(Thread.currentThread().getName());
+			}
+
+			@Override
+			public String threadName() {
+				return "mine";
+			}
+
+		});
+
+		publish("a");
+
+		assertThat(threads.take()).isEqualTo("mine");
+	}
+
+	@Test
+	void queueIsLimitedInBytes() {
+		assertThat(queueLength(12_000, Map.of("id", 1L))).isGreaterThanOrEqualTo(11_999);
+		assertThat(queueLength(1500, Binary.of(new byte[65_000]))).isBetween(120, 130);
+		assertThat(queueLength(1500, "x".repeat(65_000))).isBetween(60, 65);
+		assertThat(queueLength(10, Collections.nCopies(65_000, Map.of()))).isLessThanOrEqualTo(1);
+	}
+
+	private int queueLength(int count, Object value) {
+		PublishedEventDispatcher real = new PublishedEventDispatcher(MembershipObserver.NONE, new ErrorReporter(() -> {
+		}), Executors::newSingleThreadExecutor, HeapSizeEstimator.MAX_QUEUED_BYTES);
+		real.add((event) -> await(this.release));
+		real.start("node");
+		Collections.nCopies(count, event("prices-changed", value)).forEach(real::enqueue);
+		int queueLength = real.backlog();
+		real.shutdown().await(Duration.ZERO);
+		return queueLength;
+	}
+
+	@Test
+	void persistentlySlowListenerCausesOneWarning() {
+		Semaphore started = new Semaphore(0);
+		Semaphore allowed = new Semaphore(0);
+		ListAppender<ILoggingEvent> log = new ListAppender<>();
+		log.list = new CopyOnWriteArrayList<>();
+		log.start();
+		Logger logger = (Logger) LoggerFactory.getLogger(PublishedEventDispatcher.class);
+		logger.addAppender(log);
+		this.dispatcher.add((event) -> {
+			started.release();
+			allowed.acquireUninterruptibly();
+		});
+		this.dispatcher.start("node");
+		publish("a");
+
+		for (int i = 0; i < 5; i++) {
+			started.acquireUninterruptibly();
+			publish("b", "c", "d", "e");
+			allowed.release();
+		}
+
+		allowed.release(3);
+		logger.detachAppender(log);
+		assertThat(log.list).filteredOn((line) -> line.getThreadName().equals(Thread.currentThread().getName()))
+			.hasSize(1);
+		assertThat(this.lost).hasValue(13);
+	}
+
+	private static PublishedEvent event(String name, Object value) {
+		return new PublishedEvent(name, value, MemberUri.of("m", 1), Duration.ZERO);
+	}
+
+	private static void await(CountDownLatch latch) {
+		try {
+			latch.await();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private void publish(String... names) {
+		for (String name : names) {
+			this.dispatcher.enqueue(event(name, null));
+		}
+	}
+
+	private void assertReceived(String... names) {
+		this.dispatcher.shutdown().await(TIMEOUT);
+		assertThat(this.received).containsExactly(names);
+	}
+
+}

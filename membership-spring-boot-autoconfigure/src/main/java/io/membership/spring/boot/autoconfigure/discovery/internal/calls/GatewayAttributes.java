@@ -1,0 +1,41 @@
+package io.membership.spring.boot.autoconfigure.discovery.internal.calls;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+
+/** Finds the mutable attributes that all attempts of a gateway's request share. */
+public final class GatewayAttributes {
+
+	private static final String WEB_FLUX_ROUTE = "org.springframework.cloud.gateway.support.ServerWebExchangeUtils.gatewayRoute";
+
+	private static final String WEB_MVC_ATTRIBUTES = "GatewayServerMvc.gatewayAttributes";
+
+	private GatewayAttributes() {
+	}
+
+	/** Returns the attributes, or {@code null} if the request is not a gateway's. */
+	@SuppressWarnings("unchecked") // the gateway declares the map with these types
+	public static @Nullable Map<String, Object> of(@Nullable Object context) {
+		Map<String, Object> attributes = ofRequest(context);
+		return (attributes != null && attributes.get(WEB_MVC_ATTRIBUTES) instanceof HashMap<?, ?> shared)
+				? (Map<String, Object>) shared : ofWebFlux(context);
+	}
+
+	static @Nullable Map<String, Object> ofWebFlux(@Nullable Object context) {
+		Map<String, Object> attributes = ofRequest(context);
+		// A WebClient request may have a read-only copy of the gateway's attributes
+		return (attributes instanceof ConcurrentMap && attributes.containsKey(WEB_FLUX_ROUTE)) ? attributes : null;
+	}
+
+	private static @Nullable Map<String, Object> ofRequest(@Nullable Object context) {
+		RequestData request = (context instanceof RequestDataContext data) ? data.getClientRequest() : null;
+		return (request != null) ? request.getAttributes() : null;
+	}
+
+}

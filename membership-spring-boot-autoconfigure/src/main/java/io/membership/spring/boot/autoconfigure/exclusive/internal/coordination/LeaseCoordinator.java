@@ -1,0 +1,462 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import javax.sql.DataSource;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.FencingCheck;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.CatchUpScheduler;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.JobRegistrar;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.JobStatusReporter;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.JobTableSynchronizer;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LostWriteDetector;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.OverdueJobMonitor;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RunRecorder;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.StalledLockHolderDetector;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.UnservedJobMonitor;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.JobOffer;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.RunHistoryStorage;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.ClockSkewWarning;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Coordinates the database locks of this process between startup and shutdown.
+ * Thread-safe.
+ * <p>
+ * The process has a session: a database row that shows that the process is alive. This
+ * class runs a heartbeat about once per second. Each heartbeat renews the session,
+ * acquires and releases locks, and schedules missed runs.
+ */
+public final class LeaseCoordinator implements ExclusiveRun.Listener {
+
+	private static final Logger logger = LoggerFactory.getLogger(LeaseCoordinator.class);
+
+	/** How long startup, shutdown or the first call of a job waits for the database. */
+	private static final long TIMEOUT_MILLIS = 5000;
+
+	private final LeaseStorage storage;
+
+	private final RunHistoryStorage runHistory;
+
+	private final LeaseSession session;
+
+	private final FencingCheck fence;
+
+	private final JobRunner runner;
+
+	private final ClusterFailoverHints hints;
+
+	private final LeaseElection election;
+
+	private final RunRecorder recorder;
+
+	private final JobTableSynchronizer jobSynchronizer;
+
+	private final OverdueJobMonitor monitor;
+
+	private final UnservedJobMonitor unservedJobs;
+
+	private final LostWriteDetector lostWrites;
+
+	private final ClockSkewWarning clockSkew = new ClockSkewWarning();
+
+	private final DatabaseClock databaseClock;
+
+	private final String application;
+
+	private final CatchUpScheduler catchUps;
+
+	private final LeaseHeartbeat heartbeat;
+
+	private final Collection<LocalLockState> locks;
+
+	private final @Nullable TaskRecoveryHook recovery;
+
+	private final Duration lease;
+
+	private final CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
+
+	private final BooleanSupplier allowed;
+
+	private volatile String uri = "";
+
+	private volatile boolean shuttingDown;
+
+	private volatile boolean draining;
+
+	/**
+	 * Creates a coordinator, which does nothing until it is started.
+	 * @param application the hash that identifies the application
+	 * @param allowed returns whether the application allows runs to begin
+	 */
+	public LeaseCoordinator(String application, DataSource dataSource, @Nullable Membership node,
+			Supplier<ExclusiveSettings> currentSettings, LockRegistry registry, SchedulerAccessor scheduler,
+			@Nullable TaskRecoveryHook recovery, BooleanSupplier allowed, MonotonicClock clock,
+			DatabaseClock databaseClock, ClusterEventTracing tracing) {
+		ExclusiveSettings settings = currentSettings.get();
+		this.locks = registry.locks();
+		this.recovery = recovery;
+		this.application = application;
+		this.databaseClock = databaseClock;
+		this.allowed = allowed;
+		this.lease = settings.lease();
+		this.heartbeat = new LeaseHeartbeat(clock);
+		this.storage = new LeaseStorage(dataSource, currentSettings);
+		this.runHistory = new RunHistoryStorage(this.storage, settings.historySize());
+		this.hints = new ClusterFailoverHints(node);
+		this.session = new LeaseSession(this.storage, this.hints, this.lease, clock, databaseClock,
+				() -> this.locks.stream().anyMatch(LocalLockState::isExecuting));
+		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
+		this.fence = new FencingCheck(this.storage, settings.commitTimeout(), this::awaitHeartbeat);
+		this.recorder = new RunRecorder(this.storage, this.runHistory, databaseClock,
+				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
+		this.jobSynchronizer = new JobTableSynchronizer(this.session, this.runHistory, this.recorder, registry,
+				scheduler, new JobRegistrar(application, this.session, this.runHistory));
+		this.unservedJobs = new UnservedJobMonitor(application, this.session, registry, clock);
+		this.lostWrites = new LostWriteDetector(this.locks, clock, databaseClock);
+		this.session.onRead(this.lostWrites::onRead);
+		this.catchUps = new CatchUpScheduler(scheduler, this::acceptsScheduledRuns);
+		this.monitor = new OverdueJobMonitor(scheduler, this.catchUps, settings.overdueAfter());
+		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
+	}
+
+	/**
+	 * Starts the heartbeat. Startup fails if the database is unsuitable, but not if it is
+	 * down.
+	 */
+	public void start() {
+		this.hints.join((changed) -> {
+			if (this.session.snapshot().sessions().values().stream().anyMatch((other) -> other.uri().equals(changed))) {
+				wake();
+			}
+		});
+		this.heartbeat.start(this::runHeartbeat, this::endSession);
+		awaitHeartbeat();
+		if (this.session.failure() instanceof InvalidMembershipPropertyException refusal) {
+			close();
+			throw refusal;
+		}
+	}
+
+	private long runHeartbeat() {
+		boolean wasDraining = this.draining;
+		List<LocalLockState> all = List.copyOf(this.locks);
+		boolean wasIdle = !isRunningAny();
+		try {
+			SessionProfile profile = this.hints.profile(offers(all), requestedLocks(all),
+					(this.recovery != null) ? this.recovery.lockName() : null);
+			this.uri = profile.uri();
+			this.session.renew(profile);
+			saveEndedRuns();
+			long nextHeartbeatMillis = this.election.elect(all);
+			this.jobSynchronizer.synchronize(all);
+			for (LocalLockState lock : all) {
+				this.monitor.check(lock, this.session.snapshot(), this.runHistory.isAvailable());
+				this.catchUps.submit(lock);
+			}
+			this.unservedJobs.check();
+			this.clockSkew.check(System.currentTimeMillis(), this.databaseClock.millis());
+			if (this.recovery != null) {
+				this.recovery.onHeartbeat(this);
+			}
+			this.session.onHeartbeatSucceeded();
+			return nextHeartbeatMillis;
+		}
+		catch (Throwable ex) {
+			// Retry at once after the first failure, to replace a broken connection
+			return this.session.onHeartbeatFailed(ex) ? 0 : LeaseHeartbeat.PERIOD_MILLIS / 2;
+		}
+		finally {
+			if (wasDraining) {
+				this.hints.withdraw();
+				if (wasIdle) {
+					this.drained.complete(null);
+				}
+			}
+		}
+	}
+
+	private void saveEndedRuns() throws SQLException {
+		boolean hasUnsaved = false;
+		for (LocalLockState lock : this.locks) {
+			hasUnsaved |= !lock.unsavedRuns().isEmpty();
+			this.recorder.flush(lock);
+		}
+		if (hasUnsaved) {
+			this.session.read();
+		}
+	}
+
+	private void endSession() {
+		try {
+			saveEndedRuns();
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.warn("Failed to record the end of an exclusive job's run in the database. The run will later "
+					+ "be reported as interrupted. Error: {}", LeaseSession.describe(ex));
+		}
+		this.session.close();
+	}
+
+	private static Set<String> names(List<LocalLockState> all, Predicate<LocalLockState> filter) {
+		return all.stream().filter(filter).map(LocalLockState::name).collect(Collectors.toSet());
+	}
+
+	private Set<String> offers(List<LocalLockState> all) {
+		Set<String> offers = new HashSet<>(names(all, this::isCandidateFor));
+		offers.add(JobOffer.applicationEntry(this.application));
+		all.stream()
+			.flatMap((lock) -> lock.jobs().stream())
+			.map(ExclusiveJob::offer)
+			.filter(Objects::nonNull)
+			.forEach((offer) -> offers.add(offer.entry()));
+		return offers;
+	}
+
+	private static Set<String> requestedLocks(List<LocalLockState> all) {
+		Set<String> requestedLocks = new HashSet<>(names(all, LocalLockState::isRequested));
+		names(all, LocalLockState::isClaimed)
+			.forEach((name) -> requestedLocks.add(ExclusiveTablesSnapshot.claimEntry(name)));
+		return requestedLocks;
+	}
+
+	private boolean isCandidateFor(LocalLockState lock) {
+		if (this.shuttingDown && lock.hasLoopToFinish()) {
+			return true;
+		}
+		if (!acceptsRuns() || !lock.isUsed() || lock.hasRunWithoutLease()) {
+			// Do not compete for the lock if this instance accepts no runs. Also do not
+			// compete while a run continues here after losing the lock. That run may be
+			// hanging, and would then block every further run on this instance.
+			return false;
+		}
+		return !lock.isBackingOff() || this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
+			.stream()
+			.allMatch((other) -> other.id() == this.session.id());
+	}
+
+	private boolean isRunningAny() {
+		return this.locks.stream().anyMatch((lock) -> lock.isRunning() || lock.hasLoopToFinish());
+	}
+
+	/** Returns the member URI of this process, as last written to the database. */
+	String uri() {
+		return this.uri;
+	}
+
+	/** Returns whether new runs may begin. */
+	boolean acceptsRuns() {
+		return !this.draining && this.allowed.getAsBoolean();
+	}
+
+	/**
+	 * Returns whether new scheduled runs may begin. During a shutdown, scheduled runs are
+	 * refused earlier than runs that application code calls directly.
+	 */
+	boolean acceptsScheduledRuns() {
+		return acceptsRuns() && !this.shuttingDown;
+	}
+
+	@Override
+	public boolean isShuttingDown() {
+		return this.shuttingDown;
+	}
+
+	/**
+	 * Asks a run to stop for a shutdown only if it will be resumed. Every candidate for
+	 * the lock then needs the run history. If the application has other instances, one of
+	 * them must have the job. Otherwise, its next instance is expected to have it.
+	 */
+	@Override
+	public boolean shouldStop(ExclusiveRun run) {
+		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
+		if (!this.shuttingDown || !this.runHistory.isAvailable()
+				|| snapshot.hasCandidateWithoutRunHistory(run.work())) {
+			return false;
+		}
+		ExclusiveJob.PendingRun start = run.start();
+		return start == null
+				|| (start.isRepeatedAfterShutdown() && isJobServedElsewhere(run.work(), start.run().job(), snapshot));
+	}
+
+	private boolean isJobServedElsewhere(String lockName, String key, ExclusiveTablesSnapshot snapshot) {
+		if (snapshot.offers(key, this.session.id()).findAny().isPresent()) {
+			return true;
+		}
+		if (snapshot.hasCandidateWithUnknownJobs(lockName)) {
+			// An earlier release finds a job only under its default key
+			return this.locks.stream()
+				.flatMap((lock) -> lock.jobs().stream())
+				.anyMatch((job) -> job.definition().defaultKey().equals(key));
+		}
+		return !snapshot.isRunning(this.application, this.session.id());
+	}
+
+	@Override
+	public void onCommit(ExclusiveRun run) {
+		ExclusiveJob.PendingRun start = run.start();
+		if (start != null && this.runHistory.isAvailable()) {
+			this.lostWrites.onCommit(run.work(), start.run());
+		}
+	}
+
+	/** Returns whether the lock's holder is known not to have a job. */
+	boolean holderLacks(LocalLockState lock, ExclusiveJob job) {
+		SessionRow holder = this.session.snapshot().holder(lock.name());
+		return holder != null && JobOffer.areListedBy(holder) && JobOffer.find(holder, job.key()).isEmpty();
+	}
+
+	/**
+	 * Asks the instance that holds an idle lock to hand it over, and waits a few seconds
+	 * for the handover. A lock is idle if no job is running under it.
+	 * <p>
+	 * For example, exclusive job A calls exclusive job B, and the jobs have different
+	 * locks. A runs only on this instance, so no other instance makes that call. If
+	 * another instance kept B's lock, this instance would skip the call, and B would not
+	 * run at all.
+	 */
+	void claim(LocalLockState lock) {
+		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
+		if (acceptsRuns() && this.session.problem() == null && this.runHistory.isAvailable() && !lock.isHeld()
+				&& !snapshot.isBusy(lock.name()) && !snapshot.isHeldWithoutRunHistory(lock.name())) {
+			try {
+				lock.claim(StalledLockHolderDetector.TIMEOUT_MILLIS + SessionEndReason.STALE_MILLIS, this::wake);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+		}
+	}
+
+	/**
+	 * Tries to get the lock for this instance before a job is called.
+	 * <p>
+	 * If the election ranks this instance first, this method asks the current holder to
+	 * hand the lock over. Only the heartbeat acquires locks and loads the state of jobs.
+	 * This method therefore waits for the next heartbeat if a handover is pending or the
+	 * local state is out of date.
+	 */
+	void requestLock(LocalLockState lock, @Nullable ExclusiveJob job) {
+		if (!acceptsRuns() || this.session.problem() != null || (lock.isHeld() && isPrepared(lock, job))) {
+			return;
+		}
+		if (!lock.isProcessed() || lock.isHeld()) {
+			awaitHeartbeat();
+			return;
+		}
+		SessionRow first = this.election.preferred(lock.name(), this.session.snapshot());
+		if (first != null && first.id() == this.session.id()) {
+			lock.request();
+		}
+		if (lock.isRequested() || !this.session.isFresh()) {
+			this.heartbeat.awaitNext(LeaseHeartbeat.PERIOD_MILLIS);
+		}
+	}
+
+	private static boolean isPrepared(LocalLockState lock, @Nullable ExclusiveJob job) {
+		return lock.unsavedRuns().isEmpty() && (job == null || job.isUpToDate(lock.heldLease()));
+	}
+
+	public LeaseStorage storage() {
+		return this.storage;
+	}
+
+	public RunHistoryStorage runHistory() {
+		return this.runHistory;
+	}
+
+	public LeaseSession session() {
+		return this.session;
+	}
+
+	FencingCheck fence() {
+		return this.fence;
+	}
+
+	public JobRunner runner() {
+		return this.runner;
+	}
+
+	public LockStatusReporter lockReporter() {
+		return new LockStatusReporter(this.session, this.hints, this.election, this.lease);
+	}
+
+	public JobStatusReporter jobReporter() {
+		return new JobStatusReporter(this.session.snapshot(), this.locks, this.monitor::isOverdue);
+	}
+
+	public void wake() {
+		this.heartbeat.wake();
+	}
+
+	public void awaitHeartbeat() {
+		this.heartbeat.awaitNext(TIMEOUT_MILLIS);
+	}
+
+	/**
+	 * Refuses new scheduled runs, and asks the runs in progress to stop
+	 * {@linkplain #shouldStop if the next lock holder can resume them}.
+	 */
+	public void beginShutdown() {
+		this.shuttingDown = true;
+	}
+
+	/**
+	 * Prevents new runs, and releases each lock as soon as no job is running under it.
+	 * @param callback called when all runs have ended
+	 */
+	public void drain(Runnable callback) {
+		beginShutdown();
+		this.draining = true;
+		wake();
+		if (!isRunningAny()) {
+			awaitHeartbeat();
+			this.drained.complete(null);
+		}
+		Future<?> unused = this.drained.thenRun(callback);
+	}
+
+	/** Ends the session. Runs that are still in progress can no longer commit. */
+	public void close() {
+		beginShutdown();
+		this.draining = true;
+		this.locks.forEach(LocalLockState::endLease);
+		this.heartbeat.stop(TIMEOUT_MILLIS);
+		this.hints.withdraw();
+		this.drained.complete(null);
+	}
+
+}

@@ -1,0 +1,264 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.StalledLockHolderDetector;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which process holds each database lock. Each process has a session, which is a
+ * database row. A heartbeat renews the session every second. The cluster ranks the
+ * candidates for each lock, and the first candidate is called the preferred process.
+ * <p>
+ * Every heartbeat applies three rules:
+ * <ul>
+ * <li>If another process has stopped renewing its session, end that session.</li>
+ * <li>If a lock is free and this process is the preferred process, acquire the lock.</li>
+ * <li>Release a lock if this process no longer wants the lock, or if another process
+ * requests the lock.</li>
+ * </ul>
+ */
+public final class LeaseElection {
+
+	public static final String NEW = "new";
+
+	public static final String RELEASED = "released";
+
+	private static final Logger logger = LoggerFactory.getLogger(LeaseElection.class);
+
+	/** The time between heartbeats while a lock has no holder. */
+	private static final long VACANT_INTERVAL_MILLIS = 250;
+
+	private final LeaseStorage storage;
+
+	private final LeaseSession session;
+
+	private final ClusterFailoverHints hints;
+
+	private final Duration lease;
+
+	private final Set<String> blockedByCommit = ConcurrentHashMap.newKeySet();
+
+	private long nextHeartbeatMillis;
+
+	LeaseElection(LeaseStorage storage, LeaseSession session, ClusterFailoverHints hints, Duration lease) {
+		this.storage = storage;
+		this.session = session;
+		this.hints = hints;
+		this.lease = lease;
+	}
+
+	/**
+	 * Applies the election rules to the table content that was read last.
+	 * @return the milliseconds until the next heartbeat
+	 */
+	long elect(Collection<LocalLockState> locks) throws SQLException {
+		this.nextHeartbeatMillis = LeaseHeartbeat.PERIOD_MILLIS;
+		boolean changed = false;
+		for (SessionRow other : this.session.snapshot().sessions().values()) {
+			changed |= other.id() != this.session.id() && endIfExpired(other, this.session.snapshot());
+		}
+		ExclusiveTablesSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
+		changed = false;
+		for (LocalLockState lock : locks) {
+			changed |= acquireIfFree(lock, snapshot);
+		}
+		snapshot = changed ? this.session.read() : snapshot;
+		changed = false;
+		for (LocalLockState lock : locks) {
+			changed |= keepOrRelease(lock, snapshot);
+			lock.markProcessed();
+		}
+		if (changed) {
+			this.session.read();
+		}
+		return this.nextHeartbeatMillis;
+	}
+
+	private boolean endIfExpired(SessionRow other, ExclusiveTablesSnapshot snapshot) throws SQLException {
+		long age = snapshot.age(other);
+		if (other.endReason() != null) {
+			// Keep the row of an ended session for twice the lease duration. The next
+			// holder of a lock reads that row to find out why the lock became free.
+			if (other.profile().recoveryLock() == null && age > 2 * this.lease.toMillis()) {
+				this.storage.deleteSession(other.id());
+			}
+			return false;
+		}
+		SessionEndReason endReason = this.hints.endReason(other, snapshot);
+		long remaining = endReason.timeout(this.lease) - age;
+		if (remaining > 0) {
+			this.nextHeartbeatMillis = Math.min(this.nextHeartbeatMillis, remaining);
+			if (age > SessionEndReason.LATE_MILLIS && age < SessionEndReason.STALE_MILLIS) {
+				this.hints.requestProbe(other);
+			}
+			return false;
+		}
+		if (!this.session.isConnectionStable() && this.hints.isAlive(other)) {
+			// This process has only just reconnected to the database. The outage may have
+			// affected all processes, so give the other process time to renew its
+			// session.
+			return false;
+		}
+		if (this.storage.endSession(other.id(), other.renewedAt(), endReason)) {
+			logger.info("Another instance has stopped renewing its locks for exclusive jobs. Those locks are now "
+					+ "free: uri={} reason={} lastRenewal={}ms ago", other.uri(), endReason, age);
+		}
+		return true;
+	}
+
+	private boolean acquireIfFree(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
+		String lockName = lock.name();
+		SessionRow preferred = (snapshot.holder(lockName) == null) ? nextHolder(lockName, snapshot) : null;
+		if (preferred == null) {
+			this.blockedByCommit.remove(lockName);
+			return false;
+		}
+		LockRow row = snapshot.locks().get(lockName);
+		if (preferred.id() != this.session.id() || (row != null && checkRowLock(lockName))) {
+			this.nextHeartbeatMillis = Math.min(this.nextHeartbeatMillis, VACANT_INTERVAL_MILLIS);
+			return false;
+		}
+		if (row == null) {
+			this.storage.addLock(lockName);
+			row = new LockRow(0, 0, 0, NEW);
+		}
+		this.storage.acquire(lockName, row, Math.max(row.epoch(), lock.lostEpoch()) + 1, this.session.id(),
+				reason(row, snapshot));
+		return true;
+	}
+
+	private boolean checkRowLock(String lockName) throws SQLException {
+		boolean isLocked = this.storage.isRowLocked(lockName);
+		if (!isLocked) {
+			this.blockedByCommit.remove(lockName);
+		}
+		else if (this.blockedByCommit.add(lockName)) {
+			logger.info("This instance is waiting for the lock of an exclusive job. The previous lock holder is "
+					+ "still committing a database transaction. lock={}", lockName);
+		}
+		return isLocked;
+	}
+
+	private static String reason(LockRow row, ExclusiveTablesSnapshot snapshot) {
+		if (row.session() == 0) {
+			return (row.epoch() == 0) ? NEW : RELEASED;
+		}
+		SessionRow former = snapshot.sessions().get(row.session());
+		return (former != null && former.endReason() != null) ? former.endReason() : SessionEndReason.SILENT.toString();
+	}
+
+	/**
+	 * Updates the in-memory state of a lock to match the lock's database row. Releases
+	 * the lock if this process has given it up.
+	 * <p>
+	 * The row alone decides whether this process holds the lock. An attempt to acquire
+	 * the lock may have succeeded even though the database's response was lost.
+	 */
+	private boolean keepOrRelease(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
+		String lockName = lock.name();
+		LockRow row = snapshot.locks().get(lockName);
+		SessionRow holder = snapshot.holder(lockName);
+		if (row == null || holder == null || holder.id() != this.session.id()) {
+			lock.endLease();
+			return false;
+		}
+		HeldLease heldLease = lock.heldLease();
+		if (heldLease == null || !heldLease.row().equals(row)) {
+			heldLease = new HeldLease(lockName, row, this.session);
+			lock.hold(heldLease);
+			lock.counter(row.reason()).increment();
+			logger.info("Acquired an exclusive lock: lock={} fencingToken={} reason={}", lockName, row.epoch(),
+					row.reason());
+		}
+		if (row.epoch() <= lock.lostEpoch()) {
+			// The fencing token must not go back
+			lock.endLease();
+		}
+		else if (!holder.profile().offeredLocks().contains(lockName)) {
+			lock.endLeaseIfIdle();
+		}
+		else if (isClaimedByOther(lockName, holder, row, snapshot)) {
+			lock.handOverIfIdle();
+		}
+		else {
+			lock.setRequestedByPreferred(isRequestedByPreferred(lockName, holder, snapshot));
+		}
+		// Do not release the lock until the outcome of the last run is stored. The next
+		// holder needs that outcome to decide whether to repeat the run.
+		if (!heldLease.hasEnded() || !lock.unsavedRuns().isEmpty() || checkRowLock(lockName)) {
+			return false;
+		}
+		this.storage.release(lockName, row);
+		return true;
+	}
+
+	/**
+	 * Returns whether the preferred process asks for a lock. It does so whenever its
+	 * application calls a job that needs the lock.
+	 */
+	private boolean isRequestedByPreferred(String lockName, SessionRow holder, ExclusiveTablesSnapshot snapshot) {
+		SessionRow preferred = preferred(lockName, snapshot);
+		return preferred != null && preferred.id() != holder.id()
+				&& preferred.profile().requestedLocks().contains(lockName);
+	}
+
+	/**
+	 * Returns whether another process claims a lock, because a job is due that the holder
+	 * is not running. The holder ignores claims for a few seconds after acquiring the
+	 * lock, which leaves time to start the job.
+	 */
+	private boolean isClaimedByOther(String lockName, SessionRow holder, LockRow row,
+			ExclusiveTablesSnapshot snapshot) {
+		return snapshot.now() - row.acquiredAt() >= StalledLockHolderDetector.TIMEOUT_MILLIS
+				&& claimants(lockName, snapshot).anyMatch((other) -> other.id() != holder.id());
+	}
+
+	/**
+	 * Returns the process that should acquire a free lock. If a process has asked for the
+	 * lock because it has a job waiting to run, that process is chosen. Otherwise, the
+	 * process that the cluster prefers is chosen.
+	 */
+	private @Nullable SessionRow nextHolder(String lockName, ExclusiveTablesSnapshot snapshot) {
+		return claimants(lockName, snapshot).findFirst().orElse(preferred(lockName, snapshot));
+	}
+
+	private Stream<SessionRow> claimants(String lockName, ExclusiveTablesSnapshot snapshot) {
+		return this.hints.candidates(lockName, snapshot, this.session.id())
+			.stream()
+			.filter((other) -> other.profile().requestedLocks().contains(ExclusiveTablesSnapshot.claimEntry(lockName)));
+	}
+
+	/**
+	 * Returns the process that the cluster prefers as the holder of a lock. Thread-safe.
+	 */
+	@Nullable SessionRow preferred(String lockName, ExclusiveTablesSnapshot snapshot) {
+		return this.hints.candidates(lockName, snapshot, this.session.id()).stream().findFirst().orElse(null);
+	}
+
+	/**
+	 * Returns whether this process is waiting to acquire a lock because a former holder
+	 * has not finished a commit. Thread-safe.
+	 */
+	boolean isBlockedByCommit(String lockName) {
+		return this.blockedByCommit.contains(lockName);
+	}
+
+}

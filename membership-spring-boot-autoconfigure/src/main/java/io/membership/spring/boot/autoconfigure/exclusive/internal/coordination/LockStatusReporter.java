@@ -1,0 +1,97 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
+import io.membership.spring.boot.exclusive.JobStatus;
+import io.membership.spring.boot.exclusive.WorkStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the {@link WorkStatus} of each lock from the most recently read copy of the lock
+ * tables. It does not query the database.
+ */
+public final class LockStatusReporter {
+
+	private final LeaseSession ownSession;
+
+	private final ClusterFailoverHints hints;
+
+	private final LeaseElection election;
+
+	private final ExclusiveTablesSnapshot snapshot;
+
+	private final Duration lease;
+
+	LockStatusReporter(LeaseSession ownSession, ClusterFailoverHints hints, LeaseElection election, Duration lease) {
+		this.ownSession = ownSession;
+		this.hints = hints;
+		this.election = election;
+		this.snapshot = ownSession.snapshot();
+		this.lease = lease;
+	}
+
+	/**
+	 * Describes the given locks of this process, and all locks that other processes hold.
+	 */
+	public List<WorkStatus> describe(Set<String> names, Function<String, List<JobStatus>> jobs) {
+		return Stream.concat(names.stream(),
+				this.snapshot.locks().keySet().stream().filter((lockName) -> this.snapshot.holder(lockName) != null))
+			.distinct()
+			.sorted()
+			.map((lockName) -> status(lockName, jobs.apply(lockName)))
+			.toList();
+	}
+
+	private WorkStatus status(String lockName, List<JobStatus> jobs) {
+		LockRow row = this.snapshot.locks().get(lockName);
+		SessionRow holder = this.snapshot.holder(lockName);
+		List<SessionRow> candidates = this.hints.candidates(lockName, this.snapshot, this.ownSession.id());
+		String next = candidates.stream()
+			.filter((session) -> !session.equals(holder))
+			.map(SessionRow::uri)
+			.findFirst()
+			.orElse(null);
+		String waiting = waitingReason(lockName, holder, candidates);
+		return (row == null) ? new WorkStatus(lockName, null, 0, null, null, next, waiting, jobs)
+				: new WorkStatus(lockName, (holder != null) ? holder.uri() : null, row.epoch(),
+						Instant.ofEpochMilli(row.acquiredAt()), row.reason(), next, waiting, jobs);
+	}
+
+	private String waitingReason(String lockName, @Nullable SessionRow holder, List<SessionRow> candidates) {
+		if (this.ownSession.problem() != null) {
+			return "unknown: this process cannot use the database";
+		}
+		if (holder != null && this.snapshot.age(holder) > SessionEndReason.LATE_MILLIS) {
+			SessionEndReason endReason = this.hints.endReason(holder, this.snapshot);
+			return "the holder has missed a renewal (" + endReason + "), and its lease ends in "
+					+ Math.max(0, (endReason.timeout(this.lease) - this.snapshot.age(holder) + 999) / 1000) + " s";
+		}
+		if (candidates.stream().allMatch((session) -> session.equals(holder))) {
+			return (holder != null) ? "no other instance is a candidate for the lock"
+					: "no instance is a candidate for the lock";
+		}
+		if (holder == null) {
+			return this.election.isBlockedByCommit(lockName) ? "a former holder is paused in a commit"
+					: "the next instance is about to take over";
+		}
+		if (candidates.get(0).equals(holder)) {
+			return "the holder is the preferred instance";
+		}
+		return (candidates.get(0).profile().requestedLocks().contains(lockName)
+				|| !holder.profile().offeredLocks().contains(lockName))
+						? "the holder will hand over the lock between runs"
+						: "the next instance has not requested the lock";
+	}
+
+}

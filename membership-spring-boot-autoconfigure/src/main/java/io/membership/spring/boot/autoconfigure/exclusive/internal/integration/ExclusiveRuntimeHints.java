@@ -1,0 +1,34 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
+
+import java.util.List;
+import java.util.UUID;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.ModulithPublicationRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSchemaInitializer;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
+
+/**
+ * Registers the schema scripts and reflectively called methods for native images.
+ */
+public final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
+
+	@Override
+	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+		hints.resources().registerPattern(ExclusiveSchemaInitializer.scriptPath("*"));
+		for (String manager : List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager",
+				"orm.jpa.hibernate.HibernateTransactionManager")) {
+			hints.reflection()
+				.registerTypeIfPresent(classLoader, "org.springframework." + manager,
+						(type) -> type.withMethod("getDataSource", List.of(), ExecutableMode.INVOKE));
+		}
+		hints.reflection()
+			.registerTypeIfPresent(classLoader, ModulithPublicationRecovery.REPOSITORY,
+					(type) -> type.withMethod("markFailed", TypeReference.listOf(UUID.class), ExecutableMode.INVOKE));
+	}
+
+}

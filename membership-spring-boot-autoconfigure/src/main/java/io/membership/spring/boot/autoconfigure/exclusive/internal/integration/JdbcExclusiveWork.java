@@ -1,0 +1,440 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.context.CurrentLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.JobRunner;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.FencingTransactionListener;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.JobCall;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.JobStatusReporter;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.AbstractTaskRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.DeadProcessRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.ScheduledCallStack;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.ScheduledCaller;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import io.membership.spring.boot.autoconfigure.internal.DataSourceResolver;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.Heir;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import io.membership.spring.boot.exclusive.WorkStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.jdbc.metadata.CompositeDataSourcePoolMetadataProvider;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotationAwareOrderComparator;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/**
+ * Implements {@link ExclusiveWork} with locks in a relational database. This bean starts
+ * and stops with the application context. Thread-safe.
+ * <p>
+ * The bean uses the database and the cluster only if the application has exclusive jobs.
+ * The bean stops in the first phase of a shutdown, so that job runs end before the node
+ * leaves the cluster.
+ */
+public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSwitch, SmartLifecycle {
+
+	private static final Logger logger = LoggerFactory.getLogger(JdbcExclusiveWork.class);
+
+	private final ConfigurableListableBeanFactory beans;
+
+	private final Supplier<ExclusiveSettings> settings;
+
+	private final String applicationName;
+
+	/**
+	 * Identifies the application. Its profiles count, because they may select different
+	 * jobs.
+	 */
+	private final String application;
+
+	private final Set<String> locksWithUnscheduledCalls = ConcurrentHashMap.newKeySet();
+
+	private final ClusterEventTracing tracing;
+
+	private final MonotonicClock clock;
+
+	private final DatabaseClock databaseClock;
+
+	private final LockRegistry registry;
+
+	private final SchedulerAccessor scheduler;
+
+	private volatile @Nullable DeadProcessRecovery recovery;
+
+	private volatile @Nullable LeaseCoordinator coordinator;
+
+	private volatile boolean sessionNeeded;
+
+	private volatile boolean prepared;
+
+	private volatile boolean running;
+
+	private volatile boolean allowed = true;
+
+	public JdbcExclusiveWork(ConfigurableListableBeanFactory beans, Supplier<ExclusiveSettings> settings,
+			String applicationName, List<String> profiles, ClusterEventTracing tracing, MonotonicClock clock) {
+		this.beans = beans;
+		this.settings = settings;
+		this.applicationName = applicationName;
+		this.application = JobDefinition.hash(applicationName + profiles.stream().sorted().toList());
+		this.tracing = tracing;
+		this.clock = clock;
+		this.databaseClock = new DatabaseClock(clock);
+		this.registry = new LockRegistry(clock, this.databaseClock);
+		this.scheduler = new SchedulerAccessor(beans, clock, this.databaseClock);
+	}
+
+	@Override
+	public boolean run(String name, Consumer<Lease> job) {
+		LocalLockState lock = this.registry.lock(name);
+		ScheduledCallStack callStack = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
+		return run(lock, describeCall(name, callStack, "", "", InterruptedRunPolicy.DEFAULT), job::accept);
+	}
+
+	/**
+	 * Describes a call of an exclusive job that comes from application code, not directly
+	 * from the scheduler.
+	 * <p>
+	 * If the calling code is a {@code @Scheduled} method, the job takes on that method's
+	 * schedule. A job that is called from within another exclusive job is always treated
+	 * as unscheduled. For example, if a scheduled method calls job A, and A calls job B,
+	 * then only A has the schedule.
+	 * @param callee the name of the {@code @Exclusive} method, or an empty string for a
+	 * call of {@link ExclusiveWork}
+	 */
+	JobCall describeCall(String lockName, @Nullable ScheduledCallStack callStack, String callee, String givenName,
+			InterruptedRunPolicy policy) {
+		ScheduledCaller caller = (callStack != null && CurrentLease.get(Lease.class) == null)
+				? this.scheduler.caller(callStack) : null;
+		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(lockName, caller, callee).named(givenName)
+				: JobDefinition.ofCalls(lockName);
+		if (caller == null && this.scheduler.uptimeMillis() >= 0 && CurrentLease.get(Lease.class) == null
+				&& this.locksWithUnscheduledCalls.add(lockName)) {
+			logger
+				.info("The schedule of an exclusive call is unknown, so a missed or interrupted call will not be repeated: lock={}. "
+						+ "If a SchedulingConfigurer or an @Async method makes the call, put @Scheduled and @Exclusive on one method instead, without @Async.",
+						lockName);
+		}
+		return JobCall.of(this.registry.job(definition, policy), policy);
+	}
+
+	/**
+	 * Runs the job's code if this instance holds the lock and a run is due.
+	 * @param jobCall the call of the job, or {@code null} if the run should not be
+	 * recorded in the database
+	 * @return whether the code ran
+	 */
+	<X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall jobCall, JobRunner.Body<X> body) throws X {
+		for (ExclusiveRun outer : ExclusiveRun.allOnThisThread()) {
+			if (outer.heldLease() == lock.heldLease()) {
+				body.run(outer);
+				return true;
+			}
+		}
+		if (TransactionSynchronizationManager.isActualTransactionActive()) {
+			throw new IllegalStateException("The exclusive job with the lock '" + lock.name()
+					+ "' cannot be called inside an existing transaction, because the transaction could commit "
+					+ "after the lock is lost. Begin the transaction inside the job instead.");
+		}
+		LeaseCoordinator current = ensureCoordinator();
+		if (current != null && current.runner().run(lock, jobCall, body)) {
+			return true;
+		}
+		if (!this.running && lock.counter("skipped").sum() == 0) {
+			logger.warn("Skipped an exclusive job, because the application has not started yet or has stopped: lock={}",
+					lock.name());
+		}
+		lock.counter("skipped").increment();
+		return false;
+	}
+
+	@Override
+	public long processId() {
+		LeaseCoordinator current = ensureCoordinator();
+		Assert.state(current != null,
+				"Cannot get this instance's process id for exclusive jobs, because the application has "
+						+ "not started yet or has stopped");
+		return current.session().id();
+	}
+
+	public LockRegistry registry() {
+		return this.registry;
+	}
+
+	public SchedulerAccessor scheduler() {
+		return this.scheduler;
+	}
+
+	DatabaseClock databaseClock() {
+		return this.databaseClock;
+	}
+
+	public @Nullable LeaseCoordinator coordinator() {
+		return this.coordinator;
+	}
+
+	/**
+	 * Returns the coordinator of the locks, and starts it if necessary. Starting it
+	 * connects to the database.
+	 * @return {@code null} if the application has not started yet. The coordinator then
+	 * starts with the application.
+	 */
+	@Nullable LeaseCoordinator ensureCoordinator() {
+		if (this.coordinator != null) {
+			return this.coordinator;
+		}
+		this.sessionNeeded = true;
+		if (!this.prepared) {
+			return null;
+		}
+		// Look up beans before synchronizing, because their creation may call this method
+		DataSource dataSource = dataSource();
+		Membership node = this.beans.getBeanProvider(Membership.class).getIfAvailable();
+		installFencing();
+		synchronized (this) {
+			if (this.coordinator == null && this.prepared) {
+				LeaseCoordinator next = new LeaseCoordinator(this.application, dataSource, node, this.settings,
+						this.registry, this.scheduler, this.recovery, () -> this.allowed && this.running, this.clock,
+						this.databaseClock, this.tracing);
+				next.start();
+				this.coordinator = next;
+			}
+			return this.coordinator;
+		}
+	}
+
+	private DataSource dataSource() {
+		String property = ExclusiveSettings.PREFIX + ".data-source";
+		String name = this.settings.get().dataSource();
+		DataSource dataSource = DataSourceResolver.resolve(this.beans, property, name)
+			.orElseThrow(() -> new InvalidMembershipPropertyException(property, name,
+					"The application has exclusive jobs but no DataSource",
+					"Set 'spring.datasource.url'. If an occasional duplicate run is acceptable, use "
+							+ "@OwnerOnly instead, which needs no database."));
+		DataSourcePoolMetadata pool = new CompositeDataSourcePoolMetadataProvider(
+				this.beans.getBeanProvider(DataSourcePoolMetadataProvider.class).stream().toList())
+			.getDataSourcePoolMetadata(dataSource);
+		if (pool != null && Objects.equals(pool.getMax(), 1)) {
+			throw new InvalidMembershipPropertyException(property, name,
+					"The DataSource's pool has only one connection. Exclusive jobs permanently reserve one "
+							+ "connection for their locks",
+					"Raise the maximum pool size to two or more.");
+		}
+		return dataSource;
+	}
+
+	/**
+	 * Makes all transaction managers verify the lock before each commit. This method also
+	 * covers the managers that this context's bean post-processors never see. Those
+	 * managers are beans of parent contexts and manually registered singletons.
+	 */
+	private void installFencing() {
+		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
+			.forEach((name, manager) -> Assert.state(FencingTransactionListener.install(name, manager),
+					() -> "The transaction manager '" + name
+							+ "' does not support exclusive jobs, because it cannot stop a job from committing after "
+							+ "the job has lost its lock. Use a non-JTA ConfigurableTransactionManager, such as "
+							+ "JdbcTransactionManager or JpaTransactionManager."));
+	}
+
+	@Override
+	public void setAllowed(boolean allowed) {
+		this.allowed = allowed;
+		if (!allowed) {
+			this.registry.locks().forEach(LocalLockState::endLease);
+		}
+		awaitHeartbeat();
+	}
+
+	private void awaitHeartbeat() {
+		LeaseCoordinator current = this.coordinator;
+		if (current != null && current.session().problem() == null) {
+			current.awaitHeartbeat();
+		}
+	}
+
+	@Override
+	public List<WorkStatus> status() {
+		LeaseCoordinator current = this.coordinator;
+		return (current != null) ? current.lockReporter()
+			.describe(this.registry.locks().stream().map(LocalLockState::name).collect(Collectors.toSet()),
+					current.jobReporter()::jobs)
+				: List.of();
+	}
+
+	@Override
+	public List<JobRun> runs(String name) {
+		LeaseCoordinator current = this.coordinator;
+		if (current == null || !hasRunHistory(current) || !LocalLockState.isValidName(name)) {
+			return List.of();
+		}
+		JobStatusReporter report = current.jobReporter();
+		try {
+			return current.runHistory().recent(name, (job, run) -> report.run(name, job, run));
+		}
+		catch (SQLException ex) {
+			throw new DataAccessResourceFailureException(
+					"The recorded runs of exclusive jobs cannot be read: " + LeaseSession.describe(ex), ex);
+		}
+	}
+
+	@Override
+	public String requestRun(String name, @Nullable String job) {
+		LeaseCoordinator current = ensureCoordinator();
+		Assert.state(current != null,
+				"An on-demand run of an exclusive job can be requested only while the application is running");
+		Assert.state(hasRunHistory(current),
+				"An exclusive job cannot be started on demand, because the tables of the run history are "
+						+ "missing. A warning in the startup log names the script that creates these tables. Run "
+						+ "that script.");
+		JobRow row = current.jobReporter().resolveJob(name, job);
+		String chosen = (job != null) ? job : row.name();
+		Assert.state(!current.session().snapshot().isHeldWithoutRunHistory(name),
+				"This exclusive job cannot be started on demand, because the instance that holds the "
+						+ "job's lock is running without the run history tables. Upgrade or restart that instance.");
+		try {
+			current.runHistory().request(row.key());
+		}
+		catch (SQLException ex) {
+			throw new DataAccessResourceFailureException(
+					"The request to run the job cannot be stored in the database: " + LeaseSession.describe(ex), ex);
+		}
+		logger.info("An on-demand run of an exclusive job was requested: job={} lock={}", chosen, name);
+		current.wake();
+		return chosen;
+	}
+
+	private static boolean hasRunHistory(LeaseCoordinator coordinator) {
+		String problem = coordinator.session().problem();
+		if (problem != null) {
+			throw new DataAccessResourceFailureException(
+					"An exclusive job cannot be started on demand now. The database cannot be used: " + problem);
+		}
+		return coordinator.runHistory().isAvailable();
+	}
+
+	/**
+	 * Registers this process in the database if the application uses exclusive jobs or
+	 * task recovery. The process does not compete for locks until {@link #start()} is
+	 * called.
+	 */
+	void prepare() {
+		if (this.prepared) {
+			return;
+		}
+		List<Heir> heirs = new ArrayList<>(this.beans.getBeansOfType(Heir.class).values());
+		AnnotationAwareOrderComparator.sort(heirs);
+		List<AbstractTaskRecovery> taskRecoveries = this.beans.getBeansOfType(AbstractTaskRecovery.class)
+			.values()
+			.stream()
+			.filter(AbstractTaskRecovery::hasRepository)
+			.toList();
+		if (!heirs.isEmpty() || !taskRecoveries.isEmpty()) {
+			this.recovery = new DeadProcessRecovery(this.registry.lock("heir of " + this.applicationName),
+					this.registry, this, (lock, step) -> run(lock, null, step::accept), heirs, taskRecoveries,
+					this.settings.get().lease(), this.clock);
+		}
+		this.prepared = true;
+		// Connect now if a bean injects ExclusiveWork, so that an unsuitable database
+		// fails startup instead of the first call
+		if (this.sessionNeeded || this.recovery != null || isInjected()) {
+			LeaseCoordinator current = Objects.requireNonNull(ensureCoordinator());
+			taskRecoveries.forEach((taskRecovery) -> taskRecovery.attach(current, this.applicationName));
+		}
+	}
+
+	/**
+	 * Returns whether an application bean injects this bean in order to use it.
+	 * <p>
+	 * Spring's list of dependent beans is not enough to decide this. For example, a bean
+	 * that injects a {@code List<SmartLifecycle>} depends on this bean, but does not use
+	 * exclusive jobs. Such a bean also depends on {@link LeaseSessionLifecycle}. This
+	 * method therefore ignores every bean that depends on {@code LeaseSessionLifecycle}.
+	 * <p>
+	 * For this check to work, {@code LeaseSessionLifecycle} must implement every Spring
+	 * and JDK interface that this class implements.
+	 */
+	private boolean isInjected() {
+		return !dependents(LeaseSessionLifecycle.class).containsAll(dependents(JdbcExclusiveWork.class));
+	}
+
+	private List<String> dependents(Class<?> type) {
+		return Stream.of(this.beans.getBeanNamesForType(type))
+			.flatMap((name) -> Stream.of(this.beans.getDependentBeans(name)))
+			.toList();
+	}
+
+	@Override
+	public void start() {
+		prepare();
+		this.running = true;
+		awaitHeartbeat();
+	}
+
+	@Override
+	public void stop(Runnable callback) {
+		LeaseCoordinator current;
+		synchronized (this) {
+			this.running = false;
+			current = this.coordinator;
+		}
+		if (current != null) {
+			current.drain(callback);
+		}
+		else {
+			callback.run();
+		}
+	}
+
+	@Override
+	public synchronized void stop() {
+		this.prepared = false;
+		this.running = false;
+		if (this.coordinator != null) {
+			this.coordinator.close();
+			this.coordinator = null;
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+}

@@ -1,0 +1,174 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.StoredJobState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.JobOffer;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the {@link JobStatus} and {@link JobRun} values for operators, from the most
+ * recently read copy of the job tables.
+ */
+public final class JobStatusReporter {
+
+	private final ExclusiveTablesSnapshot snapshot;
+
+	private final Collection<LocalLockState> locks;
+
+	private final Predicate<ExclusiveJob> overdue;
+
+	public JobStatusReporter(ExclusiveTablesSnapshot snapshot, Collection<LocalLockState> locks,
+			Predicate<ExclusiveJob> overdue) {
+		this.snapshot = snapshot;
+		this.locks = locks;
+		this.overdue = overdue;
+	}
+
+	/**
+	 * Describes the jobs that use a lock. The result combines this instance's jobs with
+	 * the jobs that are stored in the database.
+	 * <p>
+	 * A stored {@code @Scheduled @Exclusive} method that no instance has is usually left
+	 * over from an earlier version. It is omitted if this instance has another such
+	 * method for the lock, unless its run or request is abandoned.
+	 */
+	public List<JobStatus> jobs(String lockName) {
+		Map<String, JobStatus> byName = new TreeMap<>();
+		List<ExclusiveJob> local = localJobs(lockName);
+		boolean schedulesMethods = local.stream()
+			.map(ExclusiveJob::definition)
+			.anyMatch((job) -> job.schedule() != null && job.caller() == null);
+		this.snapshot.jobs(lockName)
+			.stream()
+			.filter((row) -> !schedulesMethods || row.schedule() == null || row.caller() != null || isOffered(row)
+					|| isUnserved(row.key()))
+			.filter((row) -> local.stream().noneMatch((job) -> job.key().equals(row.key())))
+			.sorted(Comparator.comparingLong((row) -> row.history().created()))
+			.forEach((row) -> byName.put(row.name(), status(lockName, row.name(), row.schedule(), dueElsewhere(row),
+					false, isUnserved(row.key()), row.history())));
+		for (ExclusiveJob job : local) {
+			JobDefinition definition = job.definition();
+			JobSchedule schedule = definition.schedule();
+			byName.put(definition.name(),
+					status(lockName, definition.name(), (schedule != null) ? schedule.description() : null, job.due(),
+							this.overdue.test(job), job.hasAbandonedRun() || isUnserved(job.key()), job.history()));
+		}
+		return List.copyOf(byName.values());
+	}
+
+	private List<ExclusiveJob> localJobs(String lockName) {
+		return this.locks.stream()
+			.filter((state) -> state.name().equals(lockName))
+			.flatMap((state) -> state.jobs().stream())
+			.filter(ExclusiveJob::isActive)
+			.toList();
+	}
+
+	private boolean isOffered(JobRow row) {
+		return this.snapshot.offers(row.key(), 0).findAny().isPresent();
+	}
+
+	private boolean isUnserved(String key) {
+		return this.locks.stream().anyMatch((lock) -> lock.unservedJobs().contains(key));
+	}
+
+	/** Returns the next trigger time according to the instances that have the job. */
+	private @Nullable Instant dueElsewhere(JobRow row) {
+		return this.snapshot.offers(row.key(), 0)
+			.filter((offer) -> offer.due() != 0)
+			.max(Comparator.comparing((JobOffer offer) -> offer.version().equals(row.description().version()))
+				.thenComparingLong(JobOffer::due))
+			.map((offer) -> Instant.ofEpochMilli(offer.due()))
+			.orElse(null);
+	}
+
+	private JobStatus status(String lockName, String name, @Nullable String schedule, @Nullable Instant due,
+			boolean isOverdue, boolean isReported, StoredJobState history) {
+		RunRecord last = history.last();
+		boolean isAbandoned = isReported
+				|| (last != null && history.with(withOrphanClosed(lockName, last)).isAbandoned());
+		return new JobStatus(name, schedule, due, isOverdue, isAbandoned, history.isRequested(this.snapshot.now()),
+				(last != null) ? run(lockName, name, last) : null);
+	}
+
+	/**
+	 * Describes a run. If the process that started the run is gone, the run is shown as
+	 * interrupted, even before the next lock holder has recorded that.
+	 */
+	public JobRun run(String lockName, String name, RunRecord run) {
+		JobRun described = run.toJobRun(name);
+		return !isOrphan(lockName, run) ? described
+				: new JobRun(name, described.triggerTime(), described.cause(), described.attempt(),
+						described.missedTriggers(), described.holder(), described.epoch(), described.start(), null,
+						RunOutcome.INTERRUPTED, RunOutcome.HOLDER_GONE.reason(), described.committed());
+	}
+
+	private RunRecord withOrphanClosed(String lockName, RunRecord run) {
+		return isOrphan(lockName, run) ? run.finish(RunOutcome.HOLDER_GONE, this.snapshot.now(), false) : run;
+	}
+
+	/**
+	 * Returns whether a former lock holder left a run unfinished. The run may have been
+	 * read from the database later than the snapshot of the locks. If it belongs to a
+	 * newer holder than the snapshot knows, it cannot be judged, and the result is {@code
+	 * false}.
+	 */
+	private boolean isOrphan(String lockName, RunRecord run) {
+		LockRow row = this.snapshot.locks().get(lockName);
+		return row != null && run.epoch() <= row.epoch() && this.snapshot.isOrphan(lockName, run);
+	}
+
+	/**
+	 * Returns the row of the scheduled job that an operator's request refers to.
+	 * @throws IllegalArgumentException unless exactly one job matches that a running
+	 * instance has
+	 */
+	public JobRow resolveJob(String lockName, @Nullable String name) {
+		Map<String, JobRow> byName = new TreeMap<>();
+		List<ExclusiveJob> local = localJobs(lockName);
+		// An earlier release may have any job, but probably has those of this instance
+		boolean mayExistElsewhere = this.snapshot.hasCandidateWithUnknownJobs(lockName)
+				&& (name != null || local.stream().allMatch((job) -> job.definition().schedule() == null));
+		this.snapshot.jobs(lockName)
+			.stream()
+			.filter((row) -> row.schedule() != null && (mayExistElsewhere || isOffered(row)))
+			.sorted(Comparator.comparing(this::isOffered).thenComparingLong((row) -> row.history().created()))
+			.forEach((row) -> byName.put(row.name(), row));
+		for (ExclusiveJob job : local) {
+			JobRow row = this.snapshot.jobs().get(job.key());
+			if (row != null && row.schedule() != null) {
+				byName.put(job.definition().name(), row);
+			}
+		}
+		List<JobRow> matching = byName.entrySet()
+			.stream()
+			.filter((job) -> name == null || job.getKey().equals(name))
+			.map(Map.Entry::getValue)
+			.distinct()
+			.toList();
+		if (matching.size() == 1) {
+			return matching.get(0);
+		}
+		throw new IllegalArgumentException(
+				byName.isEmpty() ? "The lock '" + lockName + "' has no scheduled job on a running instance"
+						: "The request does not identify a job to run. Name one of the scheduled jobs of the lock '"
+								+ lockName + "': " + byName.keySet());
+	}
+
+}

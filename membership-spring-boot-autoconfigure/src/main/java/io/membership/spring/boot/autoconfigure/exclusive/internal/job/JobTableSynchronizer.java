@@ -1,0 +1,216 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
+
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.ScheduledCaller;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.StoredJobState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.CronRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.RunHistoryStorage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the exclusive jobs of this process in sync with the job tables in the database.
+ * It has the {@link JobRegistrar} create their rows, and loads each job's stored state.
+ * If a former lock holder has left a run unfinished, this class marks the run as
+ * interrupted. It is called about once per second, after the lease has been renewed and
+ * locks have been acquired or released.
+ */
+public final class JobTableSynchronizer {
+
+	private final LeaseSession session;
+
+	private final RunHistoryStorage runHistory;
+
+	private final RunRecorder recorder;
+
+	private final LockRegistry registry;
+
+	private final SchedulerAccessor scheduler;
+
+	private final JobRegistrar registrar;
+
+	/**
+	 * Remembers when this process last deleted the old runs of each lock. The value is
+	 * the lease under which the runs were deleted. A lease represents one acquisition of
+	 * the lock. Old runs are deleted only once per lease.
+	 */
+	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new HashMap<>();
+
+	public JobTableSynchronizer(LeaseSession session, RunHistoryStorage runHistory, RunRecorder recorder,
+			LockRegistry registry, SchedulerAccessor scheduler, JobRegistrar registrar) {
+		this.session = session;
+		this.runHistory = runHistory;
+		this.recorder = recorder;
+		this.registry = registry;
+		this.scheduler = scheduler;
+		this.registrar = registrar;
+	}
+
+	public void synchronize(Collection<LocalLockState> locks) throws SQLException {
+		boolean hasSchedulingStarted = this.scheduler.uptimeMillis() >= 0;
+		registerJobsSeenElsewhere(this.session.snapshot());
+		boolean changed = false;
+		Map<ExclusiveJob, JobDefinition> registered = new HashMap<>();
+		for (LocalLockState lock : locks) {
+			List<ExclusiveJob> jobs = activeJobs(lock);
+			jobs.forEach((job) -> registered.put(job, job.definition()));
+			changed |= this.registrar.register(lock, jobs, hasSchedulingStarted);
+			changed |= excuseUncalledTriggers(lock, jobs);
+			changed |= closeRunsOfFormerHolders(lock, this.session.snapshot());
+		}
+		ExclusiveTablesSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
+		for (LocalLockState lock : locks) {
+			for (ExclusiveJob job : lock.jobs()) {
+				// A job that was added or changed during this heartbeat waits for the
+				// next one
+				if (job.hasKey() && job.definition().equals(registered.get(job))) {
+					update(lock, job, snapshot);
+				}
+			}
+		}
+	}
+
+	private List<ExclusiveJob> activeJobs(LocalLockState lock) {
+		for (ExclusiveJob job : lock.jobs()) {
+			Runnable task = job.definition().task();
+			job.setScheduled(task == null || this.scheduler.isScheduled(task.toString()));
+		}
+		return lock.jobs().stream().filter(ExclusiveJob::isActive).toList();
+	}
+
+	/**
+	 * Records the trigger times at which a scheduled method chose not to call its job, so
+	 * that no instance counts them as missed. The same applies while the lock's holder
+	 * does not record its runs.
+	 */
+	private boolean excuseUncalledTriggers(LocalLockState lock, List<ExclusiveJob> jobs) throws SQLException {
+		boolean changed = false;
+		for (ExclusiveJob job : jobs) {
+			long until = job.uncalledUntil(this.session.snapshot().isHeldWithoutRunHistory(lock.name()));
+			if (until != 0) {
+				this.runHistory.countFrom(job.key(), until);
+				changed = true;
+			}
+		}
+		return changed;
+	}
+
+	/**
+	 * Marks the runs that former lock holders left unfinished as interrupted. This
+	 * process does so only after it has acquired the lock. Until then, the former holder
+	 * could still commit and finish its run.
+	 */
+	private boolean closeRunsOfFormerHolders(LocalLockState lock, ExclusiveTablesSnapshot snapshot)
+			throws SQLException {
+		HeldLease lease = lease(lock);
+		if (lease == null) {
+			return false;
+		}
+		boolean changed = false;
+		for (JobRow row : snapshot.jobs(lock.name())) {
+			RunRecord last = row.history().last();
+			if (last != null && last.isUnfinished() && last.epoch() != lease.epoch()) {
+				this.recorder.closeOrphan(lock, row.name(), last);
+				changed = true;
+			}
+			if (last != null && this.lastTrimmedLease.get(lock) != lease) {
+				this.runHistory.trim(last);
+			}
+		}
+		this.lastTrimmedLease.put(lock, lease);
+		return changed;
+	}
+
+	private static @Nullable HeldLease lease(LocalLockState lock) {
+		HeldLease lease = lock.heldLease();
+		return (lease != null && !lease.hasEnded()) ? lease : null;
+	}
+
+	private void update(LocalLockState lock, ExclusiveJob job, ExclusiveTablesSnapshot snapshot) {
+		JobDefinition definition = job.definition();
+		JobRow row = snapshot.jobs().get(job.key());
+		if (this.runHistory.isAvailable() && row == null) {
+			return;
+		}
+		if (this.scheduler.uptimeMillis() >= 0) {
+			job.schedulerStarted(this.scheduler.uptimeMillis());
+		}
+		StoredJobState stored = (row != null) ? row.history() : job.history();
+		long created = (row != null) ? stored.created()
+				: JobRegistrar.firstDeployedAt(stored.created(), snapshot.crons().get(job.key()));
+		if (job.isPresumed() && !snapshot.isBound(job.key())) {
+			// An earlier release has not recorded when the scheduled method had nothing
+			// to do
+			created = Math.max(created, snapshot.now() - this.scheduler.uptimeMillis() - JobSchedule.HORIZON_MILLIS);
+		}
+		job.setOutdated(row != null && !Objects.equals(row.schedule(), definition.description().schedule()));
+		job.update(new StoredJobState(created, stored.requested(), lastDoneTriggerTime(lock, job, snapshot),
+				stored.last()), lease(lock), this.runHistory.isAvailable());
+		if (snapshot.isHeldWithoutRunHistory(lock.name())) {
+			job.forgetUnverifiableTriggers();
+		}
+	}
+
+	/**
+	 * Returns the latest trigger time that is done. An earlier release may have recorded
+	 * it under another key: in a row with the job's name, or without the run history, in
+	 * a row that names no job at all.
+	 */
+	private static long lastDoneTriggerTime(LocalLockState lock, ExclusiveJob job, ExclusiveTablesSnapshot snapshot) {
+		long latest = 0;
+		for (CronRow cron : job.definition().hasCronRow() ? snapshot.crons().values() : List.<CronRow>of()) {
+			JobRow row = snapshot.jobs().get(cron.key());
+			if (cron.key().equals(job.key()) || (cron.lockName().equals(lock.name()) && lock
+				.job(cron.key()) == null && (row == null
+						|| (row.name().equals(job.definition().method()) && job.definition().givenName().isEmpty())))) {
+				latest = Math.max(latest, cron.lastDoneTriggerTime());
+			}
+		}
+		return latest;
+	}
+
+	/**
+	 * An earlier release has one row for each schedule that a scheduled caller has had.
+	 * The row that is still in use comes first.
+	 */
+	private void registerJobsSeenElsewhere(ExclusiveTablesSnapshot snapshot) {
+		snapshot.jobs()
+			.values()
+			.stream()
+			.filter((row) -> row.caller() != null)
+			.sorted(Comparator.comparingLong(JobRow::lastUsed).reversed())
+			.forEach(this::registerJobSeenElsewhere);
+	}
+
+	/**
+	 * Presumes that a {@code @Scheduled} method of this process calls a job, because it
+	 * has done so in another process. A new instance can then resume an interrupted run
+	 * before the method's first call.
+	 */
+	private void registerJobSeenElsewhere(JobRow row) {
+		ScheduledCaller caller = (row.caller() != null) ? this.scheduler.caller(row.caller()) : null;
+		if (caller == null) {
+			return;
+		}
+		RunRecord last = row.history().last();
+		InterruptedRunPolicy policy = (last == null) ? InterruptedRunPolicy.NEVER : new InterruptedRunPolicy(
+				last.trigger().policy().repetition(), last.trigger().policy().retries() + last.trigger().attempt() - 1);
+		this.registry.presume(JobDefinition.ofCaller(row.lockName(), row.key(), row.name(), caller), policy);
+	}
+
+}

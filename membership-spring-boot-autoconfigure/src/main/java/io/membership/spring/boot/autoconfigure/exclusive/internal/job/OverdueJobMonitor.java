@@ -1,0 +1,128 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports jobs that should have started some time ago. It also tells each lock's
+ * {@link StalledLockHolderDetector} whether the instance that holds the lock is running
+ * jobs. It is called after each lease renewal, on the same thread.
+ */
+public final class OverdueJobMonitor {
+
+	private static final Logger logger = LoggerFactory.getLogger(OverdueJobMonitor.class);
+
+	private final SchedulerAccessor scheduler;
+
+	private final CatchUpScheduler catchUps;
+
+	private final Duration overdueAfter;
+
+	/** The jobs that are overdue, each of which has been logged once. */
+	private final Set<ExclusiveJob> overdue = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * When each lock was last held by an instance that may have run its jobs unrecorded.
+	 */
+	private final Map<LocalLockState, Long> unknownAt = new HashMap<>();
+
+	public OverdueJobMonitor(SchedulerAccessor scheduler, CatchUpScheduler catchUps, Duration overdueAfter) {
+		this.scheduler = scheduler;
+		this.catchUps = catchUps;
+		this.overdueAfter = overdueAfter;
+	}
+
+	/**
+	 * Examines the jobs of one lock.
+	 * @param recordsRuns whether the database has the optional tables that record each
+	 * run
+	 */
+	public void check(LocalLockState lock, ExclusiveTablesSnapshot snapshot, boolean recordsRuns) {
+		// If the lock holder does not record its runs, this instance cannot tell whether
+		// a job is overdue
+		boolean isKnown = recordsRuns && !snapshot.isHeldWithoutRunHistory(lock.name());
+		List<RunRecord> latest = snapshot.jobs(lock.name())
+			.stream()
+			.map((row) -> row.history().last())
+			.filter(Objects::nonNull)
+			.toList();
+		boolean isBusy = snapshot.isBusy(lock.name());
+		if (isKnown && !lock.isHeld()) {
+			lock.stallDetector()
+				.update(lock.jobs().stream().filter((job) -> couldStartLocally(job, isBusy)).toList(),
+						latest.stream().mapToLong((run) -> run.sequence() + run.ended()).sum());
+		}
+		else {
+			lock.stallDetector().reset();
+		}
+		// A newly started instance gets time to run missed jobs before it reports them as
+		// overdue
+		boolean isPastStartup = this.scheduler.uptimeMillis() >= StalledLockHolderDetector.TIMEOUT_MILLIS;
+		if (!isKnown) {
+			this.unknownAt.put(lock, snapshot.now());
+		}
+		long longest = 0;
+		for (ExclusiveJob job : lock.jobs()) {
+			long lateness = (isKnown && isPastStartup)
+					? Math.min(job.latenessMillis(), snapshot.now() - this.unknownAt.getOrDefault(lock, 0L)) : 0;
+			if (lateness <= this.overdueAfter.toMillis()) {
+				this.overdue.remove(job);
+				continue;
+			}
+			longest = Math.max(longest, lateness);
+			if (this.overdue.add(job)) {
+				SessionRow holder = snapshot.holder(lock.name());
+				logger.warn("An exclusive job is overdue: lock={} job={} due={} lockHeldBy={}. {}", lock.name(),
+						job.definition().name(), job.due(), (holder != null) ? holder.uri() : "none",
+						cause(job, isBusy, holder != null));
+			}
+		}
+		lock.setOverdueMillis(longest);
+	}
+
+	/**
+	 * Returns whether this instance could start a job if it took the lock from the
+	 * current lock holder.
+	 * <p>
+	 * The result is {@code false} if this instance has already queued a catch-up run of
+	 * the job. A catch-up run is an extra run outside the schedule, such as a retry.
+	 * <p>
+	 * While the lock holder is busy with a run, two more kinds of job cannot start: the
+	 * job that is running, and any job without a schedule.
+	 */
+	private boolean couldStartLocally(ExclusiveJob job, boolean isBusy) {
+		RunRecord last = job.history().last();
+		boolean isExcluded = job.schedule() == null || (last != null && last.isUnfinished());
+		return !(isBusy && isExcluded) && !this.catchUps.isSubmitted(job);
+	}
+
+	private static String cause(ExclusiveJob job, boolean isBusy, boolean isHeld) {
+		if (isBusy) {
+			return "An earlier run under the lock is still in progress. Check whether it hangs.";
+		}
+		if (!isHeld) {
+			return "No instance holds the lock. Check whether the instance that held it before has an open transaction.";
+		}
+		return "Its scheduled time passed while no instance could run it, or the scheduler of the instance that holds the lock is blocked."
+				+ (job.isWaiting() ? " Check spring.task.scheduling.pool.size."
+						: " To run it now, use the membershipexclusive endpoint.");
+	}
+
+	/** Returns whether a job was overdue at the last check. Thread-safe. */
+	public boolean isOverdue(ExclusiveJob job) {
+		return this.overdue.contains(job);
+	}
+
+}

@@ -1,0 +1,229 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.CronSchedule;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.DedicatedConnection;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.RunHistoryStorage;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Stores the start and the end of each run of an exclusive job in the database. It also
+ * logs and counts the runs. Thread-safe.
+ */
+public final class RunRecorder {
+
+	/** The name of the counter for interrupted runs that will not be repeated. */
+	public static final String ABANDONED = "abandoned";
+
+	/** The name of the counter for scheduled times at which the job did not run. */
+	public static final String MISSED = "missed";
+
+	private static final Logger logger = LoggerFactory.getLogger(RunRecorder.class);
+
+	private final LeaseStorage storage;
+
+	private final RunHistoryStorage runHistory;
+
+	private final DatabaseClock clock;
+
+	/** Tests whether a lock has an unfinished Spring Batch job that will be restarted. */
+	private final Predicate<String> hasRestartableTask;
+
+	public RunRecorder(LeaseStorage storage, RunHistoryStorage runHistory, DatabaseClock clock,
+			Predicate<String> hasRestartableTask) {
+		this.storage = storage;
+		this.runHistory = runHistory;
+		this.clock = clock;
+		this.hasRestartableTask = hasRestartableTask;
+	}
+
+	/**
+	 * Stores the start of a run before the job is called. The run then counts as an
+	 * attempt even if the job crashes the process.
+	 * @return whether the job may be called
+	 */
+	public boolean start(LocalLockState lock, JobCall call, ExclusiveJob.PendingRun start, HeldLease lease) {
+		RunRecord run = start.run();
+		String name = call.job().definition().name();
+		try {
+			if (this.runHistory.isAvailable() && !this.runHistory.start(run, lease.key())) {
+				lease.end();
+				return false;
+			}
+		}
+		catch (SQLException ex) {
+			if (!(ex instanceof DedicatedConnection.NotSentException)) {
+				// The start may have been stored despite the error, so the in-memory
+				// state may be outdated. Give up the lock. Acquiring it again reloads the
+				// state from the database.
+				lease.end();
+			}
+			logger
+				.warn("A run of an exclusive job was skipped, because its start could not be recorded in the database:"
+						+ " lock={} job={} error={}", lock.name(), name, LeaseSession.describe(ex));
+			return false;
+		}
+		call.job().onStarted(call, run);
+		Instant triggerTime = Instant.ofEpochMilli(run.trigger().time());
+		if (start.lostTriggers() > 0) {
+			lock.counter(MISSED).add(start.lostTriggers());
+			logger.warn(
+					"An exclusive job has missed scheduled runs: lock={} job={} missed={} nextRun={}. No "
+							+ "instance could run the job when those runs were due. They will not be made up.",
+					lock.name(), name, start.lostTriggers(), triggerTime);
+		}
+		boolean isRoutine = run.trigger().attempt() == 1 && !run.trigger().cause().equals(RunTrigger.REQUEST)
+				&& !(call.isCatchUp() && call.job().schedule() instanceof CronSchedule);
+		if (!isRoutine) {
+			logger.info(
+					"Starting an exclusive job outside its schedule: lock={} job={} cause={} scheduledFor={} attempt={}",
+					lock.name(), name, run.trigger().cause(), triggerTime, run.trigger().attempt());
+		}
+		return true;
+	}
+
+	/**
+	 * Stores the outcome of a run. If the run was interrupted or the update fails, this
+	 * method queues the outcome for {@link #flush}.
+	 * @return whether the outcome has been stored
+	 */
+	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
+		// The next holder judges such a run by what the database has kept of it
+		if (job.isLost(run)) {
+			return false;
+		}
+		job.onEnded(run);
+		// Never store the end of an interrupted run on this thread; queue it instead. The
+		// run's last commit may still be in progress in the database, and would block an
+		// update of the run's row.
+		if (!run.isInterrupted()) {
+			try {
+				save(lock, run);
+				return true;
+			}
+			catch (SQLException ex) {
+				logger.debug("Could not record the end of an exclusive job's run, will retry: lock={}", lock.name(),
+						ex);
+			}
+		}
+		lock.unsavedRuns().add(run);
+		return false;
+	}
+
+	/**
+	 * Stores the run outcomes that {@link #finish} has queued. This method is called
+	 * after each lease renewal.
+	 */
+	public void flush(LocalLockState lock) throws SQLException {
+		if (lock.unsavedRuns().isEmpty() || isInCommit(lock)) {
+			return;
+		}
+		for (RunRecord run = lock.unsavedRuns().peek(); run != null; run = lock.unsavedRuns().peek()) {
+			save(lock, run);
+			lock.unsavedRuns().remove();
+		}
+	}
+
+	private boolean isInCommit(LocalLockState lock) throws SQLException {
+		// isRowLocked() selects the row with SKIP LOCKED, and returns true if it gets no
+		// row. It also gets no row if the row was deleted. The second condition therefore
+		// checks that the row exists.
+		return this.storage.isRowLocked(lock.name()) && this.storage.read().locks().containsKey(lock.name());
+	}
+
+	private void save(LocalLockState lock, RunRecord run) throws SQLException {
+		ExclusiveJob job = Objects.requireNonNull(lock.job(run.job()));
+		RunOutcome end = Objects.requireNonNull(run.end());
+		if (job.definition().hasCronRow() && run.trigger().cause().equals(RunTrigger.SCHEDULE) && !run.committed()
+				&& !end.isInterrupted()) {
+			this.runHistory.markDone(run, lock.name());
+		}
+		String name = job.definition().name();
+		if (!this.runHistory.isAvailable()) {
+			report(lock, name, run);
+			return;
+		}
+		// For an interrupted run, read from the database whether the run has committed. A
+		// commit may have succeeded even though its response was lost.
+		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
+		this.runHistory.finish(run);
+		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
+			logger.info(
+					"This instance lost the lock of an exclusive job before the run ended: lock={} job={} "
+							+ "scheduledFor={} reason={}. The new lock holder may run the job again.",
+					lock.name(), name, Instant.ofEpochMilli(run.trigger().time()), end.reason());
+		}
+		else {
+			report(lock, name, run.finish(end, run.ended(), stored != null && stored.committed()));
+		}
+	}
+
+	private @Nullable RunRecord latest(String job) throws SQLException {
+		JobRow row = this.storage.read().jobs().get(job);
+		return (row != null) ? row.history().last() : null;
+	}
+
+	/** Marks a run that a former lock holder left unfinished as interrupted. */
+	void closeOrphan(LocalLockState lock, String name, RunRecord run) throws SQLException {
+		RunRecord closed = run.finish(RunOutcome.HOLDER_GONE, this.clock.millis(), false);
+		if (this.runHistory.closeOrphan(closed)) {
+			report(lock, name, closed);
+		}
+	}
+
+	private void report(LocalLockState lock, String name, RunRecord run) {
+		RunOutcome end = Objects.requireNonNull(run.end());
+		lock.counter(end.outcome()).increment();
+		if (!end.isInterrupted()) {
+			return;
+		}
+		String details = "lock=%s job=%s scheduledFor=%s attempt=%d ranOn=%s reason=%s committed=%s".formatted(
+				lock.name(), name, Instant.ofEpochMilli(run.trigger().time()), run.trigger().attempt(), run.holder(),
+				end.reason(), run.committed());
+		if (run.isRepeatable()) {
+			logger.atLevel(end.equals(RunOutcome.STOPPED_FOR_SHUTDOWN) ? Level.INFO : Level.WARN)
+				.log("A run of an exclusive job was interrupted and will be repeated: {}. That needs a running instance that has the job.",
+						details);
+		}
+		else {
+			lock.counter(ABANDONED).increment();
+			if (this.hasRestartableTask.test(lock.name())) {
+				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}. "
+						+ "The Batch job will be restarted automatically once the interrupted process has ended, "
+						+ "but the rest of the @Exclusive method will not run. Check whether the method has work to"
+						+ " do after the Batch job.", details);
+			}
+			else {
+				logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,
+						advice(run));
+			}
+		}
+	}
+
+	private static String advice(RunRecord run) {
+		InterruptedRunPolicy.Repetition repetition = run.trigger().policy().repetition();
+		if (repetition == InterruptedRunPolicy.Repetition.NEVER) {
+			return "Its work may be incomplete. Only scheduled jobs with catchUp = true are repeated.";
+		}
+		return (run.trigger().policy().retries() == 0)
+				? "It has no retry left. Remove the cause, then start the job again."
+				: "Its work may be incomplete. Set @Exclusive(resumable = true) if the job can safely run again.";
+	}
+
+}

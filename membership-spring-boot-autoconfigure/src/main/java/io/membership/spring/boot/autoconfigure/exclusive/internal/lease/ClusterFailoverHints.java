@@ -1,0 +1,227 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.Subscription;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Uses cluster membership to speed up the failover of database locks. Thread-safe.
+ * <p>
+ * Each process has a session, which is a database row that the process renews every
+ * second to show that it is alive. Without a membership node, a failover has to wait
+ * until the session of the lock holder times out. With a node, this class can report
+ * earlier that the holder has probably failed. It also determines which instance should
+ * hold each lock.
+ */
+public final class ClusterFailoverHints {
+
+	/**
+	 * The metadata key under which a node announces that it cannot renew its session.
+	 */
+	static final String PAYLOAD_KEY = "exclusive";
+
+	/**
+	 * The name of the {@link Ownership} group that decides the preferred holder of each
+	 * lock. The lock name is used as the key.
+	 */
+	static final String OWNERSHIP_GROUP = "membership.exclusive";
+
+	private static final Long VERSION = 1L;
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterFailoverHints.class);
+
+	private final @Nullable Membership node;
+
+	private final String fallbackUri = "process-" + UUID.randomUUID();
+
+	private @Nullable Subscription subscription;
+
+	public ClusterFailoverHints(@Nullable Membership node) {
+		// A mocked Membership has no state, and is treated as absent
+		this.node = (node != null && node.state() != null) ? node : null;
+	}
+
+	/**
+	 * Makes this node a candidate for holding locks, and subscribes to membership
+	 * changes.
+	 * @param listener receives a member's URI when that member's status or lock-related
+	 * metadata changes
+	 */
+	public synchronized void join(Consumer<String> listener) {
+		Map<MemberUri, List<?>> known = new ConcurrentHashMap<>();
+		withNode((membership) -> {
+			this.subscription = membership.subscribe((event) -> {
+				Member member = event.member();
+				List<?> state = Arrays.asList(member.status(), member.payload().get(PAYLOAD_KEY),
+						member.payload().get(Ownership.PAYLOAD_KEY));
+				if (event instanceof MemberRemovedEvent) {
+					known.remove(member.uri());
+				}
+				else if (!state.equals(known.put(member.uri(), state))) {
+					listener.accept(member.uri().toString());
+				}
+			});
+			membership.ownership(OWNERSHIP_GROUP).takePart();
+		});
+	}
+
+	/**
+	 * Stops being a candidate for holding locks. Other instances notice that change, and
+	 * check the database for free locks at once.
+	 */
+	public synchronized void withdraw() {
+		if (this.subscription != null) {
+			this.subscription.close();
+			this.subscription = null;
+			withNode((membership) -> membership.ownership(OWNERSHIP_GROUP).withdraw());
+		}
+	}
+
+	/**
+	 * Announces to the cluster that this process cannot reach the database.
+	 * @param session the id of this process's session, or {@code null} to withdraw the
+	 * announcement
+	 */
+	void announceDisconnected(@Nullable Long session) {
+		withNode((membership) -> membership.setPayload(PAYLOAD_KEY,
+				(session != null) ? List.of(VERSION, session) : null));
+	}
+
+	/**
+	 * Asks the failure detector to probe the member of a session immediately, if that
+	 * member is still considered alive.
+	 */
+	public void requestProbe(SessionRow session) {
+		Member member = member(session);
+		if (member != null && member.status() == MemberStatus.ALIVE) {
+			withNode((membership) -> membership.doubt(member.uri()));
+		}
+	}
+
+	private void withNode(Consumer<Membership> action) {
+		try {
+			if (this.node != null) {
+				action.accept(this.node);
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Failed to tell other instances which exclusive jobs this instance runs. If this instance"
+					+ " crashes, failover may be delayed until its locks expire ('membership.exclusive.lease')."
+					+ " Error: {}", ex.toString());
+		}
+	}
+
+	public SessionProfile profile(Set<String> offeredLocks, Set<String> requestedLocks, @Nullable String recoveryLock) {
+		if (this.node == null) {
+			return new SessionProfile(this.fallbackUri, 0, offeredLocks, requestedLocks, recoveryLock);
+		}
+		Member myself = this.node.myself();
+		return new SessionProfile(myself.uri().toString(), Objects.requireNonNullElse(myself.bootId(), 0L),
+				offeredLocks, requestedLocks, recoveryLock);
+	}
+
+	/**
+	 * Returns the sessions of the healthy processes that are willing to hold a lock. The
+	 * order is:
+	 * <ol>
+	 * <li>Cluster members, in the order in which the cluster ranks them as owners of the
+	 * lock.</li>
+	 * <li>This process, if the ranking does not include it.</li>
+	 * <li>All other processes.</li>
+	 * </ol>
+	 * @param lockName the name of the lock
+	 * @param snapshot the content of the lock and session tables
+	 * @param ownSessionId the id of this process's session, which always counts as
+	 * healthy
+	 */
+	public List<SessionRow> candidates(String lockName, ExclusiveTablesSnapshot snapshot, long ownSessionId) {
+		List<String> order = (this.node != null) ? this.node.ownership(OWNERSHIP_GROUP)
+			.owners(lockName, Integer.MAX_VALUE)
+			.stream()
+			.map(MemberUri::toString)
+			.toList() : List.of();
+		return snapshot.sessions()
+			.values()
+			.stream()
+			.filter((session) -> session.endReason() == null && session.profile().offeredLocks().contains(lockName))
+			.filter((session) -> session.id() == ownSessionId || (snapshot.age(session) < SessionEndReason.LATE_MILLIS
+					&& endReason(session, snapshot) == SessionEndReason.SILENT))
+			.sorted(Comparator.comparing((SessionRow session) -> order.indexOf(session.uri()), Integer::compareUnsigned)
+				.thenComparing((session) -> session.id() != ownSessionId))
+			.toList();
+	}
+
+	/**
+	 * Returns the reason to record if a process stops renewing its session. The reason is
+	 * based on what the cluster knows about the process. It is
+	 * {@link SessionEndReason#SILENT} if there is no sign of a failure.
+	 */
+	public SessionEndReason endReason(SessionRow session, ExclusiveTablesSnapshot snapshot) {
+		Member member = member(session);
+		if (member != null) {
+			if (member.status() == MemberStatus.LEFT) {
+				return SessionEndReason.LEFT;
+			}
+			Evidence evidence = member.evidence();
+			if (member.status() != MemberStatus.ALIVE && evidence != null
+					&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty())) {
+				return SessionEndReason.REFUSED;
+			}
+			if (List.of(VERSION, session.id()).equals(member.payload().get(PAYLOAD_KEY))) {
+				return SessionEndReason.DISCONNECTED;
+			}
+		}
+		return snapshot.sessions()
+			.values()
+			.stream()
+			.anyMatch((other) -> other.uri().equals(session.uri())
+					&& other.renewedAt() - session.renewedAt() > SessionEndReason.LATE_MILLIS)
+							? SessionEndReason.RESTARTED : SessionEndReason.SILENT;
+	}
+
+	public boolean isAlive(SessionRow session) {
+		Member member = member(session);
+		return member != null && member.status() == MemberStatus.ALIVE;
+	}
+
+	/**
+	 * Returns the cluster member that opened a session, or {@code null} if that member is
+	 * unknown. The member must match the session's URI and boot id. A boot id is a random
+	 * number that a node chooses at startup.
+	 * <p>
+	 * A member with the same URI but another boot id is a different process, and is
+	 * ignored. Such a member does not prove that the session's process has been replaced.
+	 * The member could also be the older process, because random ids do not show which
+	 * process started first.
+	 */
+	private @Nullable Member member(SessionRow session) {
+		long bootId = session.profile().bootId();
+		return (this.node == null || bootId == 0) ? null
+				: this.node.member(session.uri())
+					.filter((member) -> Objects.equals(member.bootId(), bootId))
+					.orElse(null);
+	}
+
+}

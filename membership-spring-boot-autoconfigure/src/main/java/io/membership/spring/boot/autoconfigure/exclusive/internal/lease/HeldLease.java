@@ -1,0 +1,77 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One acquisition of a database lock by this process. The lease is identified by the
+ * lock's <em>epoch</em>. The epoch is a counter that increases each time the lock is
+ * acquired. A lease that has ended never becomes valid again. Thread-safe.
+ */
+public final class HeldLease {
+
+	private static final Logger logger = LoggerFactory.getLogger(HeldLease.class);
+
+	private final String lockName;
+
+	private final LockRow row;
+
+	private final LeaseSession session;
+
+	private final AtomicBoolean ended = new AtomicBoolean();
+
+	public HeldLease(String lockName, LockRow row, LeaseSession session) {
+		this.lockName = lockName;
+		this.row = row;
+		this.session = session;
+	}
+
+	public String lockName() {
+		return this.lockName;
+	}
+
+	public LockRow row() {
+		return this.row;
+	}
+
+	public long epoch() {
+		return this.row.epoch();
+	}
+
+	/** Returns the lock name, epoch and session id that identify the lock's row. */
+	public List<Object> key() {
+		return List.of(this.lockName, this.row.epoch(), this.row.session());
+	}
+
+	public void end() {
+		if (!this.ended.getAndSet(true)) {
+			logger.info("No longer holding an exclusive lock: lock={} fencingToken={}", this.lockName,
+					this.row.epoch());
+		}
+	}
+
+	public boolean hasEnded() {
+		return this.ended.get() || this.row.session() != this.session.id();
+	}
+
+	/**
+	 * Returns whether a new run may begin. That requires the lease to have been renewed
+	 * within the last few seconds.
+	 */
+	public boolean canBeginRun() {
+		return this.session.isFresh() && !hasEnded();
+	}
+
+	/**
+	 * Returns whether a run in progress may continue. A run may continue until the lease
+	 * expires.
+	 */
+	public boolean canContinueRun() {
+		return this.session.isValid() && !hasEnded();
+	}
+
+}

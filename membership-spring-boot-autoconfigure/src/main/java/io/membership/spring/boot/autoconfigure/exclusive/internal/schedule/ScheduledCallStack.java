@@ -1,0 +1,61 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.schedule;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The stack frames between the scheduler and the current method. Spring offers no other
+ * way to find out which {@code @Scheduled} method a thread is executing.
+ *
+ * @param frames the frames, innermost first; the last one is the scheduled method or its
+ * proxy
+ */
+public record ScheduledCallStack(List<StackWalker.StackFrame> frames) {
+
+	private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+	/**
+	 * Captures the stack, or returns {@code null} if this thread is not executing a
+	 * scheduled method.
+	 */
+	public static @Nullable ScheduledCallStack onThisThread() {
+		List<StackWalker.StackFrame> all = WALKER.walk(Stream::toList);
+		for (int i = 1; i < all.size(); i++) {
+			if (all.get(i).getDeclaringClass() == ScheduledMethodRunnable.class) {
+				return new ScheduledCallStack(all.subList(0, i));
+			}
+		}
+		return null;
+	}
+
+	StackWalker.StackFrame entry() {
+		return this.frames.get(this.frames.size() - 1);
+	}
+
+	/**
+	 * Returns whether the scheduler is calling the given method directly. For example, if
+	 * the scheduler calls {@code A.run()}, which calls {@code B.run()}, only the call to
+	 * {@code A.run()} is direct. The equal method names make no difference.
+	 * @param method the method to check
+	 * @param interceptor the class that intercepts the call; its stack frames are ignored
+	 */
+	public boolean callsDirectly(Method method, Class<?> interceptor) {
+		return entry().getMethodName().equals(method.getName()) && this.frames.stream()
+			.filter((frame) -> frame.getMethodName().equals(method.getName()))
+			.allMatch((frame) -> isInfrastructure(frame, interceptor));
+	}
+
+	private static boolean isInfrastructure(StackWalker.StackFrame frame, Class<?> interceptor) {
+		String type = frame.getClassName();
+		return type.contains(ClassUtils.CGLIB_CLASS_SEPARATOR) || type.contains("$Proxy")
+				|| type.startsWith("org.springframework.") || type.equals(interceptor.getName())
+				|| type.equals(ScheduledCallStack.class.getName());
+	}
+
+}

@@ -1,0 +1,126 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.StoredJobState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.CronRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads all tables of the exclusive jobs into an {@link ExclusiveTablesSnapshot}. A
+ * single statement reads all tables, so the snapshot shows them at the same moment. The
+ * statement needs one round trip for any number of locks.
+ * <p>
+ * The statement is a union with one {@code SELECT} for each table. All result rows
+ * therefore have the same layout. The first column is a number that identifies the table.
+ * The numeric columns follow, and then the text columns. A table with fewer columns fills
+ * the rest with 0 or {@code NULL}.
+ */
+final class ExclusiveTablesQuery {
+
+	private static final int NUMERIC_COLUMN_COUNT = 2 + RunRowMapper.NUMERIC_COLUMNS.size();
+
+	private static final int TEXT_COLUMN_COUNT = 5 + RunRowMapper.TEXT_COLUMNS.size();
+
+	private static final int SESSION = 1;
+
+	private static final int LOCK = 2;
+
+	private static final int CRON = 3;
+
+	private static final int JOB = 4;
+
+	private static final String WITHOUT_RUNS = String.join(" UNION ALL ",
+			unionSelect(SESSION, List.of("{NOW}", "ID", "BOOT_ID", "RENEWED"),
+					List.of("URI", "ENDED", "OFFERS", "WANTS", "HEIR"), "{SESSION}"),
+			unionSelect(LOCK, List.of("EPOCH", "SESSION_ID", "SINCE"), List.of("NAME", "REASON"), "{WORK}"),
+			unionSelect(CRON, List.of("DONE"), List.of("JOB", "WORK_NAME"), "{CRON}"));
+
+	private static final String WITH_RUNS = WITHOUT_RUNS + " UNION ALL "
+			+ unionSelect(JOB, concat(List.of("j.CREATED", "j.REQUESTED"), RunRowMapper.NUMERIC_COLUMNS),
+					concat(List.of("j.JOB", "j.WORK_NAME", "j.NAME", "j.SCHEDULE", "j.CALLER"),
+							RunRowMapper.TEXT_COLUMNS),
+					"{JOB} j LEFT JOIN {RUN} r ON r.JOB = j.JOB"
+							+ " AND r.SEQ = (SELECT MAX(m.SEQ) FROM {RUN} m WHERE m.JOB = j.JOB)");
+
+	private final Map<Long, SessionRow> sessions = new HashMap<>();
+
+	private final Map<String, LockRow> locks = new HashMap<>();
+
+	private final Map<String, CronRow> crons = new HashMap<>();
+
+	private final Map<String, JobRow> jobs = new HashMap<>();
+
+	private final List<JobBinding> bindings = new ArrayList<>();
+
+	private long now;
+
+	static String template(boolean withRuns) {
+		return withRuns ? WITH_RUNS : WITHOUT_RUNS;
+	}
+
+	private static String unionSelect(int kind, List<String> numbers, List<String> texts, String from) {
+		List<String> columns = concat(concat(numbers, Collections.nCopies(NUMERIC_COLUMN_COUNT - numbers.size(), "0")),
+				concat(texts, Collections.nCopies(TEXT_COLUMN_COUNT - texts.size(), "NULL")));
+		return "SELECT " + kind + ", " + String.join(", ", columns) + " FROM " + from;
+	}
+
+	private static List<String> concat(List<String> first, List<String> second) {
+		return Stream.concat(first.stream(), second.stream()).toList();
+	}
+
+	/** Adds the current row to the snapshot. */
+	void add(ResultSet row) throws SQLException {
+		int number = 2;
+		int text = number + NUMERIC_COLUMN_COUNT;
+		String first = row.getString(text);
+		switch (row.getInt(1)) {
+			case SESSION -> {
+				this.now = Math.max(this.now, row.getLong(number));
+				long id = row.getLong(number + 1);
+				SessionProfile profile = new SessionProfile(first, row.getLong(number + 2),
+						names(row.getString(text + 2)), names(row.getString(text + 3)), row.getString(text + 4));
+				this.sessions.put(id, new SessionRow(id, profile, row.getLong(number + 3), row.getString(text + 1)));
+			}
+			case LOCK -> this.locks.put(first, new LockRow(row.getLong(number), row.getLong(number + 1),
+					row.getLong(number + 2), row.getString(text + 1)));
+			case CRON -> this.crons.put(first, new CronRow(first, row.getString(text + 1), row.getLong(number)));
+			default -> addJob(new JobRow(first, row.getString(text + 1), row.getString(text + 2),
+					row.getString(text + 3), row.getString(text + 4), new StoredJobState(row.getLong(number),
+							row.getLong(number + 1), 0, RunRowMapper.read(first, row, number + 2, text + 5))));
+		}
+	}
+
+	private void addJob(JobRow row) {
+		if (row.lockName().equals(JobBinding.WORK_NAME)) {
+			Optional.ofNullable(JobBinding.parse(row.name(), row.caller(), row.history().created()))
+				.ifPresent(this.bindings::add);
+		}
+		else {
+			this.jobs.put(row.key(), row);
+		}
+	}
+
+	private static Set<String> names(@Nullable String lines) {
+		return (lines != null) ? lines.lines().collect(Collectors.toSet()) : Set.of();
+	}
+
+	ExclusiveTablesSnapshot snapshot() {
+		return new ExclusiveTablesSnapshot(this.now, this.sessions, this.locks, this.crons, this.jobs, this.bindings);
+	}
+
+}

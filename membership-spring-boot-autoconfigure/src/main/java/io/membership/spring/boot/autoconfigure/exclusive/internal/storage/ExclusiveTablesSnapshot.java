@@ -1,0 +1,228 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDescription;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.StoredJobState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of the database tables for exclusive jobs, read at one moment. Times are
+ * milliseconds since 1970 by the database's clock.
+ * <p>
+ * A session is the row that a process renews every second to show that it is alive. The
+ * holder of a lock is the session that has acquired the lock. The run history is a pair
+ * of optional tables that record each run of a job.
+ */
+public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, LockRow> locks,
+		Map<String, CronRow> crons, Map<String, JobRow> jobs, List<JobBinding> bindings) {
+
+	public static final ExclusiveTablesSnapshot EMPTY = new ExclusiveTablesSnapshot(0, Map.of(), Map.of(), Map.of(),
+			Map.of(), List.of());
+
+	/**
+	 * A marker that shows that a process writes the run history. The process stores the
+	 * marker as an extra entry in {@link SessionProfile#offeredLocks()}. Older releases
+	 * of this library ignore the entry, because it is not a valid lock name.
+	 */
+	static final String RECORDS_RUNS = " runs/1";
+
+	/**
+	 * Returns the entry that a process adds to {@link SessionProfile#requestedLocks()} to
+	 * claim a lock. A process claims a lock if it has a waiting job that the current
+	 * holder is not running.
+	 * <p>
+	 * That set can also contain plain lock names, which are weaker requests. A process
+	 * adds a plain name if it considers itself the preferred holder. The current holder
+	 * hands over the lock only if it also considers the requesting process preferred.
+	 * <p>
+	 * Without a cluster, every process considers itself preferred. The holder then never
+	 * grants a plain request, so only a claim can move the lock.
+	 */
+	public static String claimEntry(String lockName) {
+		return " claim/1 " + lockName;
+	}
+
+	/**
+	 * Returns the session that holds a lock, or {@code null} if the lock is free or that
+	 * session has ended.
+	 */
+	public @Nullable SessionRow holder(String lockName) {
+		LockRow row = this.locks.get(lockName);
+		return (row != null) ? openSession(row.session()) : null;
+	}
+
+	/**
+	 * Returns whether a lock is held by a process that writes no run history, such as an
+	 * older release of this library.
+	 */
+	public boolean isHeldWithoutRunHistory(String lockName) {
+		SessionRow holder = holder(lockName);
+		return holder != null && !holder.profile().offeredLocks().contains(RECORDS_RUNS);
+	}
+
+	public @Nullable SessionRow openSession(long id) {
+		SessionRow session = this.sessions.get(id);
+		return (session != null && session.endReason() == null) ? session : null;
+	}
+
+	public long age(SessionRow session) {
+		return this.now - session.renewedAt();
+	}
+
+	public List<JobRow> jobs(String lockName) {
+		return this.jobs.values().stream().filter((job) -> job.lockName().equals(lockName)).toList();
+	}
+
+	public List<JobBinding> bindings(String lockName) {
+		return this.bindings.stream()
+			.filter((binding) -> this.jobs.containsKey(binding.key())
+					&& Objects.requireNonNull(this.jobs.get(binding.key())).lockName().equals(lockName))
+			.toList();
+	}
+
+	/**
+	 * Returns whether an instance of this release or a later one has used a job's row.
+	 */
+	public boolean isBound(String key) {
+		return this.bindings.stream().anyMatch((binding) -> binding.key().equals(key));
+	}
+
+	public Stream<SessionRow> openSessions() {
+		return this.sessions.values().stream().filter((session) -> session.endReason() == null);
+	}
+
+	/** Returns whether an application has an open session besides the given one. */
+	public boolean isRunning(String application, long exceptSession) {
+		return openSessions().anyMatch((session) -> session.id() != exceptSession
+				&& session.profile().offeredLocks().contains(JobOffer.applicationEntry(application)));
+	}
+
+	/**
+	 * Returns the offers of the running processes for a job, except those of one session.
+	 */
+	public Stream<JobOffer> offers(String key, long exceptSession) {
+		return openSessions().filter((session) -> session.id() != exceptSession)
+			.flatMap((session) -> JobOffer.find(session, key).stream());
+	}
+
+	/**
+	 * Returns whether an earlier release is willing to hold a lock. Such a process does
+	 * not list its jobs, so it may have any of them.
+	 */
+	public boolean hasCandidateWithUnknownJobs(String lockName) {
+		return openSessions().anyMatch(
+				(session) -> session.profile().offeredLocks().contains(lockName) && !JobOffer.areListedBy(session));
+	}
+
+	/**
+	 * Returns whether a process that writes no run history is willing to hold a lock.
+	 * Such a process could take the lock over, but could not resume an interrupted run.
+	 */
+	public boolean hasCandidateWithoutRunHistory(String lockName) {
+		return this.sessions.values()
+			.stream()
+			.anyMatch((session) -> session.endReason() == null && session.profile().offeredLocks().contains(lockName)
+					&& !session.profile().offeredLocks().contains(RECORDS_RUNS));
+	}
+
+	/**
+	 * Returns whether a job is currently running under a lock, in the process that holds
+	 * the lock.
+	 */
+	public boolean isBusy(String lockName) {
+		return jobs(lockName).stream()
+			.map((row) -> row.history().last())
+			.anyMatch((run) -> run != null && run.isUnfinished() && !isOrphan(lockName, run));
+	}
+
+	/**
+	 * Returns whether a run was left unfinished by a former lock holder. Such a run has
+	 * no recorded end, and the process that started it no longer holds the lock.
+	 */
+	public boolean isOrphan(String lockName, RunRecord run) {
+		LockRow row = this.locks.get(lockName);
+		return run.isUnfinished() && (row == null || row.epoch() != run.epoch() || holder(lockName) == null);
+	}
+
+	/**
+	 * The data that a process writes to its session row each time it renews the session.
+	 *
+	 * @param uri the member URI of the process
+	 * @param bootId the random id that the process's membership node chose at startup, or
+	 * 0 if there is no node
+	 * @param offeredLocks the names of the locks that the process is willing to hold
+	 * @param requestedLocks the names of the locks that the process wants to take over
+	 * from their current holders
+	 * @param recoveryLock the name of the lock whose holder recovers this process's
+	 * unfinished tasks if this process dies
+	 */
+	public record SessionProfile(String uri, long bootId, Set<String> offeredLocks, Set<String> requestedLocks,
+			@Nullable String recoveryLock) {
+	}
+
+	/**
+	 * A row of the session table, which represents one process.
+	 *
+	 * @param renewedAt when the process last renewed the session
+	 * @param endReason why the session ended, or {@code null} while it is open. An ended
+	 * session is never reopened.
+	 */
+	public record SessionRow(long id, SessionProfile profile, long renewedAt, @Nullable String endReason) {
+
+		public String uri() {
+			return this.profile.uri();
+		}
+
+	}
+
+	/**
+	 * A row of the lock table.
+	 *
+	 * @param epoch a counter that increases each time the lock is acquired
+	 * @param session the id of the session that last acquired the lock, or 0 if the lock
+	 * was released
+	 * @param acquiredAt when the lock was last acquired
+	 * @param reason why the lock was available when it was last acquired, for example
+	 * {@code released}
+	 */
+	public record LockRow(long epoch, long session, long acquiredAt, String reason) {
+	}
+
+	/**
+	 * A row of the cron table, which records the progress of one cron job.
+	 *
+	 * @param lastDoneTriggerTime the latest scheduled time for which the job has run. A
+	 * run counts once it has committed a transaction or has ended.
+	 */
+	public record CronRow(String key, String lockName, long lastDoneTriggerTime) {
+	}
+
+	/**
+	 * A row of the job table, together with the job's latest run.
+	 *
+	 * @param schedule a description of the schedule, or {@code null} if the job has none
+	 * @param caller the name of the {@code @Scheduled} method that calls the exclusive
+	 * code, or {@code null} if there is no such separate method
+	 */
+	public record JobRow(String key, String lockName, String name, @Nullable String schedule, @Nullable String caller,
+			StoredJobState history) {
+
+		/** Returns when the row was created or its latest run started. */
+		public long lastUsed() {
+			RunRecord last = this.history.last();
+			return Math.max(this.history.created(), (last != null) ? last.started() : 0);
+		}
+
+		public JobDescription description() {
+			return new JobDescription(this.name, this.schedule, this.caller);
+		}
+
+	}
+
+}

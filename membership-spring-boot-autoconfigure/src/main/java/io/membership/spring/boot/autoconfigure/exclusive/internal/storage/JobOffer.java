@@ -1,0 +1,49 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+
+/**
+ * Says that a process can run a job. Offers are stored as extra entries in the session's
+ * list of offered locks. Earlier releases ignore them, because they are not valid lock
+ * names.
+ *
+ * @param key the hash of the job's key
+ * @param version the {@linkplain JobDescription#version() version} that the process has
+ * @param due the trigger time of the next run, or 0 if it is unknown
+ */
+public record JobOffer(String key, String version, long due) {
+
+	private static final String APPLICATION = " jobs/1 ";
+
+	private static final Pattern ENTRY = Pattern.compile(" job/1 (\\S+) (\\S+) (\\d{1,18})");
+
+	/** Returns the entry that shows that a process lists its jobs. */
+	public static String applicationEntry(String application) {
+		return APPLICATION + application;
+	}
+
+	public static boolean areListedBy(SessionRow session) {
+		return session.profile().offeredLocks().stream().anyMatch((entry) -> entry.startsWith(APPLICATION));
+	}
+
+	/** Returns a process's offer for the job with the given key. */
+	public static Optional<JobOffer> find(SessionRow session, String key) {
+		String hash = JobDefinition.hash(key);
+		return session.profile()
+			.offeredLocks()
+			.stream()
+			.map(ENTRY::matcher)
+			.filter((entry) -> entry.matches() && entry.group(1).equals(hash))
+			.map((entry) -> new JobOffer(hash, entry.group(2), Long.parseLong(entry.group(3))))
+			.findAny();
+	}
+
+	public String entry() {
+		return " job/1 " + this.key + " " + this.version + " " + this.due;
+	}
+
+}

@@ -1,0 +1,221 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.RowMapper;
+
+/**
+ * Executes the SQL statements for locks and sessions. A session is the row that a process
+ * renews every second to show that it is alive. Each statement checks its own
+ * precondition, so a statement that arrives late does no harm. Thread-safe.
+ * <p>
+ * The renewal time is stored in the session table, so that a renewal never waits for a
+ * job's commit. A committing job locks a row in the lock table. If the renewal time were
+ * in that row, the commit would block the renewal.
+ */
+public final class LeaseStorage {
+
+	/**
+	 * The SQL fragment that selects a lock's row, provided that the lock is still held.
+	 * The parameters are the lock name, the epoch (the number of the acquisition) and the
+	 * session id.
+	 */
+	public static final String HELD_ROW = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
+
+	private static final String IS_OPEN = "EXISTS (SELECT 1 FROM {SESSION} WHERE ID = ? AND ENDED IS NULL)";
+
+	private static final Pattern TABLE = Pattern.compile("\\{([A-Z]+)}");
+
+	private final DataSource dataSource;
+
+	private final DedicatedConnection connection;
+
+	private final Supplier<ExclusiveSettings> settings;
+
+	/**
+	 * The prefix of the table names. It is read once, so that a refresh of the properties
+	 * cannot move the locks to other tables.
+	 */
+	private final String prefix;
+
+	private volatile @Nullable DatabaseInfo database;
+
+	public LeaseStorage(DataSource dataSource, Supplier<ExclusiveSettings> settings) {
+		this.dataSource = dataSource;
+		this.connection = new DedicatedConnection(dataSource);
+		this.settings = settings;
+		this.prefix = settings.get().tablePrefix();
+	}
+
+	public DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	private DatabaseInfo database() {
+		return Objects.requireNonNull(this.database, "No database connection has been established yet");
+	}
+
+	public SqlDialect dialect() {
+		return database().dialect();
+	}
+
+	public String url() {
+		return database().url();
+	}
+
+	/** Whether a connection has the same URL and user as the dedicated connection. */
+	public boolean hasSameLogin(DatabaseMetaData other) throws SQLException {
+		return url().equals(other.getURL()) && Objects.equals(database().user(), other.getUserName());
+	}
+
+	/**
+	 * Returns whether the optional tables that record each run are in use. If those
+	 * tables are missing when this process connects or reconnects, they stay unused until
+	 * the next restart.
+	 */
+	public boolean recordsRuns() {
+		DatabaseInfo known = this.database;
+		return known != null && known.recordsRuns();
+	}
+
+	/** Replaces the placeholders for table names and for the current time. */
+	public String sql(String template) {
+		return TABLE.matcher(template)
+			.replaceAll((name) -> Matcher.quoteReplacement(name.group(1).equals("NOW") ? dialect().nowExpression
+					: database().tables().getOrDefault(name.group(1), this.prefix + name.group(1))));
+	}
+
+	/** Connects, and verifies that the database is suitable and has the tables. */
+	public void prepare() throws SQLException {
+		DatabaseInfo known = this.database;
+		this.connection.open();
+		this.database = this.connection.call((jdbcConnection) -> {
+			ExclusiveSchemaInitializer schema = new ExclusiveSchemaInitializer(jdbcConnection, this.settings.get(),
+					this.prefix);
+			schema.requireLockTables();
+			boolean recordsRuns = (known == null || known.recordsRuns()) && schema.prepareRunTables();
+			return new DatabaseInfo(schema.dialect(), String.valueOf(jdbcConnection.getMetaData().getURL()),
+					jdbcConnection.getMetaData().getUserName(), schema.qualifiedNames(), recordsRuns);
+		});
+	}
+
+	public void openSession(long session, SessionProfile profile) throws SQLException {
+		write("INSERT INTO {SESSION} (RENEWED, URI, BOOT_ID, OFFERS, WANTS, HEIR, ID) VALUES ({NOW}, ?, ?, ?, ?, ?, ?)",
+				session, profile);
+	}
+
+	public void renew(long session, SessionProfile profile) throws SQLException {
+		write("UPDATE {SESSION} SET RENEWED = {NOW}, URI = ?, BOOT_ID = ?, OFFERS = ?, WANTS = ?, HEIR = ? WHERE ID = ? AND ENDED IS NULL",
+				session, profile);
+	}
+
+	private void write(String template, long session, SessionProfile profile) throws SQLException {
+		List<String> offeredLocks = new ArrayList<>(profile.offeredLocks());
+		if (recordsRuns()) {
+			offeredLocks.add(ExclusiveTablesSnapshot.RECORDS_RUNS);
+		}
+		update(template, profile.uri(), profile.bootId(), String.join("\n", offeredLocks),
+				String.join("\n", profile.requestedLocks()), profile.recoveryLock(), session);
+	}
+
+	public ExclusiveTablesSnapshot read() throws SQLException {
+		ExclusiveTablesQuery query = new ExclusiveTablesQuery();
+		query(ExclusiveTablesQuery.template(recordsRuns()), (row, index) -> {
+			query.add(row);
+			return index;
+		});
+		return query.snapshot();
+	}
+
+	/** Ends a session, unless it was renewed after a given time. */
+	public boolean endSession(long session, long renewedAt, SessionEndReason reason) throws SQLException {
+		return update("UPDATE {SESSION} SET ENDED = ? WHERE ID = ? AND RENEWED <= ? AND ENDED IS NULL",
+				reason.toString(), session, renewedAt);
+	}
+
+	public void deleteSession(long session) throws SQLException {
+		update("DELETE FROM {SESSION} WHERE ID = ? AND ENDED IS NOT NULL", session);
+	}
+
+	public void addLock(String lockName) throws SQLException {
+		insert("INSERT INTO {WORK} (NAME, EPOCH, SESSION_ID, SINCE, REASON) VALUES (?, 0, 0, {NOW}, 'new')", lockName);
+	}
+
+	/**
+	 * Returns whether a transaction has locked the table row of the named lock. A locked
+	 * row means that a job is about to commit. The query does not wait for the
+	 * transaction, because waiting would delay the lease renewal.
+	 */
+	public boolean isRowLocked(String lockName) throws SQLException {
+		return query("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", (row, index) -> index, lockName)
+			.isEmpty();
+	}
+
+	/**
+	 * Acquires a lock in the given epoch. The statement has no effect if the given
+	 * session has ended, or if the previous holder's session is still open.
+	 */
+	public boolean acquire(String lockName, LockRow expected, long epoch, long session, String reason)
+			throws SQLException {
+		return update(
+				"UPDATE {WORK} SET EPOCH = ?, SESSION_ID = ?, SINCE = {NOW}, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
+						+ IS_OPEN + " AND NOT " + IS_OPEN,
+				epoch, session, reason, lockName, expected.epoch(), session, expected.session());
+	}
+
+	public void release(String lockName, LockRow row) throws SQLException {
+		update("UPDATE {WORK} SET SESSION_ID = 0 WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ?", lockName,
+				row.epoch(), row.session());
+	}
+
+	/**
+	 * Inserts a row, and ignores a duplicate key, because another process may insert it
+	 * too.
+	 */
+	void insert(String template, @Nullable Object... values) throws SQLException {
+		try {
+			update(template, values);
+		}
+		catch (SQLException ex) {
+			if (!String.valueOf(ex.getSQLState()).startsWith("23")) {
+				throw ex;
+			}
+		}
+	}
+
+	/** Executes a statement, and returns whether it found a row. */
+	public boolean update(String template, @Nullable Object... values) throws SQLException {
+		return this.connection.update(sql(template), values);
+	}
+
+	public <T> List<T> query(String template, RowMapper<T> mapper, Object... values) throws SQLException {
+		return this.connection.query(sql(template), mapper, values);
+	}
+
+	public void disconnect() {
+		this.connection.release();
+	}
+
+	public void close() {
+		this.connection.close();
+	}
+
+	private record DatabaseInfo(SqlDialect dialect, String url, @Nullable String user, Map<String, String> tables,
+			boolean recordsRuns) {
+	}
+
+}

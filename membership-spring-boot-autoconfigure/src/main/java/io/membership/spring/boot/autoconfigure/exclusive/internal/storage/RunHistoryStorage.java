@@ -1,0 +1,154 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDescription;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobSchedule;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.exclusive.JobRun;
+
+/**
+ * Executes the SQL statements for the tables that record exclusive jobs and their runs. A
+ * run needs two statements: one at its start and one at its end. Once a job has its
+ * maximum number of rows, each start overwrites the oldest row, so no periodic cleanup is
+ * needed. Thread-safe.
+ */
+public final class RunHistoryStorage {
+
+	/** The maximum number of runs that {@link #recent} returns. */
+	private static final int MAX_LISTED = 100;
+
+	private static final String ROW = " WHERE JOB = ? AND SEQ = ? AND EPOCH = ?";
+
+	private static final String INSERT_JOB = "INSERT INTO {JOB} (JOB, WORK_NAME, NAME, SCHEDULE, CALLER, CREATED, REQUESTED) VALUES (?, ?, ?, ?, ?, ?, 0)";
+
+	private final LeaseStorage storage;
+
+	private final int historySize;
+
+	public RunHistoryStorage(LeaseStorage storage, int historySize) {
+		this.storage = storage;
+		this.historySize = historySize;
+	}
+
+	public boolean isAvailable() {
+		return this.storage.recordsRuns();
+	}
+
+	public void addJob(String key, String lockName, JobDescription job, long created) throws SQLException {
+		this.storage.insert(INSERT_JOB, key, lockName, job.name(), job.schedule(), job.caller(), created);
+	}
+
+	/** Stores another version of a job, whose schedule counts from the given time. */
+	public void describe(String key, JobDescription job, long created) throws SQLException {
+		this.storage.update("UPDATE {JOB} SET NAME = ?, SCHEDULE = ?, CALLER = ?, CREATED = ? WHERE JOB = ?",
+				job.name(), job.schedule(), job.caller(), created, key);
+	}
+
+	/** Records that no trigger time of a job up to the given time was missed. */
+	public void countFrom(String key, long time) throws SQLException {
+		this.storage.update("UPDATE {JOB} SET CREATED = ? WHERE JOB = ? AND CREATED < ?", time, key, time);
+	}
+
+	public void bind(String lockName, JobBinding binding, long now) throws SQLException {
+		String id = binding.id(lockName);
+		if (!this.storage.update("UPDATE {JOB} SET NAME = ?, CALLER = ?, CREATED = ? WHERE JOB = ?", binding.key(),
+				binding.text(), now, id)) {
+			this.storage.insert(INSERT_JOB, id, JobBinding.WORK_NAME, binding.key(), null, binding.text(), now);
+		}
+	}
+
+	public void addCronRow(String key, String lockName) throws SQLException {
+		this.storage.insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", key, lockName);
+	}
+
+	/**
+	 * Stores the start of a run. Returns {@code false}, and stores nothing, if this
+	 * process no longer holds the lock.
+	 */
+	public boolean start(RunRecord run, List<Object> leaseKey) throws SQLException {
+		String held = LeaseStorage.HELD_ROW + this.storage.dialect().lockClause;
+		long oldest = run.sequence() - this.historySize;
+		if (oldest > 0 && update("UPDATE {RUN} SET " + String.join(" = ?, ", RunRowMapper.START_COLUMNS)
+				+ " = ?, ENDED = NULL, OUTCOME = NULL, REASON = NULL WHERE JOB = ? AND SEQ = ? AND EXISTS (SELECT 1"
+				+ held + ")", List.of(RunRowMapper.startValues(run), List.of(run.job(), oldest), leaseKey))) {
+			return true;
+		}
+		return update(RunRowMapper.INSERT + held, List.of(RunRowMapper.startValues(run), leaseKey));
+	}
+
+	private boolean update(String template, List<List<Object>> values) throws SQLException {
+		return this.storage.update(template, values.stream().flatMap(List::stream).toArray());
+	}
+
+	/**
+	 * Stores the outcome of a run of this instance. If the next lock holder has already
+	 * marked the run as interrupted, the real outcome replaces that mark.
+	 */
+	public void finish(RunRecord run) throws SQLException {
+		RunOutcome end = Objects.requireNonNull(run.end());
+		this.storage.update(
+				"UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?, COMMITTED = GREATEST(COMMITTED, ?)" + ROW,
+				run.ended(), end.outcome(), end.reason(), run.committed() ? 1 : 0, run.job(), run.sequence(),
+				run.epoch());
+	}
+
+	/**
+	 * Stores the outcome of a run that a former lock holder left unfinished. Stores
+	 * nothing if the former holder has stored its own outcome in the meantime.
+	 */
+	public boolean closeOrphan(RunRecord run) throws SQLException {
+		RunOutcome end = Objects.requireNonNull(run.end());
+		return this.storage.update("UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?" + ROW + " AND OUTCOME IS NULL",
+				run.ended(), end.outcome(), end.reason(), run.job(), run.sequence(), run.epoch());
+	}
+
+	/**
+	 * Records in the cron table that a scheduled time of a job is done. The time is the
+	 * one that triggered the given run. Normally, the first transaction that the run
+	 * commits also records the time. This method is needed for a run that committed no
+	 * transaction.
+	 */
+	public void markDone(RunRecord run, String lockName) throws SQLException {
+		this.storage.update(
+				"UPDATE {CRON} SET DONE = ? WHERE JOB = ? AND (DONE < ? OR DONE > {NOW} + ?)"
+						+ " AND EXISTS (SELECT 1 FROM {WORK} WHERE NAME = ? AND EPOCH = ?)",
+				run.trigger().time(), run.job(), run.trigger().time(), JobSchedule.HORIZON_MILLIS, lockName,
+				run.epoch());
+	}
+
+	/**
+	 * Deletes the surplus runs that remain after {@code
+	 * membership.exclusive.history-size} was reduced.
+	 */
+	public void trim(RunRecord last) throws SQLException {
+		if (last.sequence() > this.historySize) {
+			this.storage.update("DELETE FROM {RUN} WHERE JOB = ? AND SEQ <= ?", last.job(),
+					last.sequence() - this.historySize);
+		}
+	}
+
+	public void request(String key) throws SQLException {
+		this.storage.update("UPDATE {JOB} SET REQUESTED = {NOW} WHERE JOB = ?", key);
+	}
+
+	/**
+	 * Returns the latest runs under a lock, newest first.
+	 * @param describer converts the job's name and a run to the result type
+	 */
+	public List<JobRun> recent(String lockName, BiFunction<String, RunRecord, JobRun> describer) throws SQLException {
+		return this.storage.query(
+				"SELECT j.JOB, j.NAME, " + String.join(", ", RunRowMapper.NUMERIC_COLUMNS) + ", "
+						+ String.join(", ", RunRowMapper.TEXT_COLUMNS) + " FROM {JOB} j JOIN {RUN} r ON r.JOB = j.JOB"
+						+ " WHERE j.WORK_NAME = ? ORDER BY r.STARTED DESC, r.SEQ DESC LIMIT " + MAX_LISTED,
+				(row, index) -> describer.apply(row.getString(2),
+						Objects.requireNonNull(
+								RunRowMapper.read(row.getString(1), row, 3, 3 + RunRowMapper.NUMERIC_COLUMNS.size()))),
+				lockName);
+	}
+
+}

@@ -1,0 +1,55 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL that differs between the databases that can store the locks.
+ */
+public enum SqlDialect {
+
+	POSTGRESQL("postgresql", "CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000 AS BIGINT)", "FOR SHARE"),
+
+	MARIADB("mysql", SqlDialect.MYSQL_NOW, "LOCK IN SHARE MODE"),
+
+	MYSQL("mysql", SqlDialect.MYSQL_NOW, "LOCK IN SHARE MODE"),
+
+	H2("h2", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)", "FOR UPDATE");
+
+	/**
+	 * The current time on MySQL and MariaDB. {@code UNIX_TIMESTAMP(NOW(3))} is not used,
+	 * because it is ambiguous when daylight saving time ends.
+	 */
+	private static final String MYSQL_NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+
+	final String scriptPlatform;
+
+	/**
+	 * An SQL expression for the database's time in milliseconds since 1970. The result
+	 * does not depend on the time zone.
+	 */
+	final String nowExpression;
+
+	/**
+	 * A clause that reads the newest version of a row and locks the row until the commit.
+	 */
+	public final String lockClause;
+
+	SqlDialect(String scriptPlatform, String nowExpression, String lockClause) {
+		this.scriptPlatform = scriptPlatform;
+		this.nowExpression = nowExpression;
+		this.lockClause = lockClause;
+	}
+
+	public static @Nullable SqlDialect of(DatabaseMetaData database) throws SQLException {
+		return switch (database.getDatabaseProductName()) {
+			case "PostgreSQL" -> POSTGRESQL;
+			case "MariaDB", "MySQL" -> database.getDatabaseProductVersion().contains("MariaDB") ? MARIADB : MYSQL;
+			case "H2" -> H2;
+			default -> null;
+		};
+	}
+
+}

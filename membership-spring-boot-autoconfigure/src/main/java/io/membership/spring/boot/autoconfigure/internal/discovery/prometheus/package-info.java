@@ -1,8 +1,0 @@
-/**
- * Prometheus HTTP service discovery. It converts the members' service descriptions into
- * scrape targets and does not depend on Spring Cloud. Not API.
- */
-@NullMarked
-package io.membership.spring.boot.autoconfigure.internal.discovery.prometheus;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The beans that connect exclusive jobs to a Spring application. They implement
- * {@code ExclusiveWork}, intercept {@code @Exclusive} methods, and provide lifecycle,
- * health, metrics and runtime hints. Not API.
- */
-@NullMarked
-package io.membership.spring.boot.autoconfigure.internal.exclusive.integration;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.membership.spring.boot.autoconfigure.internal.exclusive.schedule;
-
-/** One execution of a {@link ScheduledCaller}, which may call a job several times. */
-public interface CallerInvocation {
-
-	boolean isInProgress();
-
-}

@@ -1,8 +1,0 @@
-/**
- * Clocks and the heartbeat thread for exclusive jobs. Leases are measured with a
- * monotonic clock, and runs with an estimate of the database's clock. Not API.
- */
-@NullMarked
-package io.membership.spring.boot.autoconfigure.internal.exclusive.time;
-
-import org.jspecify.annotations.NullMarked;

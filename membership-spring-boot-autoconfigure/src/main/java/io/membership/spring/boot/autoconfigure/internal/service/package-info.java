@@ -1,8 +1,0 @@
-/**
- * Internal: the service description that a member publishes in its payload. This package
- * does not depend on Spring Cloud.
- */
-@NullMarked
-package io.membership.spring.boot.autoconfigure.internal.service;
-
-import org.jspecify.annotations.NullMarked;

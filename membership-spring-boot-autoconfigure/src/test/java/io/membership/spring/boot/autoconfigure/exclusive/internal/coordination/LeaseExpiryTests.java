@@ -1,0 +1,175 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.FencingCheck;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import io.membership.spring.boot.exclusive.Lease;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Tests what a process may still do with its lock after it has stopped renewing the
+ * lease. The tests use virtual time.
+ */
+class LeaseExpiryTests {
+
+	private static final Duration LEASE = Duration.ofSeconds(15);
+
+	private static final ExclusiveSettings SETTINGS = new ExclusiveSettings(LEASE, Duration.ofSeconds(5), 100,
+			Duration.ofSeconds(30), null, DatabaseInitializationMode.EMBEDDED, "MEMBERSHIP_");
+
+	private long millis = 1_000_000;
+
+	private final MonotonicClock clock = () -> this.millis;
+
+	private final EmbeddedDatabase database = new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
+		.generateUniqueName(true)
+		.build();
+
+	private final LeaseStorage storage = new LeaseStorage(this.database, () -> SETTINGS);
+
+	private final ClusterFailoverHints hints = new ClusterFailoverHints(null);
+
+	private final LeaseSession session = new LeaseSession(this.storage, this.hints, LEASE, this.clock,
+			new DatabaseClock(this.clock), () -> false);
+
+	private final LocalLockState lock = new LocalLockState("payouts", this.clock);
+
+	@BeforeEach
+	void acquireTheLock() throws SQLException {
+		renew();
+		new LeaseElection(this.storage, this.session, this.hints, LEASE).elect(List.of(this.lock));
+		assertThat(this.lock.isHeld()).isTrue();
+	}
+
+	@AfterEach
+	void close() {
+		this.session.close();
+		this.database.shutdown();
+	}
+
+	@Test
+	void staleSessionBeginsNoRunUntilItIsRenewed() throws SQLException {
+		this.millis += SessionEndReason.STALE_MILLIS - 1;
+		assertThat(beginRun()).isNotNull();
+		this.lock.endRun();
+
+		this.millis++;
+		assertThat(beginRun()).isNull();
+
+		renew();
+		assertThat(beginRun()).isNotNull();
+	}
+
+	@Test
+	void leaseBecomesInvalidWhenTheLeaseTimeHasPassed() {
+		Lease lease = lease();
+
+		this.millis += LEASE.toMillis() - 1;
+		assertThat(lease.isValid()).isTrue();
+
+		this.millis++;
+		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void renewalExtendsTheLease() throws SQLException {
+		Lease lease = lease();
+		this.millis += LEASE.toMillis() - 1;
+
+		renew();
+		this.millis += LEASE.toMillis() - 1;
+
+		assertThat(lease.isValid()).isTrue();
+	}
+
+	@Test
+	void leaseStaysInvalidOnceItHasAskedTheJobToStop() throws SQLException {
+		Lease lease = lease();
+		this.millis += LEASE.toMillis();
+		assertThat(lease.isValid()).isFalse();
+
+		renew();
+
+		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void endedLeaseBeginsNoRunAndIsInvalid() {
+		Lease lease = lease();
+		this.lock.endRun();
+
+		this.lock.endLease();
+
+		assertThat(lease.isValid()).isFalse();
+		assertThat(beginRun()).isNull();
+	}
+
+	@Test
+	void leaseOfAnEndedSessionBeginsNoRunAndIsInvalid() throws SQLException {
+		Lease lease = lease();
+		this.lock.endRun();
+
+		this.storage.endSession(this.session.id(), Long.MAX_VALUE, SessionEndReason.SILENT);
+		renew();
+
+		assertThat(lease.isValid()).isFalse();
+		assertThat(beginRun()).isNull();
+	}
+
+	@Test
+	void noRunBeginsDuringAnotherRunOrAfterTheApplicationHasClosed() {
+		assertThat(this.lock.<HeldLease>beginRun(() -> false, (held) -> held)).isNull();
+		assertThat(beginRun()).isNotNull();
+		assertThat(beginRun()).isNull();
+	}
+
+	@Test
+	void noRunBeginsBeforeTheEndOfThePreviousOneIsStored() {
+		this.lock.unsavedRuns()
+			.add(new RunRecord("job", 1, RunTrigger.first(1, RunTrigger.CALL, 0, InterruptedRunPolicy.NEVER), "a:1", 1,
+					1, false, 2, RunOutcome.COMPLETED));
+
+		assertThat(beginRun()).isNull();
+	}
+
+	private void renew() throws SQLException {
+		this.session.renew(this.hints.profile(Set.of(this.lock.name()), Set.of(), null));
+	}
+
+	private HeldLease beginRun() {
+		return this.lock.beginRun(() -> true, (held) -> held);
+	}
+
+	private Lease lease() {
+		return new ExclusiveRun(beginRun(), new FencingCheck(this.storage, Duration.ofSeconds(1), () -> {
+		}), null, false, mock(ExclusiveRun.Listener.class));
+	}
+
+}
