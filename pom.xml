@@ -149,6 +149,19 @@
 	</dependencyManagement>
 
 	<build>
+		<resources>
+			<resource>
+				<directory>src/main/resources</directory>
+			</resource>
+			<!-- The published modules are directly below the project's root -->
+			<resource>
+				<directory>..</directory>
+				<includes>
+					<include>LICENSE</include>
+				</includes>
+				<targetPath>META-INF</targetPath>
+			</resource>
+		</resources>
 		<pluginManagement>
 			<plugins>
 				<plugin>
@@ -266,6 +279,11 @@
 					<configuration>
 						<!-- Rebuilds the jar, because the previous one already has a module descriptor and adding another fails -->
 						<forceCreation>true</forceCreation>
+						<archive>
+							<manifest>
+								<addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+							</manifest>
+						</archive>
 					</configuration>
 				</plugin>
 				<plugin>
@@ -277,6 +295,7 @@
 						<additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption>
 						<!-- Disables "missing": properties are documented on their fields, and record components on the record -->
 						<doclint>all,-missing</doclint>
+						<excludePackageNames>*.internal:*.internal.*</excludePackageNames>
 						<failOnWarnings>true</failOnWarnings>
 						<quiet>true</quiet>
 					</configuration>

@@ -123,6 +123,12 @@
 			<version>${jmh.version}</version>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<!-- The released engines need it -->
+			<groupId>org.msgpack</groupId>
+			<artifactId>msgpack-core</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

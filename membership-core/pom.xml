@@ -30,10 +30,6 @@
 			<artifactId>jspecify</artifactId>
 		</dependency>
 		<dependency>
-			<groupId>org.msgpack</groupId>
-			<artifactId>msgpack-core</artifactId>
-		</dependency>
-		<dependency>
 			<groupId>org.slf4j</groupId>
 			<artifactId>slf4j-api</artifactId>
 		</dependency>
@@ -82,6 +78,12 @@
 			<groupId>org.bouncycastle</groupId>
 			<artifactId>bc-fips</artifactId>
 			<version>${bc-fips.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<!-- The oracle for the encoding, and a dependency of the released engines -->
+			<groupId>org.msgpack</groupId>
+			<artifactId>msgpack-core</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>
@@ -191,6 +193,22 @@
 						</configuration>
 					</execution>
 				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-javadoc-plugin</artifactId>
+				<configuration>
+					<!-- Documents only the API, and the types of other packages that applications create -->
+					<sourceFileIncludes>
+						<include>io/membership/*.java</include>
+						<include>io/membership/net/EventLoopGroup.java</include>
+						<include>io/membership/net/Platform.java</include>
+					</sourceFileIncludes>
+					<additionalOptions>
+						<option>-sourcepath</option>
+						<option>${project.build.sourceDirectory}</option>
+					</additionalOptions>
+				</configuration>
 			</plugin>
 			<plugin>
 				<groupId>org.moditect</groupId>

@@ -240,6 +240,12 @@
 			<artifactId>archunit-junit5</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<!-- The released engines need it -->
+			<groupId>org.msgpack</groupId>
+			<artifactId>msgpack-core</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

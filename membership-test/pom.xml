@@ -39,6 +39,12 @@
 			<artifactId>junit-jupiter</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<!-- The released engines need it -->
+			<groupId>org.msgpack</groupId>
+			<artifactId>msgpack-core</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

@@ -3,7 +3,6 @@ module io.membership.core {
 
 	requires static java.management;
 	requires java.naming;
-	requires msgpack.core;
 	requires transitive org.jspecify;
 	requires org.slf4j;
 
@@ -12,6 +11,8 @@ module io.membership.core {
 	exports io.membership.net;
 	exports io.membership.swim;
 
+	exports io.membership.concurrent to io.membership.test, io.membership.spring.boot.autoconfigure;
+	exports io.membership.support to io.membership.test, io.membership.spring.boot.autoconfigure;
 	exports io.membership.events to io.membership.test;
 	exports io.membership.node to io.membership.test;
 	exports io.membership.ownership to io.membership.spring.boot.autoconfigure;

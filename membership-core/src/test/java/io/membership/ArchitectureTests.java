@@ -107,17 +107,19 @@ class ArchitectureTests {
 		.dependOnClassesThat()
 		.resideInAnyPackage(NODE, EVENTS, SWIM, PACKET, WIRE, NET);
 
-	/**
-	 * The buffers of msgpack-core use Unsafe, which prints warnings from JDK 24 on (JEP
-	 * 471).
-	 */
 	@ArchTest
-	static final ArchRule nothingReadsOrWritesThroughUnsafe = noClasses().should()
+	static final ArchRule threadsComeFromOneFactory = noClasses().that()
+		.resideOutsideOfPackage("io.membership.concurrent")
+		.should()
+		.callCodeUnitWhere(DescribedPredicate.describe("a thread is created, or a shared pool of the JDK is used",
+				(call) -> call.getTarget().getFullName().matches("java\\.lang\\.Thread\\.<init>.*|java\\.util\\.concurrent\\.(ForkJoinPool.*"
+						+ "|CompletableFuture\\.(delayedExecutor.*|orTimeout.*|completeOnTimeout.*|\\w+Async\\((?!.*Executor).*))")));
+
+	/** The library is only the oracle of tests, and is absent at runtime. */
+	@ArchTest
+	static final ArchRule coreDoesNotUseMsgpackCore = noClasses().should()
 		.dependOnClassesThat()
-		.resideInAPackage("org.msgpack.core.buffer..")
-		.orShould()
-		.dependOnClassesThat()
-		.haveNameMatching("org\\.msgpack\\.core\\.Message(Buffer)?(Packer|Unpacker)");
+		.resideInAPackage("org.msgpack..");
 
 	@ArchTest
 	static final ArchRule everyPackageIsNullMarked = classes().should(resideInANullMarkedPackage());

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 import io.membership.packet.Publication;
+import io.membership.support.BoundedMap;
 
 /**
  * Decides whether a received application event is new. Each event is delivered no more
@@ -42,7 +43,7 @@ final class EventDeduplicator {
 	 * For each series, the highest sequence number among the events that were removed
 	 * from {@link #seen}.
 	 */
-	private final Map<Long, Long> highestExpired = new LinkedHashMap<>(0, 0.75f, true);
+	private final Map<Long, Long> highestExpired = BoundedMap.inAccessOrder(MAX_ENTRIES);
 
 	/**
 	 * The events that may have been published just before this node started, by id. The
@@ -141,9 +142,6 @@ final class EventDeduplicator {
 			}
 			oldest.remove();
 			this.highestExpired.merge(each.series, each.number, Math::max);
-			if (this.highestExpired.size() > MAX_ENTRIES) {
-				this.highestExpired.remove(this.highestExpired.keySet().iterator().next());
-			}
 		}
 	}
 

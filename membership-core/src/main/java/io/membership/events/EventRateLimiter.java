@@ -1,12 +1,12 @@
 package io.membership.events;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.membership.MemberUri;
 import io.membership.packet.Hash64;
+import io.membership.support.BoundedMap;
 import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,7 @@ final class EventRateLimiter {
 	private long localState;
 
 	/** The token bucket state of each recently active publisher. */
-	private final Map<Long, Long> stateByOrigin = new LinkedHashMap<>(0, 0.75f, true);
+	private final Map<Long, Long> stateByOrigin = BoundedMap.inAccessOrder(MAX_ORIGINS);
 
 	EventRateLimiter(LongSupplier uptime) {
 		this.uptime = uptime;
@@ -107,9 +107,6 @@ final class EventRateLimiter {
 			return false;
 		}
 		this.stateByOrigin.put(key, limit.consume(state, now));
-		if (this.stateByOrigin.size() > MAX_ORIGINS) {
-			this.stateByOrigin.remove(this.stateByOrigin.keySet().iterator().next());
-		}
 		if (!late) {
 			this.clusterState = CLUSTER_LIMIT.consume(this.clusterState, now, 1, MAX_DEBT_NANOS);
 		}

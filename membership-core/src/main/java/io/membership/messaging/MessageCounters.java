@@ -1,6 +1,5 @@
 package io.membership.messaging;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +13,7 @@ import io.membership.MessageFailure;
 import io.membership.MessageGap;
 import io.membership.MessageStatistics;
 import io.membership.Messages;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
 final class MessageCounters {
 
 	private static final Logger logger = LoggerFactory.getLogger(MessageCounters.class);
-
-	private static final long WARNING_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
 	private final LongSupplier nanoTime;
 
@@ -47,8 +45,8 @@ final class MessageCounters {
 
 	private final AtomicInteger connections = new AtomicInteger();
 
-	/** When each warning was last logged, by its format string. */
-	private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
+	/** The throttle of each warning, by its format string. */
+	private final Map<String, LogThrottle> warnings = new ConcurrentHashMap<>();
 
 	MessageCounters(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
@@ -115,12 +113,7 @@ final class MessageCounters {
 	}
 
 	private void warn(String format, @Nullable Object... arguments) {
-		long now = this.nanoTime.getAsLong();
-		Long previous = this.warnedNanos.get(format);
-		if (previous == null || now - previous >= WARNING_INTERVAL_NANOS) {
-			this.warnedNanos.put(format, now);
-			logger.warn(format, arguments);
-		}
+		this.warnings.computeIfAbsent(format, (key) -> new LogThrottle(logger, this.nanoTime)).warn(format, arguments);
 	}
 
 	MessageStatistics snapshot(long outgoingQueueBytes, long incomingQueueBytes) {

@@ -39,6 +39,7 @@ import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
 import io.membership.TopicRegistration;
 import io.membership.TopicResponder;
+import io.membership.concurrent.Threads;
 import io.membership.messaging.ByteBudget.SharedContent;
 import io.membership.net.ByteStream;
 import io.membership.net.MessagePlatform;
@@ -114,8 +115,7 @@ public final class MessageService implements Messages {
 	private WorkerPool createWorkers(String suffix, boolean growsWhenStalled) {
 		ClassLoader applicationLoader = Thread.currentThread().getContextClassLoader();
 		return new WorkerPool(MAX_WORKERS, growsWhenStalled, this.counters, () -> createWorkerThread((task) -> {
-			Thread thread = new Thread(null, task, threadName(suffix), 0, false);
-			thread.setDaemon(true);
+			Thread thread = Threads.create(threadName(suffix), task);
 			thread.setContextClassLoader(applicationLoader);
 			return thread;
 		}));
@@ -196,6 +196,12 @@ public final class MessageService implements Messages {
 	 */
 	public List<BooleanSupplier> createBarriers() {
 		return this.topics.inboxes().stream().map(TopicInbox::createBarrier).toList();
+	}
+
+	/** Resumes deliveries after a shortage of threads. Must be called periodically. */
+	public void checkProgress() {
+		this.handlerWorkers.retry();
+		this.replyWorkers.retry();
 	}
 
 	/** Takes over a connection that the node's TCP port has accepted. */

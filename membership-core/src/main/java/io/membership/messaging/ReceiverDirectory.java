@@ -12,6 +12,7 @@ import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.Messages;
 import io.membership.packet.Hash64;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,7 @@ final class ReceiverDirectory {
 	}
 
 	private static boolean isLive(@Nullable Member member) {
-		return member != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT);
+		return MemberStatuses.isAliveOrSuspect(member);
 	}
 
 	private static long filterIn(Member member) {

@@ -1,11 +1,11 @@
 package io.membership.messaging;
 
 import java.net.ProtocolException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.membership.MemberUri;
 import io.membership.Messages;
+import io.membership.support.BoundedMap;
 
 /**
  * Tracks which messages have arrived from one sender, across its reconnects, and reports
@@ -26,7 +26,7 @@ final class SenderSequences {
 	private final TopicRegistry topics;
 
 	/** The next sequence number of each topic, least recently used first. */
-	private final Map<String, long[]> expected = new LinkedHashMap<>(16, 0.75f, true);
+	private final Map<String, long[]> expected = BoundedMap.inAccessOrder(MAX_TOPICS);
 
 	SenderSequences(MemberUri sender, long streamId, TopicRegistry topics) {
 		this.sender = sender;
@@ -69,11 +69,7 @@ final class SenderSequences {
 	}
 
 	private long[] entryOf(String topic) {
-		long[] entry = this.expected.computeIfAbsent(topic, (added) -> new long[1]);
-		if (this.expected.size() > MAX_TOPICS) {
-			this.expected.remove(this.expected.keySet().iterator().next());
-		}
-		return entry;
+		return this.expected.computeIfAbsent(topic, (added) -> new long[1]);
 	}
 
 	/**

@@ -24,8 +24,8 @@ import io.membership.MessageGap;
 import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
+import io.membership.concurrent.Threads;
 import io.membership.messaging.Frame.ReplyStatus;
-import io.membership.net.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**

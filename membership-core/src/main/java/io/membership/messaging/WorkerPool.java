@@ -1,14 +1,14 @@
 package io.membership.messaging;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ final class WorkerPool implements Executor {
 
 	private static final int MAX_GROWTH_FACTOR = 8;
 
-	private static final long CHECK_MILLIS = 200;
+	private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
 	private final int normalWorkers;
 
@@ -62,6 +62,11 @@ final class WorkerPool implements Executor {
 		synchronized (this) {
 			this.waiting.add(task);
 		}
+		startWorkers(this.normalWorkers);
+	}
+
+	/** Starts workers for tasks that wait because no thread could be started. */
+	void retry() {
 		startWorkers(this.normalWorkers);
 	}
 
@@ -124,12 +129,12 @@ final class WorkerPool implements Executor {
 		}
 		long finished = this.finishedTasks;
 		try {
-			CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+			Threads.threadPerTask("membership-message-check", CHECK_INTERVAL)
 				.execute(() -> check(finished));
 			this.isCheckScheduled = true;
 		}
 		catch (OutOfMemoryError ex) {
-			// The JDK's timer has no thread yet. The next task tries again.
+			// The next task or retry() tries again
 			this.counters.threadNotStarted(ex);
 		}
 	}

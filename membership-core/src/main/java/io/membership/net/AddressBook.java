@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Resolves member URIs to socket addresses and caches the results. If a lookup fails, the
@@ -89,7 +89,7 @@ public final class AddressBook implements AutoCloseable {
 
 	private final LookupExecutor lookupExecutor;
 
-	private final LogRateLimiter failureLogLimiter = new LogRateLimiter(System.nanoTime());
+	private final LogThrottle failureLog = new LogThrottle(logger);
 
 	private final Map<MemberUri, CacheEntry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -340,14 +340,11 @@ public final class AddressBook implements AutoCloseable {
 	 * can make the lookups of all members fail.
 	 */
 	private void logFailure(MemberUri uri, Exception ex) {
-		int number = this.failureLogLimiter.countLine(System.nanoTime());
-		logger.atLevel((number <= LogRateLimiter.MAX_LINES) ? Level.WARN : Level.DEBUG)
-			.log("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri,
-					ex.getMessage());
-		if (number == LogRateLimiter.MAX_LINES + 1) {
-			logger.warn(
-					"The host names of many members do not resolve. Check the DNS server. To limit log output, further DNS failures are logged at DEBUG level for up to 10 seconds");
+		String format = "The host name of {} does not resolve: {}. Check the DNS record and the DNS server";
+		if (!this.failureLog.isDue()) {
+			logger.debug(format, uri, ex.getMessage());
 		}
+		this.failureLog.warn(format, uri, ex.getMessage());
 	}
 
 	private void onLookupComplete(MemberUri uri, CacheEntry entry, List<InetSocketAddress> addresses) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import io.membership.AddressSeed;
 import io.membership.MemberUri;
 import io.membership.Seed;
 import io.membership.UnroutableAddressException;
+import io.membership.concurrent.Uninterruptibles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,9 +72,7 @@ public final class AdvertisedHostValidator {
 		Map<Seed, CompletableFuture<List<InetAddress>>> lookups = new LinkedHashMap<>();
 		try (LookupExecutor lookupExecutor = LookupExecutor.withoutQueue("membership-self-check", MAX_THREADS)) {
 			seeds.forEach((seed) -> lookups.put(seed, lookUp(hostOf(seed), lookupExecutor)));
-			CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
-				.completeOnTimeout(null, LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-				.join();
+			await(CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new)));
 		}
 		lookups.forEach((seed, addresses) -> {
 			if (addresses.getNow(List.of()).stream().anyMatch(this::isRemote)) {
@@ -89,10 +89,16 @@ public final class AdvertisedHostValidator {
 			return addresses(host);
 		}
 		try (LookupExecutor lookupExecutor = LookupExecutor.withoutQueue("membership-self-check", 1)) {
-			return lookUp(host, lookupExecutor)
-				.completeOnTimeout(List.of(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-				.join();
+			CompletableFuture<List<InetAddress>> addresses = lookUp(host, lookupExecutor);
+			await(addresses);
+			return addresses.getNow(List.of());
 		}
+	}
+
+	private static void await(CompletableFuture<?> lookup) {
+		CountDownLatch done = new CountDownLatch(1);
+		CompletableFuture<?> unused = lookup.thenRun(done::countDown);
+		Uninterruptibles.await(LOOKUP_TIMEOUT, (nanos) -> done.await(nanos, TimeUnit.NANOSECONDS));
 	}
 
 	private boolean isRoutableHost(String host) {

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import io.membership.concurrent.Threads;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +78,7 @@ final class EventLoop implements AutoCloseable {
 	 * @param threadName the name of the thread
 	 */
 	EventLoop(String threadName) {
-		this.thread = new Thread(this::run, threadName);
-		this.thread.setDaemon(true);
+		this.thread = Threads.create(threadName, this::run);
 		// Open the selector last, so that an exception in this constructor cannot leak it
 		try {
 			this.selector = Selector.open();

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.membership.MemberUri;
+import io.membership.concurrent.Threads;
 
 /**
  * A snapshot of this host's network addresses. On a host with thousands of addresses,
@@ -71,11 +72,7 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		 * ends as soon as it is idle.
 		 */
 		private static final Executor EXECUTOR = new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), (task) -> {
-					Thread thread = new Thread(task, "membership-addresses");
-					thread.setDaemon(true);
-					return thread;
-				});
+				new LinkedBlockingQueue<>(), Threads.factory("membership-addresses"));
 
 		private final Platform platform;
 

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.membership.concurrent.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +64,7 @@ final class LookupExecutor implements Executor, AutoCloseable {
 	}
 
 	private Thread createThread(Runnable task, String name) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(true);
+		Thread thread = Threads.create(name, task);
 		this.threads.removeIf((other) -> !other.isAlive());
 		this.threads.add(thread);
 		return thread;

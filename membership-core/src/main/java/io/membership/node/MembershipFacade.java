@@ -45,6 +45,7 @@ import io.membership.PublishedEventListener;
 import io.membership.Stranger;
 import io.membership.Subscription;
 import io.membership.ViewDifference;
+import io.membership.concurrent.Threads;
 import io.membership.events.EventBroadcaster;
 import io.membership.messaging.MessageService;
 import io.membership.net.AdvertisedHostValidator;
@@ -557,7 +558,7 @@ public final class MembershipFacade implements Membership {
 	 */
 	private static <T> void complete(CompletableFuture<T> future, T result) {
 		try {
-			future.completeAsync(() -> result);
+			future.completeAsync(() -> result, Threads.threadPerTask("membership-callback"));
 		}
 		catch (Throwable ex) {
 			future.complete(result);

@@ -28,6 +28,7 @@ import io.membership.MembershipOptions;
 import io.membership.MembershipState;
 import io.membership.MembershipTransport;
 import io.membership.Stranger;
+import io.membership.concurrent.Uninterruptibles;
 import io.membership.events.EventBroadcaster;
 import io.membership.messaging.MessageService;
 import io.membership.net.AddressBook;
@@ -45,7 +46,6 @@ import io.membership.net.StreamPort;
 import io.membership.node.listeners.ListenerRegistry;
 import io.membership.node.state.ErrorReporter;
 import io.membership.node.state.ReadableMemberList;
-import io.membership.node.state.Uninterruptibles;
 import io.membership.node.transport.DroppedPacketLog;
 import io.membership.node.transport.LargePacketLossDetector;
 import io.membership.node.transport.LifelineHandshake;
@@ -134,6 +134,9 @@ final class RunningNode {
 
 	/** The actions to run when the event loop group of this node is closed. */
 	private final List<Runnable> onDismissed = new ArrayList<>(2);
+
+	private volatile Runnable messageProgressCheck = () -> {
+	};
 
 	private boolean isStarted;
 
@@ -237,6 +240,7 @@ final class RunningNode {
 	 */
 	void attachMessages(MessageService messages) {
 		this.onDismissed.add(() -> messages.stop(false));
+		this.messageProgressCheck = messages::checkProgress;
 		this.tcpTransport.onMessageConnection(messages::accept);
 		messages.start(new NodeMessageNetwork(this.loop, this.addressBook, this.addressVerifier, this.encryption,
 				this::boundAddress), (error) -> this.errors.report("the message thread", error));
@@ -432,6 +436,7 @@ final class RunningNode {
 		this.state = this.protocol.state();
 		if (this.state.periodBegunNanos() != previous.periodBegunNanos()) {
 			this.listeners.checkProgress(System.nanoTime());
+			this.messageProgressCheck.run();
 			this.lifelines.refreshIfStale(this.addressBook.changeCount());
 			this.changeLogger.logSummaries();
 		}

@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.support.MemberStatuses;
 
 /**
  * Computes digests (64-bit checksums) of the member list. By comparing digests, two
@@ -140,7 +141,7 @@ public final class MemberListDigest {
 	}
 
 	public static boolean isIncluded(MemberStatus status) {
-		return status == MemberStatus.ALIVE || status == MemberStatus.SUSPECT;
+		return MemberStatuses.isAliveOrSuspect(status);
 	}
 
 	/** Returns the hash of a URI, which determines the member's bucket. */

@@ -23,8 +23,17 @@ public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
 	 * @param maxSize the maximum number of entries
 	 */
 	public BoundedMap(int maxSize) {
-		super(0);
+		this(maxSize, false);
+	}
+
+	private BoundedMap(int maxSize, boolean isAccessOrder) {
+		super(0, 0.75f, isAccessOrder);
 		this.maxSize = maxSize;
+	}
+
+	/** Creates an empty map in which a read counts as a write. */
+	public static <K, V> BoundedMap<K, V> inAccessOrder(int maxSize) {
+		return new BoundedMap<>(maxSize, true);
 	}
 
 	@Override

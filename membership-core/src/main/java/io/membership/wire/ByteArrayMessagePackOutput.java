@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 import io.membership.MemberUri;
-import org.msgpack.core.MessagePack.Code;
 
 /**
  * A {@link MessagePackOutput} that encodes into a growing byte array (MessagePack
@@ -29,12 +28,12 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 
 	@Override
 	public void nil() {
-		put(Code.NIL);
+		put(MessageFormat.NIL.code());
 	}
 
 	@Override
 	public void bool(boolean value) {
-		put(value ? Code.TRUE : Code.FALSE);
+		put(value ? MessageFormat.TRUE.code() : MessageFormat.FALSE.code());
 	}
 
 	@Override
@@ -52,47 +51,47 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 
 	private void unsigned(long value) {
 		if (value < 1L << Byte.SIZE) {
-			put(Code.UINT8, value, Byte.BYTES);
+			put(MessageFormat.UINT8.code(), value, Byte.BYTES);
 		}
 		else if (value < 1L << Short.SIZE) {
-			put(Code.UINT16, value, Short.BYTES);
+			put(MessageFormat.UINT16.code(), value, Short.BYTES);
 		}
 		else if (value < 1L << Integer.SIZE) {
-			put(Code.UINT32, value, Integer.BYTES);
+			put(MessageFormat.UINT32.code(), value, Integer.BYTES);
 		}
 		else {
-			put(Code.UINT64, value, Long.BYTES);
+			put(MessageFormat.UINT64.code(), value, Long.BYTES);
 		}
 	}
 
 	private void signed(long value) {
 		if (value >= Byte.MIN_VALUE) {
-			put(Code.INT8, value, Byte.BYTES);
+			put(MessageFormat.INT8.code(), value, Byte.BYTES);
 		}
 		else if (value >= Short.MIN_VALUE) {
-			put(Code.INT16, value, Short.BYTES);
+			put(MessageFormat.INT16.code(), value, Short.BYTES);
 		}
 		else if (value >= Integer.MIN_VALUE) {
-			put(Code.INT32, value, Integer.BYTES);
+			put(MessageFormat.INT32.code(), value, Integer.BYTES);
 		}
 		else {
-			put(Code.INT64, value, Long.BYTES);
+			put(MessageFormat.INT64.code(), value, Long.BYTES);
 		}
 	}
 
 	@Override
 	public void uint64(long bits) {
-		put(Code.UINT64, bits, Long.BYTES);
+		put(MessageFormat.UINT64.code(), bits, Long.BYTES);
 	}
 
 	@Override
 	public void float32(float value) {
-		put(Code.FLOAT32, Float.floatToRawIntBits(value), Float.BYTES);
+		put(MessageFormat.FLOAT32.code(), Float.floatToRawIntBits(value), Float.BYTES);
 	}
 
 	@Override
 	public void float64(double value) {
-		put(Code.FLOAT64, Double.doubleToRawLongBits(value), Double.BYTES);
+		put(MessageFormat.FLOAT64.code(), Double.doubleToRawLongBits(value), Double.BYTES);
 	}
 
 	@Override
@@ -122,8 +121,8 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 		ensureCapacity(length + 3);
 		byte[] target = this.bytes;
 		int start = this.size;
-		target[start] = (byte) (Code.FIXARRAY_PREFIX | elements);
-		target[start + 1] = (byte) (Code.FIXSTR_PREFIX | length);
+		target[start] = (byte) (MessageFormat.FIXARRAY.code() | elements);
+		target[start + 1] = (byte) (MessageFormat.FIXSTR.code() | length);
 		uri.writeTo(target, start + 2);
 		target[start + 2 + length] = status;
 		this.size = start + length + 3;
@@ -131,28 +130,28 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 
 	private void textHeader(int length) {
 		if (length <= MAX_FIXSTR_BYTES) {
-			put((byte) (Code.FIXSTR_PREFIX | length));
+			put((byte) (MessageFormat.FIXSTR.code() | length));
 		}
 		else {
-			length(length, Code.STR8, Code.STR16, Code.STR32);
+			length(length, MessageFormat.STR8.code(), MessageFormat.STR16.code(), MessageFormat.STR32.code());
 		}
 	}
 
 	@Override
 	public void binary(byte[] value) {
-		length(value.length, Code.BIN8, Code.BIN16, Code.BIN32);
+		length(value.length, MessageFormat.BIN8.code(), MessageFormat.BIN16.code(), MessageFormat.BIN32.code());
 		encoded(value);
 	}
 
 	@Override
 	public void extension(byte type, byte[] body) {
 		switch (body.length) {
-			case 1 -> put(Code.FIXEXT1);
-			case 2 -> put(Code.FIXEXT2);
-			case 4 -> put(Code.FIXEXT4);
-			case 8 -> put(Code.FIXEXT8);
-			case 16 -> put(Code.FIXEXT16);
-			default -> length(body.length, Code.EXT8, Code.EXT16, Code.EXT32);
+			case 1 -> put(MessageFormat.FIXEXT1.code());
+			case 2 -> put(MessageFormat.FIXEXT2.code());
+			case 4 -> put(MessageFormat.FIXEXT4.code());
+			case 8 -> put(MessageFormat.FIXEXT8.code());
+			case 16 -> put(MessageFormat.FIXEXT16.code());
+			default -> length(body.length, MessageFormat.EXT8.code(), MessageFormat.EXT16.code(), MessageFormat.EXT32.code());
 		}
 		put(type);
 		encoded(body);
@@ -160,12 +159,12 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 
 	@Override
 	public void arrayHeader(int elements) {
-		container(elements, Code.FIXARRAY_PREFIX, Code.ARRAY16, Code.ARRAY32);
+		container(elements, MessageFormat.FIXARRAY.code(), MessageFormat.ARRAY16.code(), MessageFormat.ARRAY32.code());
 	}
 
 	@Override
 	public void mapHeader(int entries) {
-		container(entries, Code.FIXMAP_PREFIX, Code.MAP16, Code.MAP32);
+		container(entries, MessageFormat.FIXMAP.code(), MessageFormat.MAP16.code(), MessageFormat.MAP32.code());
 	}
 
 	private void container(int elements, byte fixed, byte format16, byte format32) {

@@ -7,8 +7,6 @@ import java.util.Map;
 
 import io.membership.packet.Hash64;
 import io.membership.packet.Payload;
-import org.msgpack.core.ExtensionTypeHeader;
-import org.msgpack.value.ValueType;
 
 /**
  * Hashes a MessagePack value so that all encodings of the value have the same hash. This
@@ -115,15 +113,15 @@ final class CanonicalMessagePackHash {
 	}
 
 	private long extension() {
-		ExtensionTypeHeader header = this.in.extensionHeader();
-		int content = this.in.consume(header.getLength());
+		MessagePackInput.ExtensionHeader header = this.in.extensionHeader();
+		int content = this.in.consume(header.length());
 		byte[] body = this.in.bytesSince(content);
-		BigDecimal decimal = (header.getType() == MessagePackExtensionTypes.DECIMAL)
+		BigDecimal decimal = (header.type() == MessagePackExtensionTypes.DECIMAL)
 				? TarantoolDecimalCodec.decode(body) : null;
 		if (decimal != null) {
 			body = TarantoolDecimalCodec.encode(decimal);
 		}
-		return Hash64.fold(Hash64.fold(EXTENSION, header.getType()), Hash64.of(body));
+		return Hash64.fold(Hash64.fold(EXTENSION, header.type()), Hash64.of(body));
 	}
 
 }

@@ -13,7 +13,6 @@ import java.util.Set;
 
 import io.membership.packet.Payload;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.value.ValueType;
 
 /**
  * A payload in wire format. A payload holds a member's metadata or a published event.

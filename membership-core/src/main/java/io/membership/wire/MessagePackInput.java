@@ -10,15 +10,6 @@ import java.util.Arrays;
 import io.membership.MemberUri;
 import io.membership.packet.Hash64;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.core.ExtensionTypeHeader;
-import org.msgpack.core.MessageFormat;
-import org.msgpack.core.MessageInsufficientBufferException;
-import org.msgpack.core.MessageNeverUsedFormatException;
-import org.msgpack.core.MessagePack.Code;
-import org.msgpack.core.MessagePackException;
-import org.msgpack.core.MessageSizeException;
-import org.msgpack.core.MessageTypeException;
-import org.msgpack.value.ValueType;
 
 /**
  * Reads MessagePack primitives from a byte array. It reads in place and allocates only
@@ -48,23 +39,19 @@ final class MessagePackInput {
 
 	/** Returns the format of the next value, without consuming it. */
 	MessageFormat nextFormat() {
-		return MessageFormat.valueOf(nextByte());
+		return MessageFormat.of(nextByte());
 	}
 
 	private byte nextByte() {
 		if (this.position >= this.encoded.length) {
-			throw new MessageInsufficientBufferException();
+			throw truncated();
 		}
 		return this.encoded[this.position];
 	}
 
 	/** Returns the type of the next value, without consuming it. */
 	ValueType nextType() {
-		MessageFormat readFormat = nextFormat();
-		if (readFormat == MessageFormat.NEVER_USED) {
-			throw new MessageNeverUsedFormatException("The byte 0xc1 is not a valid MessagePack format");
-		}
-		return readFormat.getValueType();
+		return nextFormat().type();
 	}
 
 	/** Returns the number of bytes consumed so far. */
@@ -95,7 +82,7 @@ final class MessagePackInput {
 	 * Skips the next value if it is a one-byte empty array, and returns whether it did.
 	 */
 	boolean skipIfEmptyArray() {
-		boolean isEmpty = nextByte() == Code.FIXARRAY_PREFIX;
+		boolean isEmpty = nextByte() == MessageFormat.FIXARRAY.code();
 		this.position += isEmpty ? 1 : 0;
 		return isEmpty;
 	}
@@ -120,10 +107,10 @@ final class MessagePackInput {
 		long remaining = values;
 		while (remaining > 0 && next < bytes.length) {
 			byte first = bytes[next];
-			if (first >= MessagePackOutput.MIN_FIXINT || first == Code.NIL) {
+			if (first >= MessagePackOutput.MIN_FIXINT || first == MessageFormat.NIL.code()) {
 				next++;
 			}
-			else if (Code.isFixStr(first)) {
+			else if (MessageFormat.of(first) == MessageFormat.FIXSTR) {
 				next += 1 + (first & FIX_LENGTH_MASK);
 			}
 			else {
@@ -137,13 +124,13 @@ final class MessagePackInput {
 
 	/** Skips the next value if it is nil, and returns whether it did. */
 	boolean skipIfNil() {
-		boolean isNil = nextByte() == Code.NIL;
+		boolean isNil = nextByte() == MessageFormat.NIL.code();
 		this.position += isNil ? 1 : 0;
 		return isNil;
 	}
 
 	boolean nextIsArray() {
-		return Code.isFixedArray(nextByte()) || nextType() == ValueType.ARRAY;
+		return nextType() == ValueType.ARRAY;
 	}
 
 	/**
@@ -180,7 +167,8 @@ final class MessagePackInput {
 
 	boolean bool() {
 		return switch (readFormat()) {
-			case BOOLEAN -> this.encoded[this.position - 1] == (byte) 0xc3;
+			case TRUE -> true;
+			case FALSE -> false;
 			default -> throw unexpected();
 		};
 	}
@@ -207,10 +195,10 @@ final class MessagePackInput {
 
 	/** Reads an integer. A value above {@link Long#MAX_VALUE} becomes negative. */
 	long integerBits() {
-		MessageFormat readFormat = readFormat();
+		MessageFormat format = readFormat();
 		byte first = this.encoded[this.position - 1];
-		return switch (readFormat) {
-			case POSFIXINT, NEGFIXINT, INT8 -> (readFormat == MessageFormat.INT8) ? int8() : first;
+		return switch (format) {
+			case POSFIXINT, NEGFIXINT, INT8 -> (format == MessageFormat.INT8) ? int8() : first;
 			case UINT8 -> Byte.toUnsignedInt(int8());
 			case INT16 -> int16();
 			case UINT16 -> Short.toUnsignedInt(int16());
@@ -238,7 +226,7 @@ final class MessagePackInput {
 	}
 
 	int arrayHeader() {
-		if (Code.isFixedArray(nextByte())) {
+		if (nextFormat() == MessageFormat.FIXARRAY) {
 			return int8() & FIX_COUNT_MASK;
 		}
 		return switch (readFormat()) {
@@ -259,12 +247,12 @@ final class MessagePackInput {
 
 	/** Returns whether the next value is a str or a bin. */
 	boolean nextIsString() {
-		return Code.isFixStr(nextByte()) || nextType() == ValueType.STRING || nextType() == ValueType.BINARY;
+		return nextType() == ValueType.STRING || nextType() == ValueType.BINARY;
 	}
 
 	/** Reads the header of a str or a bin, and returns its length in bytes. */
 	int stringHeader() {
-		if (Code.isFixStr(nextByte())) {
+		if (nextFormat() == MessageFormat.FIXSTR) {
 			return int8() & FIX_LENGTH_MASK;
 		}
 		return switch (readFormat()) {
@@ -333,9 +321,9 @@ final class MessagePackInput {
 		return uri.isWritten(this.encoded, start, this.position);
 	}
 
-	ExtensionTypeHeader extensionHeader() {
+	ExtensionHeader extensionHeader() {
 		int length = extensionLength();
-		return new ExtensionTypeHeader(int8(), length);
+		return new ExtensionHeader(int8(), length);
 	}
 
 	private int extensionLength() {
@@ -364,9 +352,9 @@ final class MessagePackInput {
 	}
 
 	private MessageFormat readFormat() {
-		MessageFormat readFormat = nextFormat();
+		MessageFormat format = nextFormat();
 		this.position++;
-		return readFormat;
+		return format;
 	}
 
 	private byte int8() {
@@ -386,21 +374,29 @@ final class MessagePackInput {
 	}
 
 	private int readSize32() {
-		int readSize32 = int32();
-		if (readSize32 < 0) {
-			throw new MessageSizeException(Integer.toUnsignedLong(readSize32));
+		int size = int32();
+		if (size < 0) {
+			throw truncated();
 		}
-		return readSize32;
+		return size;
 	}
 
 	private void require(int length) {
 		if (length > this.encoded.length - this.position) {
-			throw new MessageInsufficientBufferException();
+			throw truncated();
 		}
 	}
 
 	private static MessagePackException unexpected() {
-		return new MessageTypeException("Cannot decode the MessagePack data, because a value has an unexpected type");
+		return new MessagePackException("Cannot decode the MessagePack data, because a value has an unexpected type");
+	}
+
+	private static MessagePackException truncated() {
+		return new MessagePackException("The MessagePack data ends in the middle of a value");
+	}
+
+	/** The header of an extension value, whose body has {@code length} bytes. */
+	record ExtensionHeader(byte type, int length) {
 	}
 
 }

@@ -1,8 +1,5 @@
 package io.membership.wire;
 
-import org.msgpack.core.MessagePackException;
-import org.msgpack.value.ValueType;
-
 /**
  * Checks that untrusted bytes start with one complete MessagePack value of limited depth.
  * It walks the value without building objects, so that later readers can trust all length

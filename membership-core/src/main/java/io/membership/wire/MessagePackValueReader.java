@@ -10,8 +10,6 @@ import java.util.Objects;
 
 import io.membership.Binary;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.core.ExtensionTypeHeader;
-import org.msgpack.core.MessageFormat;
 
 /**
  * Decodes MessagePack into immutable Java values. A reader from {@link #forApplications}
@@ -122,19 +120,19 @@ final class MessagePackValueReader {
 
 	private Object extension() {
 		int start = this.in.position();
-		ExtensionTypeHeader header = this.in.extensionHeader();
-		int content = this.in.consume(header.getLength());
+		MessagePackInput.ExtensionHeader header = this.in.extensionHeader();
+		int content = this.in.consume(header.length());
 		if (this.lossless) {
 			return new RawMessagePackValue(this.in.bytesSince(start));
 		}
 		byte[] body = this.in.bytesSince(content);
-		Object known = switch (header.getType()) {
+		Object known = switch (header.type()) {
 			case MessagePackExtensionTypes.UUID -> (body.length == MessagePackExtensionTypes.UUID_LENGTH)
 					? MessagePackExtensionTypes.decodeUuid(body) : null;
 			case MessagePackExtensionTypes.DECIMAL -> TarantoolDecimalCodec.decode(body);
 			default -> null;
 		};
-		return (known != null) ? known : Binary.ofExtension(header.getType(), body);
+		return (known != null) ? known : Binary.ofExtension(header.type(), body);
 	}
 
 }

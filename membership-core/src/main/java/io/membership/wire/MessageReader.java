@@ -14,7 +14,6 @@ import io.membership.packet.Publication;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.value.ValueType;
 
 /**
  * Decodes one message, which is the array {@code [sender, type, data, rumors]}.

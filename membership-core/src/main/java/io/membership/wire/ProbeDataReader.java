@@ -9,7 +9,6 @@ import io.membership.Binary;
 import io.membership.MemberUri;
 import io.membership.packet.ProbeData;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.value.ValueType;
 
 /**
  * Decodes the data element of a PING or an ACK, which is a map. A member that answers or

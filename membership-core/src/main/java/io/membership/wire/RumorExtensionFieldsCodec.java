@@ -9,7 +9,6 @@ import io.membership.MemberUri;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.value.ValueType;
 
 /**
  * Encodes and decodes the fields that this library adds to Tarantool's rumor format. They

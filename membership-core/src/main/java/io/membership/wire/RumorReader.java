@@ -5,8 +5,6 @@ import io.membership.MemberUri;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import org.jspecify.annotations.Nullable;
-import org.msgpack.core.MessagePack.Code;
-import org.msgpack.value.ValueType;
 
 /**
  * Decodes gossiped member states. A rumor is the array {@code [uri, status, incarnation,
@@ -71,7 +69,7 @@ final class RumorReader {
 		byte incarnation = this.in.byteAt(start + 1);
 		byte payload = this.in.byteAt(start + 2);
 		byte timeToLive = this.in.byteAt(start + 3);
-		if (status < 1 || status > STATUSES.length || incarnation < 1 || payload != Code.NIL || timeToLive < 0) {
+		if (status < 1 || status > STATUSES.length || incarnation < 1 || payload != MessageFormat.NIL.code() || timeToLive < 0) {
 			return null;
 		}
 		this.in.consume(4);

@@ -1,11 +1,11 @@
 package io.membership.wire;
 
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 import javax.crypto.spec.SecretKeySpec;
 
+import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +23,7 @@ public final class SenderReplayCache {
 	 */
 	private static final int MAX_SENDERS = 1 << 14;
 
-	private final Map<Id, SenderState> senders = new LinkedHashMap<>(16, 0.75f, true) {
-
-		@Override
-		protected boolean removeEldestEntry(Map.Entry<Id, SenderState> eldest) {
-			return size() > MAX_SENDERS;
-		}
-
-	};
+	private final Map<Id, SenderState> senders = BoundedMap.inAccessOrder(MAX_SENDERS);
 
 	/** Returns the state of a sender, or {@code null} if it is unknown. */
 	@Nullable SenderState find(Id id) {

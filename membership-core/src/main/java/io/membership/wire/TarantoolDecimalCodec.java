@@ -7,9 +7,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 import org.jspecify.annotations.Nullable;
-import org.msgpack.core.MessageFormat;
-import org.msgpack.core.MessagePack;
-import org.msgpack.value.ValueType;
 
 /**
  * Encodes and decodes Tarantool's decimal type: the scale as a MessagePack integer, then
@@ -63,7 +60,7 @@ final class TarantoolDecimalCodec {
 		boolean fixed = value.scale() >= MIN_FIXINT;
 		ByteBuffer body = ByteBuffer.allocate((fixed ? 1 : 2) + packed.length);
 		if (!fixed) {
-			body.put(MessagePack.Code.INT8);
+			body.put(MessageFormat.INT8.code());
 		}
 		return body.put((byte) value.scale()).put(packed).array();
 	}

@@ -125,7 +125,7 @@ class CanonicalMessagePackHashTests {
 	}
 
 	private static void relay(MessagePackInput in, ByteArrayMessagePackOutput out) {
-		switch (in.nextFormat().getValueType()) {
+		switch (in.nextType()) {
 			case FLOAT -> relayNumber(in.float64(), out);
 			case BINARY -> relayString(in.string(), out);
 			case ARRAY -> {

@@ -13,6 +13,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +127,7 @@ public final class Agreement implements BooleanSupplier {
 			}
 		}
 		for (Member seen : members.values()) {
-			boolean isLive = seen.status() == MemberStatus.ALIVE || seen.status() == MemberStatus.SUSPECT;
+			boolean isLive = MemberStatuses.isAliveOrSuspect(seen);
 			if (isLive && !truth.containsKey(seen.uri())) {
 				return disagrees(node, "still has status " + seen.status() + " for the stopped member", seen.uri());
 			}

@@ -5,6 +5,7 @@ import java.util.Objects;
 
 import io.membership.MemberStatus;
 import io.membership.packet.Rumor;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,7 @@ final class SimulatedMemberList {
 		if (rumor.status() == MemberStatus.ALIVE) {
 			this.alive += sign;
 		}
-		if (rumor.status() == MemberStatus.ALIVE || rumor.status() == MemberStatus.SUSPECT) {
+		if (MemberStatuses.isAliveOrSuspect(rumor.status())) {
 			this.digest += sign * hash(member, rumor);
 		}
 	}

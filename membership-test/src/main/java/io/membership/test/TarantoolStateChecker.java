@@ -13,6 +13,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipExtension;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,7 @@ final class TarantoolStateChecker implements GuaranteeChecker {
 
 	private static boolean isWrong(MembershipEvent event, Member truth) {
 		Member seen = event.member();
-		boolean isGone = seen.status() != MemberStatus.ALIVE && seen.status() != MemberStatus.SUSPECT;
+		boolean isGone = !MemberStatuses.isAliveOrSuspect(seen);
 		boolean hasNewPayload = event instanceof MemberPayloadChangedEvent
 				|| (event instanceof MemberStatusChangedEvent change && change.previous() == null);
 		return isGone || (hasNewPayload && !seen.payload().isEmpty() && !seen.payload().equals(truth.payload()));

@@ -1,16 +1,23 @@
 package io.membership.docs;
 
+import java.io.File;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -21,7 +28,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 @Tag("slow")
 class ModulePathTests {
 
-	private static final List<String> JARS = List.of("membership-core", "membership-test", "jspecify", "msgpack-core",
+	private static final List<String> JARS = List.of("membership-core", "membership-test", "jspecify", 
 			"slf4j-api");
 
 	/** Suppresses SLF4J's warning that no provider is present. */
@@ -51,6 +58,22 @@ class ModulePathTests {
 	}
 
 	@Test
+	void jlinkBuildsAnImageWithTheCore(@TempDir Path directory) {
+		StringWriter output = new StringWriter();
+		PrintWriter writer = new PrintWriter(output);
+		String modulePath = Stream.of(jars()).map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+		Path image = directory.resolve("image");
+
+		int status = ToolProvider.findFirst("jlink")
+			.orElseThrow()
+			.run(writer, writer, "--module-path", modulePath, "--add-modules", "io.membership.core", "--output",
+					image.toString());
+
+		assertThat(status).as(output.toString()).isZero();
+		assertThat(image.resolve("release")).content().contains("io.membership.core");
+	}
+
+	@Test
 	void aSimulationRunsOnTheModulePath() throws Exception {
 		Object builder = modules().loadClass("io.membership.test.SimulatedMesh").getMethod("builder").invoke(null);
 		builder.getClass().getMethod("size", int.class).invoke(builder, 3);
@@ -62,19 +85,22 @@ class ModulePathTests {
 	}
 
 	/**
-	 * Loads the modules. Skips the test under {@code mvn test}, because module
+	 * Returns the modules' jars. Skips the test under {@code mvn test}, because module
 	 * descriptors are added during packaging.
 	 */
-	private static ClassLoader modules() {
+	private static Path[] jars() {
 		assumeThat(AvailableArtifacts.elements())
 			.noneMatch((element) -> element.endsWith("membership-core/target/classes"));
-		Path[] jars = AvailableArtifacts.elements()
+		return AvailableArtifacts.elements()
 			.stream()
 			.filter((element) -> JARS.stream().anyMatch((jar) -> element.getFileName().toString().startsWith(jar)))
 			.toArray(Path[]::new);
+	}
+
+	private static ClassLoader modules() {
 		Configuration resolved = ModuleLayer.boot()
 			.configuration()
-			.resolveAndBind(ModuleFinder.of(jars), ModuleFinder.of(), Set.of("io.membership.test"));
+			.resolveAndBind(ModuleFinder.of(jars()), ModuleFinder.of(), Set.of("io.membership.test"));
 		return ModuleLayer.boot()
 			.defineModulesWithOneLoader(resolved, ClassLoader.getPlatformClassLoader())
 			.findLoader("io.membership.test");

@@ -3,7 +3,6 @@ package io.membership.node.listeners;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -11,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 import io.membership.MembershipObserver;
-import io.membership.net.Threads;
+import io.membership.concurrent.Threads;
+import io.membership.concurrent.Uninterruptibles;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.Uninterruptibles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,8 +85,7 @@ public final class ListenerThread {
 	synchronized void start(String threadName) {
 		if (this.executor == null) {
 			this.executor = this.executorFactory.apply((task) -> {
-				Thread created = new Thread(task, threadName);
-				created.setDaemon(true);
+				Thread created = Threads.create(threadName, task);
 				this.thread = created;
 				return created;
 			});
@@ -195,7 +193,7 @@ public final class ListenerThread {
 			this.nextWarningAfter = elapsed.multipliedBy(2);
 			// Log on another thread, because the listener's toString() may block on the
 			// listener's lock
-			ForkJoinPool.commonPool().execute(() -> logSlowCall(slow, elapsed));
+			Threads.threadPerTask("membership-slow-listener").execute(() -> logSlowCall(slow, elapsed));
 		}
 		if (this.isWakePending) {
 			wakeIfNeeded();

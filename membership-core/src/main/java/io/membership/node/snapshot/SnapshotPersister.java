@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.membership.concurrent.Threads;
+import io.membership.concurrent.Uninterruptibles;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.Uninterruptibles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,9 +111,7 @@ public final class SnapshotPersister {
 			this.snapshotSupplier = snapshotSupplier;
 			this.nextDelay = SnapshotPersister.this.checkInterval;
 			BooleanSupplier step = this::saveNext;
-			this.thread = new Thread(() -> SnapshotPersister.this.errors.runLoop("the snapshot writer", step),
-					threadName);
-			this.thread.setDaemon(true);
+			this.thread = Threads.create(threadName, () -> SnapshotPersister.this.errors.runLoop("the snapshot writer", step));
 		}
 
 		void start() {

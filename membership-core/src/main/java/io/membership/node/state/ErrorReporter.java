@@ -1,5 +1,6 @@
 package io.membership.node.state;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-import org.jspecify.annotations.Nullable;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,7 @@ public final class ErrorReporter {
 
 	private static final Logger logger = LoggerFactory.getLogger(ErrorReporter.class);
 
-	private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+	private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
 	private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -38,7 +39,7 @@ public final class ErrorReporter {
 
 	private final AtomicLong count = new AtomicLong();
 
-	private final Map<String, ErrorKind> kinds = new HashMap<>();
+	private final Map<String, LogThrottle> kinds = new HashMap<>();
 
 	/**
 	 * Creates a reporter.
@@ -72,7 +73,7 @@ public final class ErrorReporter {
 			// Ignored, so that the original error is still logged
 		}
 		try {
-			log(context, error);
+			throttleOf(error).log(logger.atError(), "Unexpected error in {}", context, error);
 		}
 		catch (Throwable ex) {
 			// Logging failed too, and the caller must be able to continue
@@ -102,15 +103,7 @@ public final class ErrorReporter {
 		}
 	}
 
-	private void log(Object context, Throwable error) {
-		Long suppressedCount = kind(error).tryAcquire(this.nanoTime.getAsLong());
-		if (suppressedCount != null) {
-			logger.error("Unexpected error in {}{}", context,
-					(suppressedCount > 0) ? " (" + suppressedCount + " similar errors were suppressed)" : "", error);
-		}
-	}
-
-	private ErrorKind kind(Throwable error) {
+	private LogThrottle throttleOf(Throwable error) {
 		StackTraceElement[] trace = error.getStackTrace();
 		// A StackOverflowError or OutOfMemoryError can be thrown anywhere, so its
 		// location is not used to tell error kinds apart
@@ -118,33 +111,8 @@ public final class ErrorReporter {
 		String name = error.getClass().getName() + (hasLocation ? trace[0].toString() : "");
 		synchronized (this.kinds) {
 			boolean isOverLimit = this.kinds.size() >= MAX_KINDS && !this.kinds.containsKey(name);
-			return this.kinds.computeIfAbsent(isOverLimit ? "" : name, (key) -> new ErrorKind());
+			return this.kinds.computeIfAbsent(isOverLimit ? "" : name, (key) -> new LogThrottle(logger, LOG_INTERVAL, this.nanoTime));
 		}
-	}
-
-	/** The log rate limit for errors of one class that are thrown at one location. */
-	private static final class ErrorKind {
-
-		private @Nullable Long loggedNanos;
-
-		private long suppressed;
-
-		/**
-		 * Checks whether an error of this kind may be logged now. If so, returns the
-		 * number of errors that were suppressed since the last log line. Otherwise,
-		 * counts this error as suppressed and returns {@code null}.
-		 */
-		synchronized @Nullable Long tryAcquire(long nowNanos) {
-			if (this.loggedNanos != null && nowNanos - this.loggedNanos < LOG_INTERVAL_NANOS) {
-				this.suppressed++;
-				return null;
-			}
-			long suppressedCount = this.suppressed;
-			this.loggedNanos = nowNanos;
-			this.suppressed = 0;
-			return suppressedCount;
-		}
-
 	}
 
 }

@@ -14,6 +14,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.messaging.ReadableMembers;
+import io.membership.support.MemberStatuses;
 import io.membership.swim.state.MemberSnapshot;
 import org.jspecify.annotations.Nullable;
 
@@ -182,7 +183,7 @@ public final class ReadableMemberList implements ReadableMembers {
 	private Member toMember(MemberSnapshot snapshot) {
 		Member member = snapshot.toMember();
 		MemberUri prober = this.via.get(member.uri());
-		boolean isAliveOrSuspect = member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
+		boolean isAliveOrSuspect = MemberStatuses.isAliveOrSuspect(member);
 		return (prober != null && isAliveOrSuspect) ? member.withVia(prober) : member;
 	}
 

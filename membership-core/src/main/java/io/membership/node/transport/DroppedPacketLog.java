@@ -1,6 +1,7 @@
 package io.membership.node.transport;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,7 @@ import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
 import io.membership.support.BoundedMap;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +54,7 @@ public final class DroppedPacketLog {
 
 	private final Set<MemberUri> otherClusterPeers = new HashSet<>();
 
-	private long lastLoggedNanos;
+	private final LogThrottle anySource;
 
 	/**
 	 * Creates a log.
@@ -66,24 +68,22 @@ public final class DroppedPacketLog {
 		this.clusterNameLookup = clusterNameLookup;
 		this.observer = observer;
 		this.nanoTime = nanoTime;
-		this.lastLoggedNanos = nanoTime.getAsLong() - MIN_INTERVAL_NANOS;
+		this.anySource = new LogThrottle(logger, Duration.ofNanos(MIN_INTERVAL_NANOS), nanoTime);
 	}
 
 	void dropped(DropReason reason, InetSocketAddress from) {
 		this.observer.dropped(reason);
-		long now = this.nanoTime.getAsLong();
-		if (now - this.lastLoggedNanos < MIN_INTERVAL_NANOS) {
+		if (!this.anySource.isDue()) {
 			return;
 		}
+		long now = this.nanoTime.getAsLong();
 		Source source = new Source(reason, hostOf(from));
 		Long lastLogged = this.lastLoggedBySource.get(source);
 		if (lastLogged == null || now - lastLogged >= SOURCE_INTERVAL_NANOS) {
 			this.lastLoggedBySource.put(source, now);
-			this.lastLoggedNanos = now;
-			logger.atWarn()
+			this.anySource.log(logger.atWarn()
 				.addKeyValue("membership.source", from::toString)
-				.addKeyValue("membership.reason", reason::displayName)
-				.log("Dropped a packet: from={} reason={}.{} (logged once an hour for each host)", from, reason,
+				.addKeyValue("membership.reason", reason::displayName), "Dropped a packet: from={} reason={}.{} (logged once an hour for each host)", from, reason,
 						advice(reason));
 		}
 	}

@@ -1,5 +1,6 @@
 package io.membership.node.transport;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -10,8 +11,8 @@ import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.packet.Message;
 import io.membership.support.BoundedMap;
+import io.membership.support.LogThrottle;
 import io.membership.swim.state.ProtocolEnvironment;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ public final class LargePacketLossDetector {
 	/** The loss count restarts if two requests are further apart than this. */
 	private static final long MAX_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-	private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+	private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
 	private static final Logger logger = LoggerFactory.getLogger(LargePacketLossDetector.class);
 
@@ -70,7 +71,7 @@ public final class LargePacketLossDetector {
 	 */
 	private final RequestTracker sendFailures = new RequestTracker();
 
-	private @Nullable Long warnedNanos;
+	private final LogThrottle warning;
 
 	/**
 	 * Creates a detector.
@@ -80,6 +81,7 @@ public final class LargePacketLossDetector {
 	public LargePacketLossDetector(IntSupplier maxPacketSize, LongSupplier nanoTime, Predicate<MemberUri> isMember) {
 		this.maxPacketSize = maxPacketSize;
 		this.nanoTime = nanoTime;
+		this.warning = new LogThrottle(logger, WARNING_INTERVAL, nanoTime);
 		this.isMember = isMember;
 	}
 
@@ -122,23 +124,11 @@ public final class LargePacketLossDetector {
 
 	/** Warns, at a limited rate, that large packets to or from a peer are lost. */
 	public void warn(MemberUri peer) {
-		if (tryAcquireWarning()) {
-			logger.atWarn()
-				.addKeyValue("membership.uri", peer::toString)
-				.log("Large packets to or from {} appear to be lost, although small packets arrive. The "
+		this.warning.log(logger.atWarn()
+				.addKeyValue("membership.uri", peer::toString), "Large packets to or from {} appear to be lost, although small packets arrive. The "
 						+ "network's MTU is probably too small. Lower membership.max-packet-size (maxPacketSize, "
 						+ "currently {} bytes) on all members, but keep the limit large enough for member metadata "
 						+ "and events (logged at most every 10 min)", peer, this.maxPacketSize.getAsInt());
-		}
-	}
-
-	private boolean tryAcquireWarning() {
-		long now = this.nanoTime.getAsLong();
-		boolean due = this.warnedNanos == null || now - this.warnedNanos >= WARNING_INTERVAL_NANOS;
-		if (due) {
-			this.warnedNanos = now;
-		}
-		return due;
 	}
 
 	/** Tracks the unanswered requests of one kind for each peer. */

@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.Encryption;
 import io.membership.InvalidPayloadException;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.WireFormat;
+import io.membership.support.MemberStatuses;
 import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.SenderReplayCache;
@@ -115,7 +115,7 @@ public final class NodeEncryption {
 		this.memberList.snapshot().forEach((uri, member) -> {
 			boolean usesOwnCipher = current.accepted().size() == 1 || uri.equals(self);
 			MembershipCipher cipher = usesOwnCipher ? current.cipher() : this.peerCiphers.get(uri);
-			if (cipher != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)) {
+			if (cipher != null && MemberStatuses.isAliveOrSuspect(member)) {
 				ciphers.put(uri, cipher);
 			}
 		});

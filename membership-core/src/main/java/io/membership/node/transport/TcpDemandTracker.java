@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.net.AddressBook;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.support.BoundedMap;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +116,7 @@ public final class TcpDemandTracker {
 	}
 
 	private static boolean isLive(@Nullable Member member) {
-		return member != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT);
+		return MemberStatuses.isAliveOrSuspect(member);
 	}
 
 }

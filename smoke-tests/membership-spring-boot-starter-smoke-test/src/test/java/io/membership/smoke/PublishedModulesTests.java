@@ -2,9 +2,11 @@ package io.membership.smoke;
 
 import java.io.File;
 import java.lang.module.ModuleFinder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -28,7 +30,7 @@ class PublishedModulesTests {
 
 	/** The jars that the starter adds to {@code spring-boot-starter}. */
 	private static final List<String> ADDED = List.of("membership-core", "membership-spring-boot-autoconfigure",
-			"membership-spring-boot-starter", "msgpack-core");
+			"membership-spring-boot-starter");
 
 	@Test
 	void theBillOfMaterialsNamesAllPublishedJars() throws Exception {
@@ -86,7 +88,20 @@ class PublishedModulesTests {
 	}
 
 	@Test
-	void theStarterAddsFourJars() {
+	void eachJarHasItsLicenseAndVersion() throws Exception {
+		for (File file : jars("membership-")) {
+			try (JarFile jar = new JarFile(file)) {
+				assertThat(jar.getInputStream(jar.getEntry("META-INF/LICENSE"))).as(file.getName())
+					.hasBinaryContent(Files.readAllBytes(ROOT.resolve("LICENSE")));
+				assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version"))
+					.as(file.getName())
+					.isEqualTo(version(ROOT));
+			}
+		}
+	}
+
+	@Test
+	void theStarterAddsThreeJars() {
 		for (String added : ADDED) {
 			assertThat(jars(added + "-[0-9]")).as(added).hasSize(1);
 		}

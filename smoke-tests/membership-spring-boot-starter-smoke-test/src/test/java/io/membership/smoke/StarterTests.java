@@ -27,7 +27,7 @@ class StarterTests {
 
 	/** The starter's exact transitive dependencies. */
 	private static final Set<String> STARTER = Set.of("membership-core", "membership-spring-boot-autoconfigure",
-			"msgpack-core", "spring-boot-starter", "spring-boot", "spring-boot-autoconfigure",
+			"spring-boot-starter", "spring-boot", "spring-boot-autoconfigure",
 			"spring-boot-starter-logging", "logback-classic", "logback-core", "log4j-to-slf4j", "log4j-api",
 			"jul-to-slf4j", "slf4j-api", "spring-aop", "spring-beans", "spring-context", "spring-core",
 			"spring-expression", "commons-logging", "micrometer-commons", "micrometer-observation",

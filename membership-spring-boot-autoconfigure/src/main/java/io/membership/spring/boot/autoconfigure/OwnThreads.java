@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.concurrent.Threads;
 
 /**
  * Runs delayed tasks on dedicated threads instead of the common {@code ForkJoinPool}.
@@ -24,7 +24,7 @@ public final class OwnThreads {
 	 * @return the executor
 	 */
 	public static Executor after(Duration delay, String name) {
-		return DelayedTaskScheduler.standaloneExecutor(delay, name);
+		return Threads.threadPerTask(name, delay);
 	}
 
 }

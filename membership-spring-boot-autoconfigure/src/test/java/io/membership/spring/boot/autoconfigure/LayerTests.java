@@ -15,7 +15,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,6 +65,10 @@ class LayerTests {
 		.should()
 		.beFreeOfCycles()
 		.ignoreDependency(alwaysTrue(), SETTINGS);
+
+	@ArchTest
+	static final ArchRule threadsComeFromOneFactory = noClasses().should()
+		.callConstructorWhere(target(owner(assignableTo(Thread.class))));
 
 	@ArchTest
 	static void sharedPackageKnowsNoFeature(JavaClasses classes) {

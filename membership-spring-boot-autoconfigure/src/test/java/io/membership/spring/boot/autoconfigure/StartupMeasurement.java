@@ -54,7 +54,7 @@ final class StartupMeasurement {
 
 	private static String without(String classPath) {
 		return Arrays.stream(classPath.split(File.pathSeparator, -1))
-			.filter((entry) -> !entry.contains("msgpack") && !isLibraryEntry(Path.of(entry)))
+			.filter((entry) -> !isLibraryEntry(Path.of(entry)))
 			.collect(Collectors.joining(File.pathSeparator));
 	}
 

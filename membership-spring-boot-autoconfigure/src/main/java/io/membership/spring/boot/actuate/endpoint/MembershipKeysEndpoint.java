@@ -12,13 +12,12 @@ import java.util.stream.Collectors;
 
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
-import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationCoordinator;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRejectedException;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationReply;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -232,13 +231,9 @@ public class MembershipKeysEndpoint {
 			.stream()
 			.filter((member) -> keys.test(member.getValue()))
 			.map(Map.Entry::getKey)
-			.filter((uri) -> this.membership.member(uri).filter(MembershipKeysEndpoint::isLive).isPresent())
+			.filter((uri) -> this.membership.member(uri).filter(MemberStatuses::isAliveOrSuspect).isPresent())
 			.map(MemberUri::toString)
 			.toList();
-	}
-
-	private static boolean isLive(Member member) {
-		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
 	}
 
 	private static void rejectIfAny(List<String> members, String reason, String remedy) {

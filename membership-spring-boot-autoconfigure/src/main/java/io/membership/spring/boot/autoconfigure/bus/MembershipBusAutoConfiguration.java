@@ -97,9 +97,9 @@ public final class MembershipBusAutoConfiguration {
 		}
 
 		@Bean("membership.busRefreshLock")
-		ServiceRefreshLock membershipBusRefreshLock(ClusterBusTransport transport, ServiceMatcher matcher,
+		ServiceRefreshLock membershipBusRefreshLock(ClusterBusTransport transport, ServiceMatcher matcher, ApplicationContext context,
 				DelayedTaskScheduler timer) {
-			return new ServiceRefreshLock(transport, matcher.getBusId(), timer.delayedExecutors("membership-bus-lock"));
+			return new ServiceRefreshLock(transport, matcher.getBusId(), context, System::nanoTime, timer.delayedExecutors("membership-bus-lock"));
 		}
 
 		@Bean("membership.busRefreshTurn")

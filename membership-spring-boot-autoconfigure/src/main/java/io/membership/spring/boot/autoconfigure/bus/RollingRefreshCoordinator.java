@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 
 import io.membership.EventRejectedException;
 import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,7 +171,7 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 			.values()
 			.stream()
 			.filter((member) -> !member.uri().equals(self) && !refreshed.contains(member.uri()))
-			.filter((member) -> isAliveOrSuspect(member) && participates(member, this.transport))
+			.filter((member) -> MemberStatuses.isAliveOrSuspect(member) && participates(member, this.transport))
 			.sorted(Comparator.comparing(Member::uri))
 			.filter((member) -> mayBeAddressed(member, event))
 			.findFirst()
@@ -195,7 +195,7 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 				}
 				if (this.transport.node()
 					.member(request.member())
-					.filter(RollingRefreshCoordinator::isAliveOrSuspect)
+					.filter(MemberStatuses::isAliveOrSuspect)
 					.isEmpty()) {
 					return "the member left or was declared dead";
 				}
@@ -210,10 +210,6 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 		finally {
 			this.pendingRequests.remove(request.id());
 		}
-	}
-
-	private static boolean isAliveOrSuspect(Member member) {
-		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
 	}
 
 	@Override

@@ -1,11 +1,11 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 import io.membership.PublishedEvent;
+import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.bus.ServiceMatcher;
@@ -32,7 +32,7 @@ final class RollingRefreshParticipant {
 	 * The results of recent refreshes by refresh ID: the reason for the failure, or an
 	 * empty string for success.
 	 */
-	private final Map<String, String> results = new LinkedHashMap<>();
+	private final Map<String, String> results = new BoundedMap<>(MAX_REMEMBERED_RESULTS);
 
 	private volatile @Nullable Throwable failure;
 
@@ -63,9 +63,6 @@ final class RollingRefreshParticipant {
 	void perform(RemoteApplicationEvent refresh, Consumer<RemoteApplicationEvent> bus) {
 		String result = this.results.computeIfAbsent(refresh.getId(), (id) -> runRefresh(refresh, bus));
 		this.transport.tryPublish(RollingRefreshCoordinator.RESULT_EVENT, List.of(refresh.getId(), result));
-		if (this.results.size() > MAX_REMEMBERED_RESULTS) {
-			this.results.remove(this.results.keySet().iterator().next());
-		}
 	}
 
 	void onListenerFailure(Throwable thrown) {

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.membership.Member;
@@ -17,6 +18,7 @@ import io.membership.MemberUri;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
 
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 
@@ -57,6 +59,10 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 
 	private final ClusterBusTransport transport;
 
+	private final ApplicationContext context;
+
+	private final LongSupplier nanoTime;
+
 	private final String service;
 
 	private final String lockName;
@@ -76,19 +82,25 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 
 	private long failedTurns;
 
-	private volatile long startNanos = System.nanoTime();
+	private volatile long startNanos;
 
-	ServiceRefreshLock(ClusterBusTransport transport, String busId, Function<Duration, Executor> delayedExecutor) {
+	ServiceRefreshLock(ClusterBusTransport transport, String busId, ApplicationContext context, LongSupplier nanoTime, Function<Duration, Executor> delayedExecutor) {
 		super("membership-bus-lock", transport.node(), transport.tracing());
 		this.transport = transport;
+		this.context = context;
+		this.nanoTime = nanoTime;
+		this.startNanos = nanoTime.getAsLong();
 		this.service = BusIdentity.serviceOf(busId);
 		this.lockName = transport.eventName() + ":" + this.service;
 		this.renewalExecutor = delayedExecutor.apply(REPEAT_INTERVAL);
 	}
 
+	/** Ignores the events of child contexts, such as those of the load balancer. */
 	@Override
 	public void onApplicationEvent(ContextRefreshedEvent event) {
-		this.startNanos = System.nanoTime();
+		if (this.context.equals(event.getApplicationContext())) {
+			this.startNanos = this.nanoTime.getAsLong();
+		}
 	}
 
 	/**
@@ -99,12 +111,12 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 	 */
 	String acquire(Duration timeout) throws InterruptedException, UnavailableException {
 		String token = UUID.randomUUID().toString();
-		long deadline = System.nanoTime() + timeout.toNanos();
+		long deadline = this.nanoTime.getAsLong() + timeout.toNanos();
 		synchronized (this.lease) {
 			long seenFailures = this.failedTurns;
 			boolean isGranted = false;
 			while (!isGranted) {
-				if (System.nanoTime() - deadline >= 0) {
+				if (this.nanoTime.getAsLong() - deadline >= 0) {
 					throw new UnavailableException("another instance of its service is still refreshing");
 				}
 				isGranted = request(token);
@@ -131,9 +143,9 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 		else {
 			publish(REQUEST, token);
 		}
-		long end = System.nanoTime() + REPEAT_INTERVAL.toNanos();
-		while (!this.lease.isHeldBy(token) && this.releases == seenReleases && end - System.nanoTime() > 0) {
-			TimeUnit.NANOSECONDS.timedWait(this.lease, end - System.nanoTime());
+		long end = this.nanoTime.getAsLong() + REPEAT_INTERVAL.toNanos();
+		while (!this.lease.isHeldBy(token) && this.releases == seenReleases && end - this.nanoTime.getAsLong() > 0) {
+			TimeUnit.NANOSECONDS.timedWait(this.lease, end - this.nanoTime.getAsLong());
 		}
 		return this.lease.isHeldBy(token);
 	}
@@ -177,7 +189,7 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 				grant(token);
 			}
 			else if (action.equals(HELD)) {
-				this.lease.renew(token, System.nanoTime());
+				this.lease.renew(token, this.nanoTime.getAsLong());
 			}
 			else if (action.equals(RELEASE) || action.equals(RELEASE_AFTER_FAILURE)) {
 				this.lease.release(token);
@@ -189,7 +201,7 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 	}
 
 	private void grant(String token) {
-		long now = System.nanoTime();
+		long now = this.nanoTime.getAsLong();
 		boolean knowsHolder = now - this.startNanos >= STARTUP_WAIT.toNanos() || instances().limit(2).count() < 2;
 		if (knowsHolder && this.lease.tryAcquire(token, now)) {
 			publish(HELD, token);

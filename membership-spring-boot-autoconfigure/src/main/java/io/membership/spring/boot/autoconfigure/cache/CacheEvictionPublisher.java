@@ -17,10 +17,10 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.trace.CapturedTraceContext;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +76,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle implements
 
 	private boolean isScheduled;
 
-	private final RateLimitedWarning unsentWarning = new RateLimitedWarning(logger);
+	private final LogThrottle unsentWarning = new LogThrottle(logger);
 
 	/**
 	 * Creates a publisher.
@@ -231,7 +231,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle implements
 	private void discardPending() {
 		Set<String> caches = drainPending().keySet();
 		if (!caches.isEmpty()) {
-			this.unsentWarning.log("Evictions from the caches {} were not sent, because this instance has stopped or "
+			this.unsentWarning.warn("Evictions from the caches {} were not sent, because this instance has stopped or "
 					+ "the cluster has too many events. Other instances may keep stale values. Evict before beans "
 					+ "are destroyed.", caches);
 			caches.forEach((cache) -> EVENT_COUNTER.increment(this.context.getBeanFactory(), cache, "unsent"));

@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.cache.Cache;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -77,12 +77,10 @@ final class NonBlockingCacheEvictor {
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
 	 */
 	NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterEventTracing tracing) {
-		CustomizableThreadFactory factory = new CustomizableThreadFactory("membership-cache-");
-		factory.setDaemon(true);
 		// A transaction may still commit after this executor has shut down. The rejection
 		// handler then runs the eviction on the calling thread.
 		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, SLOW_EVICTION_THRESHOLD.toSeconds(),
-				TimeUnit.SECONDS, new SynchronousQueue<>(), factory, (task, pool) -> task.run());
+				TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.factory("membership-cache-eviction"), (task, pool) -> task.run());
 		this.delayedExecutor = delayedExecutor;
 		this.tracing = tracing;
 	}

@@ -25,7 +25,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
-import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
 import org.jspecify.annotations.Nullable;
@@ -325,7 +325,7 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 				return;
 			}
 			ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(
-					(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-dashboard"));
+					Threads.factory("membership-dashboard"));
 			this.executor = started;
 			this.eventIdPrefix = UUID.randomUUID().toString().substring(0, 8);
 			scheduleEvery(started, REACHABILITY_POLL_INTERVAL, this::publishReachability);

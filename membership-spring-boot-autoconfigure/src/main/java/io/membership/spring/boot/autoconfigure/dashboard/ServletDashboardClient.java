@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.io.IOException;
 
+import io.membership.spring.boot.autoconfigure.internal.ServletWriteLoop;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
@@ -38,13 +39,14 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	 */
 	private boolean writable;
 
-	private boolean unflushed;
+	private final ServletWriteLoop loop;
 
 	ServletDashboardClient(AsyncContext context, ServletOutputStream output, SseFrameCursor cursor,
 			DashboardEventStream eventStream) {
 		super(eventStream, cursor);
 		this.context = context;
 		this.output = output;
+		this.loop = new ServletWriteLoop(output, () -> this.writable && output.isReady());
 	}
 
 	/**
@@ -108,20 +110,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	@Override
 	void write() throws IOException {
-		while (this.writable && this.output.isReady()) {
-			byte[] next = nextFrame();
-			if (next != null) {
-				this.output.write(next);
-				this.unflushed = true;
-			}
-			else if (this.unflushed) {
-				this.unflushed = false;
-				this.output.flush();
-			}
-			else {
-				return;
-			}
-		}
+		this.loop.write(this::nextFrame, Integer.MAX_VALUE);
 	}
 
 	@Override

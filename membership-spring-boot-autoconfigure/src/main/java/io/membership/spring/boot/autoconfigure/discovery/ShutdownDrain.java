@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +115,7 @@ final class ShutdownDrain implements ApplicationListener<ContextClosedEvent>, Or
 		return this.membership.members()
 			.values()
 			.stream()
-			.filter((member) -> member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)
+			.filter(MemberStatuses::isAliveOrSuspect)
 			.allMatch((member) -> member.uri().equals(this.membership.myself().uri()));
 	}
 

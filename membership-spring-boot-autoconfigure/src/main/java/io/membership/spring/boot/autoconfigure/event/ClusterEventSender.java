@@ -13,10 +13,10 @@ import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +65,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 
 	private final StartupEventQueue startupQueue;
 
-	private final RateLimitedWarning unsentWarning = new RateLimitedWarning(logger);
+	private final LogThrottle unsentWarning = new LogThrottle(logger);
 
 	ClusterEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
 			AbstractApplicationContext context, ClusterEventTypeRegistry types, ClusterEventTracing tracing) {
@@ -236,7 +236,7 @@ final class ClusterEventSender implements GenericApplicationListener, Initializi
 	}
 
 	private void reportUnsent(Object event, String meterTag, String reason) {
-		this.unsentWarning.log(
+		this.unsentWarning.warn(
 				"An event was delivered only locally, and other instances did not receive it: " + "event={} reason={}",
 				event, reason);
 		EVENT_COUNTER.increment(this.context.getBeanFactory(), meterTag, "refused");

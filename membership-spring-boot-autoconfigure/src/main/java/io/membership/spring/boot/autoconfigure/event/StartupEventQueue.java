@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 import io.membership.EventRejectedException;
-import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.concurrent.Threads;
 
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -99,7 +99,7 @@ final class StartupEventQueue implements ApplicationListener<ApplicationContextE
 	private void scheduleRetry() {
 		this.retries++;
 		this.isRetryScheduled = true;
-		DelayedTaskScheduler.standaloneExecutor(RETRY_DELAY, "membership-startup-events").execute(() -> {
+		Threads.threadPerTask("membership-startup-events", RETRY_DELAY).execute(() -> {
 			synchronized (this) {
 				this.isRetryScheduled = false;
 				sendQueued();

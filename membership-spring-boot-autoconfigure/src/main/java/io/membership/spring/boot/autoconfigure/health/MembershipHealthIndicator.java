@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipState;
 import io.membership.spring.boot.autoconfigure.internal.MemberStatusCounts;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -84,7 +84,7 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 		if (isStalled(state)) {
 			return "the protocol is stalled: no protocol period has started for " + state.sinceLastPeriod();
 		}
-		if (self.status() != MemberStatus.ALIVE && self.status() != MemberStatus.SUSPECT) {
+		if (!MemberStatuses.isAliveOrSuspect(self)) {
 			return "this node's own status is " + self.status().displayName();
 		}
 		if (state.duplicateUri()) {

@@ -15,6 +15,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
+import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -72,7 +73,7 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	public ContextHierarchyEventPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
 		// Replay on a new thread, so that a starting context never waits for a listener
 		this(context, errorHandler,
-				(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-context-events").start());
+				Threads.threadPerTask("membership-context-events"));
 	}
 
 	/**

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import io.membership.MemberUri;
 import io.membership.Seed;
 import io.membership.SeedProvider;
-import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,8 +141,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	public void destroy() throws InterruptedException {
 		MemberUri last = this.registeredUri;
 		if (last != null) {
-			Thread removal = DelayedTaskScheduler.newDaemonThread(() -> remove(last),
-					"membership-" + last.port() + "-jdbc");
+			Thread removal = Threads.create("membership-" + last.port() + "-jdbc", () -> remove(last));
 			removal.start();
 			removal.join(REMOVAL_TIMEOUT_MILLIS);
 		}

@@ -39,6 +39,7 @@ public final class MembershipMessagesAutoConfiguration {
 	}
 
 	@Bean("membership.clusterMessages")
+	@Lazy
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	ClusterMessages membershipClusterMessages(MessagingSupport support, Membership membership) {
 		return support.create(membership);

@@ -9,6 +9,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.membership.concurrent.Threads;
+
 /**
  * Tracks the open streams of an application context, and owns the threads that they
  * share. No thread exists before the first server-sent event stream. Thread-safe.
@@ -22,13 +24,7 @@ final class OpenStreams {
 
 	private final Set<TopicStream<?>> streams = ConcurrentHashMap.newKeySet();
 
-	private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(MAX_THREADS, (task) -> {
-		// The first caller is a request thread, whose inheritable thread locals must not
-		// leak
-		Thread thread = new Thread(null, task, "membership-message-streams", 0, false);
-		thread.setDaemon(true);
-		return thread;
-	}, new ThreadPoolExecutor.DiscardPolicy());
+	private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(MAX_THREADS, Threads.factory("membership-message-streams"), new ThreadPoolExecutor.DiscardPolicy());
 
 	private final DropCounter drops;
 

@@ -5,8 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.membership.spring.boot.autoconfigure.internal.ServletWriteLoop;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,9 +18,6 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 final class ServletEventWriter {
-
-	/** Limits what the server copies for a client that has stopped reading. */
-	private static final int MAX_WRITE_BYTES = 32 << 10;
 
 	private static final int MAX_WRITES_PER_TURN = 64;
 
@@ -35,15 +34,12 @@ final class ServletEventWriter {
 
 	private final boolean isBlocking;
 
-	private byte[] event = new byte[0];
-
-	private int position;
-
-	private boolean needsFlush;
+	private final ServletWriteLoop loop;
 
 	private ServletEventWriter(ServletOutputStream output, boolean isBlocking) {
 		this.output = output;
 		this.isBlocking = isBlocking;
+		this.loop = new ServletWriteLoop(output, this::isReady);
 	}
 
 	/** Switches the output of an asynchronous request to non-blocking mode. */
@@ -87,30 +83,22 @@ final class ServletEventWriter {
 	 * @return whether the turn ended although more could be written
 	 */
 	boolean write(TopicStream<?> stream) throws IOException {
-		for (int writes = 0; isReady(); writes++) {
-			if (writes == MAX_WRITES_PER_TURN) {
-				return true;
-			}
-			if (this.position < this.event.length || takeEvent(stream)) {
-				int length = Math.min(MAX_WRITE_BYTES, this.event.length - this.position);
-				this.output.write(this.event, this.position, length);
-				this.position += length;
-				this.needsFlush = true;
-			}
-			else if (this.needsFlush) {
-				this.needsFlush = false;
-				this.output.flush();
-			}
-			else {
-				break;
-			}
+		return this.loop.write(() -> encode(stream.poll()), MAX_WRITES_PER_TURN);
+	}
+
+	private static byte @Nullable [] encode(@Nullable StreamItem<?> item) {
+		if (item == null) {
+			return null;
 		}
-		return false;
+		if (item instanceof DecodedMessage<?> message) {
+			return message.event();
+		}
+		return (item instanceof StreamItem.Gap) ? GAP : HEARTBEAT;
 	}
 
 	/** Returns whether the server has accepted every event that this writer has taken. */
 	boolean isFlushed() {
-		return this.position == this.event.length && !this.needsFlush && isReady();
+		return this.loop.isFlushed();
 	}
 
 	/**
@@ -125,21 +113,6 @@ final class ServletEventWriter {
 		catch (IOException | IllegalStateException ex) {
 			logger.debug("Could not end a server-sent event stream whose client has stopped reading", ex);
 		}
-	}
-
-	private boolean takeEvent(TopicStream<?> stream) {
-		StreamItem<?> item = stream.poll();
-		this.position = 0;
-		if (item == null) {
-			this.event = new byte[0];
-		}
-		else if (item instanceof DecodedMessage<?> message) {
-			this.event = message.event();
-		}
-		else {
-			this.event = (item instanceof StreamItem.Gap) ? GAP : HEARTBEAT;
-		}
-		return item != null;
 	}
 
 }

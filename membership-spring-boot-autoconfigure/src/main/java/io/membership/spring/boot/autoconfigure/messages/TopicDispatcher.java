@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import io.membership.MessageGap;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.internal.trace.MessageTracing;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,7 @@ final class TopicDispatcher<T> implements TopicListener {
 
 	private final List<Subscriber<T>> subscribers = new CopyOnWriteArrayList<>();
 
-	private final RateLimitedWarning unreadable = new RateLimitedWarning(logger);
+	private final LogThrottle unreadable = new LogThrottle(logger);
 
 	TopicDispatcher(Type type, MessageCodec codec, MessageTracing tracing) {
 		this.type = type;
@@ -82,7 +82,7 @@ final class TopicDispatcher<T> implements TopicListener {
 		}
 		catch (RuntimeException ex) {
 			this.tracing.recordError(ex);
-			this.unreadable.log(
+			this.unreadable.warn(
 					"Cannot deserialize a message. Check that the sender uses a compatible type: "
 							+ "topic={} sender={} type={} cause={}",
 					message.topic(), message.sender(), this.type.getTypeName(), ex);

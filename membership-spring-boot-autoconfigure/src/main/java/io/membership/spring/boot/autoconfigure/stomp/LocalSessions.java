@@ -2,11 +2,11 @@ package io.membership.spring.boot.autoconfigure.stomp;
 
 import java.security.Principal;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationListener;
@@ -30,14 +30,7 @@ final class LocalSessions implements ApplicationListener<AbstractSubProtocolEven
 
 	/** A controller may still handle the last messages of these sessions. */
 	private final Map<String, Optional<String>> userByClosedSession = Collections
-		.synchronizedMap(new LinkedHashMap<>() {
-
-			@Override
-			protected boolean removeEldestEntry(Map.Entry<String, Optional<String>> eldest) {
-				return size() > MAX_CLOSED_SESSIONS;
-			}
-
-		});
+		.synchronizedMap(new BoundedMap<>(MAX_CLOSED_SESSIONS));
 
 	/** Returns the name by which user destinations address a principal. */
 	static @Nullable String nameOf(@Nullable Principal user) {

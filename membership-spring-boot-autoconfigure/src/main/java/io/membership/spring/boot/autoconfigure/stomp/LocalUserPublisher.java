@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import io.membership.MemberUri;
 import io.membership.MessageException;
 import io.membership.Messages;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Connected;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Disconnected;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Page;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.PageRequest;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Subscribed;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Unsubscribed;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ final class LocalUserPublisher {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalUserPublisher.class);
 
-	private final RateLimitedWarning oversized = new RateLimitedWarning(logger);
+	private final LogThrottle oversized = new LogThrottle(logger);
 
 	private final NavigableMap<String, Entry> sessions = new TreeMap<>();
 
@@ -92,7 +92,7 @@ final class LocalUserPublisher {
 	private boolean fits(Entry entry, long addedBytes) {
 		boolean fits = entry.size + addedBytes <= MAX_SESSION_BYTES;
 		if (!fits) {
-			this.oversized.log(
+			this.oversized.warn(
 					"A STOMP session is too large to be listed completely on other instances: user={} "
 							+ "subscriptions={}. Its messages are still delivered. Check that the client unsubscribes",
 					entry.state.user(), entry.state.subscriptions().size());

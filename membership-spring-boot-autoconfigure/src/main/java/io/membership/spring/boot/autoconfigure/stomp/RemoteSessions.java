@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ final class RemoteSessions {
 
 	private static final Logger logger = LoggerFactory.getLogger(RemoteSessions.class);
 
-	private final RateLimitedWarning full = new RateLimitedWarning(logger);
+	private final LogThrottle full = new LogThrottle(logger);
 
 	private final Map<MemberUri, NavigableMap<String, SessionState>> byMember = new HashMap<>();
 
@@ -135,7 +135,7 @@ final class RemoteSessions {
 	private boolean reserve(MemberUri member, long bytes) {
 		if (bytes > this.maxBytes - this.usedBytes) {
 			this.incomplete.add(member);
-			this.full.log(
+			this.full.warn(
 					"The SimpUserRegistry is full, and omits sessions of other instances: member={} limit={}. "
 							+ "Their messages are still delivered. Raise {}",
 					member, this.maxBytes, MembershipStompProperties.MAX_REGISTRY_SIZE);

@@ -12,13 +12,13 @@ import java.util.function.Function;
 import io.membership.MemberUri;
 import io.membership.MessageException;
 import io.membership.Messages;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Connected;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Disconnected;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Page;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.PageRequest;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Subscribed;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Unsubscribed;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ final class RemoteUserSynchronizer {
 
 	private static final Logger logger = LoggerFactory.getLogger(RemoteUserSynchronizer.class);
 
-	private final RateLimitedWarning unanswered = new RateLimitedWarning(logger);
+	private final LogThrottle unanswered = new LogThrottle(logger);
 
 	private final Map<MemberUri, Peer> peers = new HashMap<>();
 
@@ -190,7 +190,7 @@ final class RemoteUserSynchronizer {
 		}
 		boolean isOverdue = delay.compareTo(MAX_RETRY) >= 0;
 		if (isOverdue) {
-			this.unanswered.log(
+			this.unanswered.warn(
 					"An instance does not send its STOMP sessions, so the SimpUserRegistry may be outdated: "
 							+ "member={}. Check that TCP connections to its membership port work in both directions",
 					peer.member);

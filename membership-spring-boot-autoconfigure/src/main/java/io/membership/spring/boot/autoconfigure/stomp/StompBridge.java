@@ -8,8 +8,8 @@ import io.membership.Messages;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
 import io.membership.TopicRegistration;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.stomp.BridgedMessage.Target;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,17 +40,17 @@ final class StompBridge
 
 	private static final Logger logger = LoggerFactory.getLogger(StompBridge.class);
 
-	private final RateLimitedWarning oversized = new RateLimitedWarning(logger);
+	private final LogThrottle oversized = new LogThrottle(logger);
 
-	private final RateLimitedWarning skipped = new RateLimitedWarning(logger);
+	private final LogThrottle skipped = new LogThrottle(logger);
 
-	private final RateLimitedWarning notForwarded = new RateLimitedWarning(logger);
+	private final LogThrottle notForwarded = new LogThrottle(logger);
 
-	private final RateLimitedWarning malformed = new RateLimitedWarning(logger);
+	private final LogThrottle malformed = new LogThrottle(logger);
 
-	private final RateLimitedWarning notDelivered = new RateLimitedWarning(logger);
+	private final LogThrottle notDelivered = new LogThrottle(logger);
 
-	private final RateLimitedWarning lost = new RateLimitedWarning(logger);
+	private final LogThrottle lost = new LogThrottle(logger);
 
 	private final Messages messages;
 
@@ -167,7 +167,7 @@ final class StompBridge
 			BridgedMessage bridged = BridgedMessage.of(target, destination, session, message.getHeaders(), payload);
 			long size = bridged.encodedSize();
 			if (size > Messages.MAX_CONTENT_BYTES) {
-				this.oversized.log(
+				this.oversized.warn(
 						"A STOMP message is too large for other instances, and reaches only local clients: "
 								+ "destination={} bytes={} limit={}. Send a link to the content instead",
 						destination, size, Messages.MAX_CONTENT_BYTES);
@@ -175,14 +175,14 @@ final class StompBridge
 			}
 			Set<MemberUri> members = this.messages.publishToOthers(this.topic, bridged.encode());
 			if (!members.isEmpty()) {
-				this.skipped.log(
+				this.skipped.warn(
 						"A STOMP message was not sent to instances whose queues are full: destination={} "
 								+ "members={}. They are overloaded or unreachable. Check them, or send less",
 						destination, members);
 			}
 		}
 		catch (RuntimeException ex) {
-			this.notForwarded.log("A STOMP message reaches only local clients: destination={} cause={}. This is "
+			this.notForwarded.warn("A STOMP message reaches only local clients: destination={} cause={}. This is "
 					+ "expected while the node starts or stops", destination, ex);
 		}
 	}
@@ -196,7 +196,7 @@ final class StompBridge
 			message = BridgedMessage.decode(received.content());
 		}
 		catch (IllegalArgumentException ex) {
-			this.malformed.log(
+			this.malformed.warn(
 					"Dropped a malformed STOMP message: sender={} cause={}. Check that the sender runs a "
 							+ "compatible version, and that nothing else publishes to {}",
 					received.sender(), ex, this.topic);
@@ -207,7 +207,7 @@ final class StompBridge
 		}
 		catch (RuntimeException ex) {
 			// The text of a MessagingException can quote the payload
-			this.notDelivered.log(
+			this.notDelivered.warn(
 					"Could not deliver a STOMP message from another instance: sender={} destination={} "
 							+ "cause={}. Check the interceptors of the broker channel, or enable debug logging",
 					received.sender(), message.destination(), ex.getClass().getName());
@@ -238,7 +238,7 @@ final class StompBridge
 
 	@Override
 	public void onGap(MessageGap gap) {
-		this.lost.log(
+		this.lost.warn(
 				"STOMP messages from another instance may be lost: sender={} count={}. The sender crashed, the "
 						+ "connection broke, or this instance is too slow. Clients should reload their state",
 				gap.sender(), gap.count().isPresent() ? String.valueOf(gap.count().getAsLong()) : "unknown");

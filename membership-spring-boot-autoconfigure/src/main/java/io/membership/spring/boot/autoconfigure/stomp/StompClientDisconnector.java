@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +68,7 @@ final class StompClientDisconnector implements ApplicationListener<ContextClosed
 		if (this.context.equals(event.getApplicationContext())) {
 			this.isClosing = true;
 			ExecutorService closers = Executors.newFixedThreadPool(THREADS,
-					(task) -> DelayedTaskScheduler.newDaemonThread(task, "membership-stomp-close"));
+					Threads.factory("membership-stomp-close"));
 			this.sessions.forEach((session) -> closers.execute(() -> close(session)));
 			closers.shutdown();
 			awaitClosed(closers);

@@ -11,7 +11,6 @@ import java.util.function.Function;
 
 import io.membership.Member;
 import io.membership.MemberRemovedEvent;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
@@ -22,8 +21,9 @@ import io.membership.ReceivedMessage;
 import io.membership.Subscription;
 import io.membership.TopicListener;
 import io.membership.TopicRegistration;
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
 import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.PageRequest;
+import io.membership.support.LogThrottle;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +55,9 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 
 	private static final Logger logger = LoggerFactory.getLogger(UserReplication.class);
 
-	private final RateLimitedWarning malformed = new RateLimitedWarning(logger);
+	private final LogThrottle malformed = new LogThrottle(logger);
 
-	private final RateLimitedWarning lost = new RateLimitedWarning(logger);
+	private final LogThrottle lost = new LogThrottle(logger);
 
 	private final long epoch = ThreadLocalRandom.current().nextLong();
 
@@ -159,7 +159,7 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 	/** Catches up after this node has started or left. */
 	private synchronized void readMemberList() {
 		Map<MemberUri, Member> members = this.membership.members();
-		if (members.values().stream().noneMatch((member) -> isThisInstance(member) && isLive(member))) {
+		if (members.values().stream().noneMatch((member) -> isThisInstance(member) && MemberStatuses.isAliveOrSuspect(member))) {
 			this.synchronizer.retainPeers(Set.of());
 			return;
 		}
@@ -169,7 +169,7 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 
 	private void track(Member member) {
 		Long peerEpoch = epochOf(member);
-		if (peerEpoch != null && isLive(member)) {
+		if (peerEpoch != null && MemberStatuses.isAliveOrSuspect(member)) {
 			this.synchronizer.onPeerAlive(member.uri(), peerEpoch, member.bootId());
 		}
 		else {
@@ -179,10 +179,6 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 
 	private boolean isThisInstance(Member member) {
 		return Objects.equals(epochOf(member), this.epoch);
-	}
-
-	private static boolean isLive(Member member) {
-		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
 	}
 
 	/** Returns the epoch of an instance of this application, otherwise {@code null}. */
@@ -201,7 +197,7 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 			envelope = RegistryEnvelope.decode(received.content());
 		}
 		catch (IllegalArgumentException ex) {
-			this.malformed.log(
+			this.malformed.warn(
 					"Dropped a malformed update of the SimpUserRegistry: sender={} cause={}. Check that the "
 							+ "sender runs a compatible version, and that nothing else publishes to {}",
 					received.sender(), ex, received.topic());
@@ -221,7 +217,7 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 	@Override
 	public void onGap(MessageGap gap) {
 		if (gap.count().isPresent()) {
-			this.lost.log(
+			this.lost.warn(
 					"Updates of the SimpUserRegistry were lost: sender={} count={}. The connection broke, or this "
 							+ "instance is too slow. Loading the sender's sessions again",
 					gap.sender(), gap.count().getAsLong());

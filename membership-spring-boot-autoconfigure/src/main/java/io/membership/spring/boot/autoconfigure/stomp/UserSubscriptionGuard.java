@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.stomp;
 
 import java.util.regex.Pattern;
 
-import io.membership.spring.boot.autoconfigure.internal.RateLimitedWarning;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ final class UserSubscriptionGuard implements ExecutorChannelInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(UserSubscriptionGuard.class);
 
-	private final RateLimitedWarning ignored = new RateLimitedWarning(logger);
+	private final LogThrottle ignored = new LogThrottle(logger);
 
 	private final String userPrefix;
 
@@ -49,7 +49,7 @@ final class UserSubscriptionGuard implements ExecutorChannelInterceptor {
 		}
 		int variable = destination.indexOf('{');
 		if (PATTERN_CHARACTER.matcher(session).find() || (variable >= 0 && destination.indexOf(':', variable) >= 0)) {
-			this.ignored.log("Ignored a STOMP subscription that could match the messages of other users: session={} "
+			this.ignored.warn("Ignored a STOMP subscription that could match the messages of other users: session={} "
 					+ "destination={}. The session id contains a wildcard, or the destination a regular expression",
 					session, destination);
 			return null;

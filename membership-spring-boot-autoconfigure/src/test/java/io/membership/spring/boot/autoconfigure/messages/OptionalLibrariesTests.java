@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class OptionalLibrariesTests {
 
-	private static final String REQUIRED = "classes|membership-.*|msgpack.*|jspecify.*|slf4j-api.*|commons-logging.*|jackson-.*"
+	private static final String REQUIRED = "classes|membership-.*|jspecify.*|slf4j-api.*|commons-logging.*|jackson-.*"
 			+ "|micrometer-(observation|commons).*|spring-(core|beans|aop|context|expression|boot|boot-autoconfigure)-\\d.*";
 
 	private static final String SOURCE = """

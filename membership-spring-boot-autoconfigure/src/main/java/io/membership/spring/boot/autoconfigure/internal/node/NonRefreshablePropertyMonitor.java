@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
 import org.slf4j.Logger;
@@ -15,16 +16,24 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Logs a warning when a refresh changes a property that takes effect only at startup. The
- * configuration metadata identifies these properties. A description that ends with
- * "Refreshable." marks a property that can change at runtime, and all other properties
- * require a restart.
+ * Logs a warning when a refresh changes a property that takes effect only at startup.
  */
 final class NonRefreshablePropertyMonitor {
 
 	private static final Logger logger = LoggerFactory.getLogger(NonRefreshablePropertyMonitor.class);
 
-	static final Map<String, Bindable<?>> PROPERTIES = PropertyNameChecker.ofMetadata().nonRefreshableProperties();
+	/** Matches the properties that a running application applies. */
+	private static final Pattern REFRESHABLE = Pattern.compile("membership\\.(?:(?:ack|refused|suspect)-timeout"
+			+ "|(?:anti-entropy|gossip|protocol)-period|allowed-(?:members|networks)|forget-after|indirect-probes"
+			+ "|max-(?:datagrams-per-source|members|packet-size)|payload|preset|suspicion-(?:enabled|scaling)"
+			+ "|(?:extensions|lifelines)\\..+|encryption\\.(?:accept|cipher|keys?)"
+			+ "|discovery\\.(?:context-path|host|management-port|metadata|port|secure|service-id|version|zone))");
+
+	static final Map<String, Bindable<?>> PROPERTIES = PropertyNameChecker.ofMetadata().properties();
+
+	static {
+		PROPERTIES.keySet().removeIf(REFRESHABLE.asMatchPredicate());
+	}
 
 	private final Environment environment;
 

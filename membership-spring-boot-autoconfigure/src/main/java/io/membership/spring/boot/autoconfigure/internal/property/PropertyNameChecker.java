@@ -50,7 +50,7 @@ public final class PropertyNameChecker {
 	 * at every startup.
 	 */
 	private static final Pattern PROPERTY = Pattern.compile("\"name\": \"(" + PREFIX
-			+ "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"" + "(,\\s+\"description\": \".* Refreshable\\.\")?");
+			+ "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"");
 
 	private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
 
@@ -102,7 +102,7 @@ public final class PropertyNameChecker {
 		this.groups = known.stream()
 			.map(KnownProperty::group)
 			.distinct()
-			.map((name) -> new KnownProperty(name, "", false))
+			.map((name) -> new KnownProperty(name, ""))
 			.toList();
 	}
 
@@ -121,7 +121,7 @@ public final class PropertyNameChecker {
 				.getContentAsString(StandardCharsets.UTF_8);
 			return new PropertyNameChecker(PROPERTY.matcher(metadata.substring(metadata.indexOf("\"properties\"")))
 				.results()
-				.map((property) -> new KnownProperty(property.group(1), property.group(2), property.group(3) != null))
+				.map((property) -> new KnownProperty(property.group(1), property.group(2)))
 				.toList());
 		}
 		catch (IOException ex) {
@@ -131,12 +131,11 @@ public final class PropertyNameChecker {
 	}
 
 	/**
-	 * Returns the properties that are read only at startup. Each name maps to a {@code
+	 * Returns all properties. Each name maps to a {@code
 	 * Bindable} that reads the value as a string, or as a list or map of strings.
 	 */
-	public Map<String, Bindable<?>> nonRefreshableProperties() {
+	public Map<String, Bindable<?>> properties() {
 		return this.known.stream()
-			.filter((property) -> !property.isRefreshable())
 			.collect(Collectors.toMap(KnownProperty::name, KnownProperty::asText, (first, second) -> first,
 					TreeMap::new));
 	}
@@ -305,13 +304,12 @@ public final class PropertyNameChecker {
 	 *
 	 * @param name the canonical name
 	 * @param type the name of the Java type
-	 * @param isRefreshable whether the description marks the property as refreshable
 	 * @param letters the name without separators
 	 */
-	record KnownProperty(String name, String type, boolean isRefreshable, String letters) {
+	record KnownProperty(String name, String type, String letters) {
 
-		KnownProperty(String name, String type, boolean isRefreshable) {
-			this(name, type, isRefreshable, PropertyNameChecker.letters(name));
+		KnownProperty(String name, String type) {
+			this(name, type, PropertyNameChecker.letters(name));
 		}
 
 		/**

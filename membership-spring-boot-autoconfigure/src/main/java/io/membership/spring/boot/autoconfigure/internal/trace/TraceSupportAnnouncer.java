@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
+import io.membership.support.MemberStatuses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,7 +104,7 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 	 */
 	private static boolean receivesEvents(Member member) {
 		return member.bootId() != null
-				&& (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT);
+				&& MemberStatuses.isAliveOrSuspect(member);
 	}
 
 }

@@ -24,6 +24,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Messages;
+import io.membership.concurrent.Threads;
 
 /**
  * Finds the members that are listed as dead or left, but may be running. A member that
@@ -87,11 +88,7 @@ final class AbsentMemberCheck {
 		List<Callable<Object>> checks = members.stream().map((member) -> Executors.callable(() -> {
 			states.put(member.uri(), this.ports.apply(member.uri()));
 		})).toList();
-		ExecutorService executor = Executors.newFixedThreadPool(MAX_THREADS, (task) -> {
-			Thread thread = new Thread(null, task, "membership-key-rotation", 0, false);
-			thread.setDaemon(true);
-			return thread;
-		});
+		ExecutorService executor = Executors.newFixedThreadPool(MAX_THREADS, Threads.factory("membership-key-rotation"));
 		try {
 			executor.invokeAll(checks, TOTAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 			return states;

@@ -14,6 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRequest.Operation;
+import io.membership.support.MemberStatuses;
 
 /**
  * Performs a step of a key rotation on all live members, in two rounds. The first round
@@ -102,7 +103,7 @@ public final class KeyRotationCoordinator {
 	public Map<MemberUri, MemberStatus> absentMembers() {
 		Map<MemberUri, MemberStatus> absent = new TreeMap<>();
 		this.membership.members().forEach((uri, member) -> {
-			if (!isLive(member)) {
+			if (!MemberStatuses.isAliveOrSuspect(member)) {
 				absent.put(uri, member.status());
 			}
 		});
@@ -136,9 +137,9 @@ public final class KeyRotationCoordinator {
 			.filter((member) -> !member.uri().equals(self))
 			.toList();
 		Map<MemberUri, String> possiblyRunning = this.absentMemberCheck
-			.findPossiblyRunning(others.stream().filter((member) -> !isLive(member)).toList(), Instant.now());
+			.findPossiblyRunning(others.stream().filter((member) -> !MemberStatuses.isAliveOrSuspect(member)).toList(), Instant.now());
 		Map<MemberUri, RotationReply> statuses = this.client.ask(
-				others.stream().filter(KeyRotationCoordinator::isLive).map(Member::uri).toList(),
+				others.stream().filter(MemberStatuses::isAliveOrSuspect).map(Member::uri).toList(),
 				RotationRequest.STATUS);
 		possiblyRunning.forEach((member, reason) -> statuses.put(member, RotationReply.failed(reason)));
 		Map<MemberUri, List<String>> gossiped = this.membership.keyFingerprints();
@@ -151,13 +152,9 @@ public final class KeyRotationCoordinator {
 		return this.membership.members()
 			.values()
 			.stream()
-			.filter(KeyRotationCoordinator::isLive)
+			.filter(MemberStatuses::isAliveOrSuspect)
 			.map(Member::uri)
 			.toList();
-	}
-
-	private static boolean isLive(Member member) {
-		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
 	}
 
 	/**

@@ -24,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
  */
 class NonRefreshablePropertyMonitorTests {
 
+	private static final Path METADATA = Path.of("target", "classes", "META-INF", "spring-configuration-metadata.json");
+
 	/**
 	 * The discovery properties that are read again whenever the service metadata is
 	 * published.
@@ -36,6 +38,15 @@ class NonRefreshablePropertyMonitorTests {
 		assertThat(List.copyOf(NonRefreshablePropertyMonitor.PROPERTIES.keySet())).isSorted().doesNotHaveDuplicates();
 		assertThat(properties().filter((name) -> !isRefreshable(name)))
 			.containsExactlyInAnyOrderElementsOf(List.copyOf(NonRefreshablePropertyMonitor.PROPERTIES.keySet()));
+	}
+
+	@Test
+	void descriptionSaysWhetherAPropertyIsRefreshable() throws IOException {
+		List<String> described = JsonPath.read(Files.readString(METADATA),
+				"$.properties[?(@.description =~ /.* Refreshable\\./)].name");
+
+		assertThat(properties().filter((name) -> !NonRefreshablePropertyMonitor.PROPERTIES.containsKey(name)))
+			.containsExactlyInAnyOrderElementsOf(described);
 	}
 
 	@Test
@@ -63,8 +74,7 @@ class NonRefreshablePropertyMonitorTests {
 	}
 
 	private static Stream<String> properties() throws IOException {
-		Path metadata = Path.of("target", "classes", "META-INF", "spring-configuration-metadata.json");
-		List<String> names = JsonPath.read(Files.readString(metadata), "$.properties[*].name");
+		List<String> names = JsonPath.read(Files.readString(METADATA), "$.properties[*].name");
 		return names.stream().filter((name) -> name.startsWith("membership."));
 	}
 

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Member;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.Subscription;
 import io.membership.packet.Hash64;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,7 +185,7 @@ public final class CallerZoneTracker implements MembershipListener, AutoCloseabl
 	 * it is usually alive and making calls.
 	 */
 	private @Nullable CallerEntry parseEntry(Member member) {
-		boolean isCounted = (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)
+		boolean isCounted = MemberStatuses.isAliveOrSuspect(member)
 				&& !member.uri().equals(this.membership.myself().uri());
 		if (isCounted && member.payload().get(PAYLOAD_KEY) instanceof List<?> entry && entry.size() == 4
 				&& VERSION.equals(entry.get(0)) && this.application.equals(entry.get(1))

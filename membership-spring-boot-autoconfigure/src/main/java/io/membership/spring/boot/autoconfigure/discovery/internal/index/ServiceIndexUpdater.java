@@ -18,6 +18,7 @@ import io.membership.Subscription;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.HealthEntry;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,7 +168,7 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	 * receive calls.
 	 */
 	private @Nullable ServiceInstance instance(@Nullable Member member) {
-		return (member != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT))
+		return (member != null && MemberStatuses.isAliveOrSuspect(member))
 				? this.instanceFactory.create(member) : null;
 	}
 

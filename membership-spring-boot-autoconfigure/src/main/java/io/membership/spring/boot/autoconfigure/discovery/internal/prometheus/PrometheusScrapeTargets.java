@@ -14,6 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint.TargetDescriptor;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +51,7 @@ public final class PrometheusScrapeTargets implements Supplier<List<TargetDescri
 					// Skip a dead member if its address is already listed. Keep a live
 					// member even then, because applications in one servlet container
 					// share an address and differ only in their paths.
-					if (addresses.add(address) || member.status() == MemberStatus.ALIVE
-							|| member.status() == MemberStatus.SUSPECT) {
+					if (addresses.add(address) || MemberStatuses.isAliveOrSuspect(member)) {
 						targets.putIfAbsent(address + target.labels().get("__metrics_path__"), target);
 					}
 				}

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
@@ -63,7 +64,7 @@ public final class LeaseSession {
 	 * blocked.
 	 */
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
-			(task) -> LeaseHeartbeat.newDaemonThread("membership-exclusive-alarm", task));
+			Threads.factory("membership-exclusive-alarm"));
 
 	private @Nullable Future<?> renewalTimeout;
 

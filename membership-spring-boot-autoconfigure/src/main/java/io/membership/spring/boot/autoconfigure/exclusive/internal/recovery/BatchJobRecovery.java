@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
-import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -204,8 +204,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			else {
 				// Use a new thread, because the JobOperator may run the whole job
 				// synchronously
-				LeaseHeartbeat
-					.newDaemonThread("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart))
+				Threads.create("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart))
 					.start();
 			}
 		}

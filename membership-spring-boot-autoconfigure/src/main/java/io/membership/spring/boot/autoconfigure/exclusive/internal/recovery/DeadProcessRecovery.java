@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.TaskRecoveryHook;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
-import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
@@ -116,7 +116,7 @@ public final class DeadProcessRecovery implements TaskRecoveryHook {
 		if (isDue && !isBusy && this.recoveryLock.isHeld()) {
 			this.attemptedSessions = ended.keySet();
 			this.attemptedAt = this.clock.millis();
-			this.thread = LeaseHeartbeat.newDaemonThread("membership-exclusive-heir", () -> {
+			this.thread = Threads.create("membership-exclusive-heir", () -> {
 				this.taskRecoveries.forEach((taskRecovery) -> runUnderLock((run) -> taskRecovery.recoverAll()));
 				ended.values()
 					.forEach((session) -> runUnderLock((run) -> invokeRecoveryCallbacks(session, run, coordinator)));

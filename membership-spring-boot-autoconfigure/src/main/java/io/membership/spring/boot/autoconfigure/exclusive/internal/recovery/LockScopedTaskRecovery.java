@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
+import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
-import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ final class LockScopedTaskRecovery {
 		this.openSessions = open;
 		if (isDue) {
 			this.scannedAt = this.clock.millis();
-			this.scanner = LeaseHeartbeat.newDaemonThread("membership-exclusive-orphans", this::scan);
+			this.scanner = Threads.create("membership-exclusive-orphans", this::scan);
 			this.scanner.start();
 		}
 	}
@@ -102,7 +102,7 @@ final class LockScopedTaskRecovery {
 				boolean isBackingOff = lastFailure != null
 						&& this.clock.millis() - lastFailure < this.retryIntervalMillis;
 				if (lock.isHeld() && !isBackingOff && this.active.add(name)) {
-					LeaseHeartbeat.newDaemonThread("membership-exclusive-recovery", () -> recover(lock)).start();
+					Threads.create("membership-exclusive-recovery", () -> recover(lock)).start();
 				}
 			}
 		}

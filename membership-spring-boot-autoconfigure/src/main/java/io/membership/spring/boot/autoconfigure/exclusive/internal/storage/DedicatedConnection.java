@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
-import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
+import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ public final class DedicatedConnection {
 	private final DataSource pool;
 
 	private final ExecutorService executor = Executors
-		.newSingleThreadExecutor((task) -> LeaseHeartbeat.newDaemonThread("membership-exclusive-database", task));
+		.newSingleThreadExecutor(Threads.factory("membership-exclusive-database"));
 
 	private @Nullable Connection connection;
 

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
+import io.membership.concurrent.Threads;
+
 /**
  * Runs the background thread that renews this process's lease on its database locks. The
  * thread executes a task repeatedly, and each execution is called a heartbeat. The task
@@ -41,7 +43,7 @@ public final class LeaseHeartbeat {
 	 * @param onStop runs on the heartbeat thread after the last heartbeat
 	 */
 	public void start(LongSupplier task, Runnable onStop) {
-		newDaemonThread("membership-exclusive", () -> {
+		Threads.create("membership-exclusive", () -> {
 			try {
 				while (!this.stopped) {
 					runOnce(task);
@@ -97,16 +99,6 @@ public final class LeaseHeartbeat {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-	}
-
-	/**
-	 * Creates a daemon thread that inherits no thread-local values. An inherited value
-	 * could make a routing {@code DataSource} choose the wrong database.
-	 */
-	public static Thread newDaemonThread(String name, Runnable task) {
-		Thread thread = new Thread(null, task, name, 0, false);
-		thread.setDaemon(true);
-		return thread;
 	}
 
 }

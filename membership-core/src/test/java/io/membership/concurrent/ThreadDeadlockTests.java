@@ -1,4 +1,4 @@
-package io.membership.net;
+package io.membership.concurrent;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests which threads a shutdown must not wait for. */
-class ThreadsTests {
+class ThreadDeadlockTests {
 
 	private static final int RECOGNIZED = 7;
 

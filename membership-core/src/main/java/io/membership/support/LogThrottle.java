@@ -1,0 +1,93 @@
+package io.membership.support;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Logs one kind of problem at most once in an interval, with the number of suppressed
+ * repetitions. Arguments are shortened and lose their control characters, because clients
+ * and other members choose them. Thread-safe.
+ */
+public final class LogThrottle {
+
+	private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(10);
+
+	static final int MAX_ARGUMENT_LENGTH = 500;
+
+	private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
+
+	private final Logger logger;
+
+	private final long intervalNanos;
+
+	private final LongSupplier nanoTime;
+
+	private long dueNanos;
+
+	private long suppressed;
+
+	/** Creates a throttle with an interval of ten seconds in real time. */
+	public LogThrottle(Logger logger) {
+		this(logger, System::nanoTime);
+	}
+
+	/** Creates a throttle with an interval of ten seconds. */
+	public LogThrottle(Logger logger, LongSupplier nanoTime) {
+		this(logger, DEFAULT_INTERVAL, nanoTime);
+	}
+
+	public LogThrottle(Logger logger, Duration interval, LongSupplier nanoTime) {
+		this.logger = logger;
+		this.intervalNanos = interval.toNanos();
+		this.nanoTime = nanoTime;
+		this.dueNanos = nanoTime.getAsLong();
+	}
+
+	/** Returns whether the next line would be logged. */
+	public synchronized boolean isDue() {
+		return this.nanoTime.getAsLong() - this.dueNanos >= 0;
+	}
+
+	/**
+	 * Logs a warning unless it is suppressed. As in SLF4J, a {@code Throwable} as the last
+	 * argument is logged with its stack trace.
+	 */
+	public void warn(String format, @Nullable Object... arguments) {
+		log(this.logger.atWarn(), format, arguments);
+	}
+
+	/** Like {@link #warn}, for an event with another level or with key-value pairs. */
+	public void log(LoggingEventBuilder event, String format, @Nullable Object... arguments) {
+		long repetitions;
+		synchronized (this) {
+			if (!isDue()) {
+				this.suppressed++;
+				return;
+			}
+			this.dueNanos = this.nanoTime.getAsLong() + this.intervalNanos;
+			repetitions = this.suppressed;
+			this.suppressed = 0;
+		}
+		int count = arguments.length;
+		LoggingEventBuilder line = event;
+		if (count > 0 && arguments[count - 1] instanceof Throwable cause) {
+			line = event.setCause(cause);
+			count--;
+		}
+		line.log((repetitions > 0) ? format + " (" + repetitions + " similar messages were suppressed)" : format,
+				Arrays.stream(arguments, 0, count).map(LogThrottle::printable).toArray());
+	}
+
+	private static String printable(@Nullable Object argument) {
+		String text = String.valueOf(argument);
+		String shortened = (text.length() > MAX_ARGUMENT_LENGTH) ? text.substring(0, MAX_ARGUMENT_LENGTH) + "..." : text;
+		return CONTROL_CHARACTER.matcher(shortened).replaceAll("?");
+	}
+
+}
