@@ -111,8 +111,10 @@ class ArchitectureTests {
 	static final ArchRule threadsComeFromOneFactory = noClasses().that()
 		.resideOutsideOfPackage("io.membership.concurrent")
 		.should()
-		.callCodeUnitWhere(DescribedPredicate.describe("a thread is created, or a shared pool of the JDK is used",
-				(call) -> call.getTarget().getFullName().matches("java\\.lang\\.Thread\\.<init>.*|java\\.util\\.concurrent\\.(ForkJoinPool.*"
+		.callCodeUnitWhere(DescribedPredicate
+			.describe("a thread is created, or a shared pool of the JDK is used", (call) -> call.getTarget()
+				.getFullName()
+				.matches("java\\.lang\\.Thread\\.<init>.*|java\\.util\\.concurrent\\.(ForkJoinPool.*"
 						+ "|CompletableFuture\\.(delayedExecutor.*|orTimeout.*|completeOnTimeout.*|\\w+Async\\((?!.*Executor).*))")));
 
 	/** The library is only the oracle of tests, and is absent at runtime. */

@@ -41,7 +41,6 @@ public final class Uninterruptibles {
 
 	/**
 	 * Waits for a thread to terminate.
-	 * @param thread the thread
 	 * @param timeout the maximum time to wait
 	 * @return whether the thread terminated in time
 	 */

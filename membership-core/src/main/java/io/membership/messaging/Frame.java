@@ -41,7 +41,6 @@ sealed interface Frame {
 	/**
 	 * Begins a message.
 	 *
-	 * @param topic the topic
 	 * @param settled the sequence number below which the server must report no gap
 	 * @param sequence the number of this message
 	 * @param length the size of the whole content
@@ -72,7 +71,6 @@ sealed interface Frame {
 	/**
 	 * Lets the client send more on a topic.
 	 *
-	 * @param topic the topic
 	 * @param bytes the size of the messages that the server has finished since its last
 	 * credit
 	 * @param next the sequence number that the server expects

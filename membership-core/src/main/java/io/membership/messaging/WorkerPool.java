@@ -129,8 +129,7 @@ final class WorkerPool implements Executor {
 		}
 		long finished = this.finishedTasks;
 		try {
-			Threads.threadPerTask("membership-message-check", CHECK_INTERVAL)
-				.execute(() -> check(finished));
+			Threads.threadPerTask("membership-message-check", CHECK_INTERVAL).execute(() -> check(finished));
 			this.isCheckScheduled = true;
 		}
 		catch (OutOfMemoryError ex) {

@@ -38,7 +38,6 @@ public final class AdvertisedHostSelector {
 
 	/**
 	 * Selects the first address in a network.
-	 * @param network the network
 	 * @return the selector
 	 */
 	public static AdvertisedHostSelector inNetwork(CidrBlock network) {

@@ -153,7 +153,6 @@ public final class AdvertisedHostValidator {
 
 	/**
 	 * Returns whether an address belongs to this machine.
-	 * @param address the address
 	 * @return {@code true} for a local address, a loopback address or the wildcard
 	 */
 	public boolean isOwn(InetAddress address) {

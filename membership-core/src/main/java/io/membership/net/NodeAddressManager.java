@@ -380,7 +380,6 @@ public final class NodeAddressManager {
 
 	/**
 	 * Returns whether an address belongs to this host, according to the latest snapshot.
-	 * @param address the address
 	 * @return {@code true} for a local or loopback address
 	 */
 	public boolean isOwn(InetAddress address) {

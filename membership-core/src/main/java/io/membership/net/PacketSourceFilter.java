@@ -83,7 +83,6 @@ public final class PacketSourceFilter {
 
 	/**
 	 * Returns whether an address is in an allowed network.
-	 * @param address the address
 	 * @return {@code true} if the address is allowed
 	 */
 	public boolean isInAllowedNetwork(InetAddress address) {

@@ -78,7 +78,6 @@ final class TcpLifelines implements LifelinePort {
 	 * Creates the transport.
 	 * @param loop the event loop that watches the sockets
 	 * @param isAllowed tests whether an address may connect to this node
-	 * @param handshakeTimeout the handshake timeout
 	 */
 	TcpLifelines(EventLoopTenant loop, Predicate<InetAddress> isAllowed, Duration handshakeTimeout) {
 		this.loop = loop;

@@ -191,8 +191,7 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	// Addresses and seeds
 
-	@Override
-	public @Nullable InetSocketAddress addressKeyOf(MemberUri member) {
+	private @Nullable InetSocketAddress addressKeyOf(MemberUri member) {
 		return this.addressBook.cachedAddress(member);
 	}
 

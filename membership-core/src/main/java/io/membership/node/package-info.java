@@ -4,8 +4,8 @@
  * creates a {@code RunningNode}, which connects the protocol to its
  * {@code NodeEnvironment}.
  * <p>
- * The subpackages {@code transport}, {@code events} and {@code snapshot} never depend on
- * this package, and share only the subpackage {@code state}. None of these packages is
+ * The subpackages {@code transport}, {@code listeners} and {@code snapshot} never depend
+ * on this package, and share only the subpackage {@code state}. None of these packages is
  * API, although some types are public.
  */
 @NullMarked

@@ -137,7 +137,6 @@ public final class OwnershipRegistry implements MembershipObserver {
 
 	/**
 	 * Applies a membership event. Must be called on the protocol thread.
-	 * @param event the event
 	 */
 	public void onMembershipEvent(MembershipEvent event) {
 		long now = this.nanoTime.getAsLong();

@@ -26,7 +26,6 @@ public final class RendezvousHashing {
 
 	/**
 	 * Returns the weight that a member announces for a job.
-	 * @param member the member
 	 * @param jobHash the hash of the job name
 	 * @return the weight, or 0 if the member does not participate
 	 */
@@ -37,7 +36,6 @@ public final class RendezvousHashing {
 	/**
 	 * Returns the hash of a key within a job.
 	 * @param jobHash the hash of the job name
-	 * @param key the key
 	 * @return the hash
 	 */
 	public static long keyHash(long jobHash, String key) {

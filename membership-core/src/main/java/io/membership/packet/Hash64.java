@@ -43,7 +43,6 @@ public final class Hash64 {
 	/**
 	 * Hashes bytes with FNV-1a. The result is mixed, because the high bits of FNV-1a are
 	 * poorly distributed.
-	 * @param bytes the bytes
 	 * @return the hash
 	 */
 	public static long of(byte[] bytes) {

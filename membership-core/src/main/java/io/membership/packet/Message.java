@@ -87,7 +87,6 @@ public sealed interface Message {
 	 * A ping that probes the member {@code data.target}. If the recipient is a different
 	 * member, it acts as an indirect prober and forwards the ping to the target.
 	 *
-	 * @param sender the sender
 	 * @param data the probe data, which the target echoes
 	 * @param rumors the piggybacked rumors
 	 */
@@ -115,7 +114,6 @@ public sealed interface Message {
 	 * recipient is a different member, it acts as an indirect prober and forwards the ack
 	 * to the probing member.
 	 *
-	 * @param sender the sender
 	 * @param data the echoed probe data
 	 * @param rumors the piggybacked rumors
 	 */
@@ -141,7 +139,6 @@ public sealed interface Message {
 	/**
 	 * A push-pull request, which asks the recipient for any newer member states.
 	 *
-	 * @param sender the sender
 	 * @param entries entries of the sender's member list
 	 * @param rumors the piggybacked rumors
 	 */
@@ -167,7 +164,6 @@ public sealed interface Message {
 	/**
 	 * The response to a {@link SyncRequest}.
 	 *
-	 * @param sender the sender
 	 * @param entries the member states that are newer than those in the request, or
 	 * missing from it
 	 * @param rumors the piggybacked rumors
@@ -196,15 +192,12 @@ public sealed interface Message {
 	 *
 	 * @param sender the member that left. Another member may send the message on its
 	 * behalf.
-	 * @param rumors the rumors
 	 * @param finishing whether the sender has left but still runs, to finish its work
 	 */
 	record Leave(@Nullable MemberUri sender, List<Rumor> rumors, boolean finishing) implements Message {
 
 		/**
 		 * Creates a message that does not mark its sender as finishing.
-		 * @param sender the sender
-		 * @param rumors the rumors
 		 */
 		public Leave(@Nullable MemberUri sender, List<Rumor> rumors) {
 			this(sender, rumors, false);
@@ -310,9 +303,6 @@ public sealed interface Message {
 
 	/**
 	 * A dedicated gossip message, which contains only rumors.
-	 *
-	 * @param sender the sender
-	 * @param rumors the rumors
 	 */
 	record Gossip(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
 
@@ -332,7 +322,6 @@ public sealed interface Message {
 	 * Digests of the sender's member list, for anti-entropy. The range of URI hashes is
 	 * split into equal buckets, and each digest covers the members in one bucket.
 	 *
-	 * @param sender the sender
 	 * @param digests one digest per bucket; the number of buckets is a power of two
 	 * @param rumors the piggybacked rumors
 	 */
@@ -354,13 +343,11 @@ public sealed interface Message {
 	 * An anti-entropy message with the sender's member list entries for one range of URI
 	 * hashes.
 	 *
-	 * @param sender the sender
 	 * @param from the lowest hash of the range, unsigned
 	 * @param to the highest hash of the range, unsigned
 	 * @param complete whether the message contains all of the sender's entries in the
 	 * range. The recipient answers a complete message with the entries that the sender
 	 * lacks or has in an older version.
-	 * @param entries the entries
 	 * @param rumors the piggybacked rumors
 	 */
 	record SyncRange(@Nullable MemberUri sender, long from, long to, boolean complete, List<Rumor> entries,
@@ -415,7 +402,6 @@ public sealed interface Message {
 	 * A list of the published events that the sender still stores. The recipient uses the
 	 * list to find and request the events that it missed.
 	 *
-	 * @param sender the sender
 	 * @param recent two numbers per event: its {@linkplain Publication#id() id}, then its
 	 * age in milliseconds
 	 * @param rumors the piggybacked rumors
@@ -469,7 +455,6 @@ public sealed interface Message {
 	 * detection. One member sends a request, and the other member replies with an
 	 * invitation to connect.
 	 *
-	 * @param sender the sender
 	 * @param number the random number that matches the invitation to the request
 	 * @param port the TCP port on which the sender listens, or 0 in a request
 	 * @param token the secret token that authenticates the TCP connection
@@ -501,7 +486,6 @@ public sealed interface Message {
 	/**
 	 * A message whose type this version does not recognize. Its rumors are still applied.
 	 *
-	 * @param sender the sender
 	 * @param rumors the piggybacked rumors
 	 */
 	record Unknown(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {

@@ -36,7 +36,6 @@ public record Publication(MemberUri origin, long bootId, long number, long ageMi
 
 	/**
 	 * Returns a copy with a different age.
-	 * @param newAgeMillis the new age
 	 * @return the copy
 	 */
 	public Publication withAge(long newAgeMillis) {

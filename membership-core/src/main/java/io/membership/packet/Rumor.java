@@ -120,7 +120,6 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	/**
 	 * Creates a rumor about the same member and incarnation, with a different status. The
 	 * new rumor has no payload and no supplement.
-	 * @param newStatus the status
 	 * @return the new rumor
 	 */
 	public Rumor as(MemberStatus newStatus) {
@@ -184,7 +183,6 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/**
 	 * Estimates the heap size of a list of URIs.
-	 * @param uris the URIs
 	 * @return the size in bytes
 	 */
 	public static int bytesOf(List<MemberUri> uris) {

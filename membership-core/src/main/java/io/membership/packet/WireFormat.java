@@ -9,14 +9,12 @@ public interface WireFormat {
 
 	/**
 	 * Returns the encoded size of a message.
-	 * @param message the message
 	 * @return the size in bytes, before encryption
 	 */
 	int sizeOf(Message message);
 
 	/**
 	 * Returns the encoded size of a piggybacked rumor.
-	 * @param rumor the rumor
 	 * @return the size in bytes, without the header of the enclosing array
 	 */
 	int sizeOfRumor(Rumor rumor);

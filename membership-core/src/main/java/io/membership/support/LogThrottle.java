@@ -55,8 +55,8 @@ public final class LogThrottle {
 	}
 
 	/**
-	 * Logs a warning unless it is suppressed. As in SLF4J, a {@code Throwable} as the last
-	 * argument is logged with its stack trace.
+	 * Logs a warning unless it is suppressed. As in SLF4J, a {@code Throwable} as the
+	 * last argument is logged with its stack trace.
 	 */
 	public void warn(String format, @Nullable Object... arguments) {
 		log(this.logger.atWarn(), format, arguments);
@@ -86,7 +86,8 @@ public final class LogThrottle {
 
 	private static String printable(@Nullable Object argument) {
 		String text = String.valueOf(argument);
-		String shortened = (text.length() > MAX_ARGUMENT_LENGTH) ? text.substring(0, MAX_ARGUMENT_LENGTH) + "..." : text;
+		String shortened = (text.length() > MAX_ARGUMENT_LENGTH) ? text.substring(0, MAX_ARGUMENT_LENGTH) + "..."
+				: text;
 		return CONTROL_CHARACTER.matcher(shortened).replaceAll("?");
 	}
 

@@ -59,9 +59,9 @@ final class MessageDispatcher {
 	/**
 	 * Passes the message to its handler, and returns whether the message type is known.
 	 * <p>
-	 * Three types need no handler. LEAVE and GOSSIP messages carry only rumors (gossiped
-	 * member states), which have already been applied. LIFELINE messages are the
-	 * handshake of a TCP connection, which the transport handles.
+	 * Three types need no handler. LEAVE and GOSSIP messages carry only rumors, which
+	 * have already been applied. LIFELINE messages are the handshake of a TCP connection,
+	 * which the transport handles.
 	 */
 	private boolean route(Message message) {
 		if (message instanceof Message.Ping ping) {

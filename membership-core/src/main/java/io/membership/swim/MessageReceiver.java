@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * clusters. It also drops messages that waited in the receive buffer during a long pause
  * of this process.
  * <p>
- * For every other message, this class first applies the piggybacked rumors (gossiped
- * member states) and then calls the {@link MessageDispatcher}. The rumors come first so
- * that a reply is based on the updated member list.
+ * For every other message, this class first applies the piggybacked rumors and then calls
+ * the {@link MessageDispatcher}. The rumors come first so that a reply is based on the
+ * updated member list.
  */
 public final class MessageReceiver {
 
@@ -93,8 +93,8 @@ public final class MessageReceiver {
 
 	/**
 	 * Returns whether a received packet is too large to accept. Only a node in Tarantool
-	 * mode (all protocol extensions off) rejects large packets. It imitates Tarantool,
-	 * which does not read packets above its maximum packet size.
+	 * mode rejects large packets. It imitates Tarantool, which does not read packets
+	 * above its maximum packet size.
 	 * <p>
 	 * Packets up to Tarantool's default size are accepted even if the configured maximum
 	 * is lower. An operator can therefore lower the maximum one node at a time, while the

@@ -254,7 +254,6 @@ public final class SwimProtocol {
 	 * destination address. For example, a seed node may be configured by host name but
 	 * advertise its IP address. That node must still accept the message.
 	 * @param to the destination address
-	 * @param message the message
 	 * @return {@code to}, or {@code null} if any process at that address may accept the
 	 * message
 	 */

@@ -7,8 +7,10 @@
  * types that {@code net.Platform} refers to.
  * <p>
  * A <em>rumor</em> is one gossiped member state. A <em>lifeline</em> is an idle TCP
- * connection for crash detection, and a <em>refusal</em> is an ICMP port unreachable.
- * With all extensions off, a node behaves like Tarantool's {@code membership} module.
+ * connection for crash detection, and a <em>refusal</em> is an ICMP port unreachable. A
+ * <em>boot id</em> is a random number that identifies a process. In <em>Tarantool
+ * mode</em>, all extensions are off, and a node behaves like Tarantool's
+ * {@code membership} module.
  * <h2>Layers</h2> The layers are listed from lowest to highest. A lower layer calls a
  * higher one only through a listener that it declares itself.
  * <ul>
@@ -21,7 +23,7 @@
  * lifelines.</li>
  * <li>{@code swim}: {@code SwimProtocol} is the facade, and {@code ProtocolWiring}
  * constructs the components. {@code EventProtocolBridge} connects the package
- * {@code publication}, which broadcasts application events.</li>
+ * {@code events}, which broadcasts application events.</li>
  * </ul>
  * <h2>The path of a packet</h2>
  * <ol>

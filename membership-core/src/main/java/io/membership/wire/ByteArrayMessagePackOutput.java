@@ -151,7 +151,8 @@ final class ByteArrayMessagePackOutput implements MessagePackOutput {
 			case 4 -> put(MessageFormat.FIXEXT4.code());
 			case 8 -> put(MessageFormat.FIXEXT8.code());
 			case 16 -> put(MessageFormat.FIXEXT16.code());
-			default -> length(body.length, MessageFormat.EXT8.code(), MessageFormat.EXT16.code(), MessageFormat.EXT32.code());
+			default ->
+				length(body.length, MessageFormat.EXT8.code(), MessageFormat.EXT16.code(), MessageFormat.EXT32.code());
 		}
 		put(type);
 		encoded(body);

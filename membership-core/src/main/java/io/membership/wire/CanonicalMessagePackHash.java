@@ -116,8 +116,8 @@ final class CanonicalMessagePackHash {
 		MessagePackInput.ExtensionHeader header = this.in.extensionHeader();
 		int content = this.in.consume(header.length());
 		byte[] body = this.in.bytesSince(content);
-		BigDecimal decimal = (header.type() == MessagePackExtensionTypes.DECIMAL)
-				? TarantoolDecimalCodec.decode(body) : null;
+		BigDecimal decimal = (header.type() == MessagePackExtensionTypes.DECIMAL) ? TarantoolDecimalCodec.decode(body)
+				: null;
 		if (decimal != null) {
 			body = TarantoolDecimalCodec.encode(decimal);
 		}

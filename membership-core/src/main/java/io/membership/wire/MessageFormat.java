@@ -10,7 +10,18 @@ import org.jspecify.annotations.Nullable;
  */
 enum MessageFormat {
 
-	POSFIXINT(0x00, ValueType.INTEGER), FIXMAP(0x80, ValueType.MAP), FIXARRAY(0x90, ValueType.ARRAY), FIXSTR(0xa0, ValueType.STRING), NIL(0xc0, ValueType.NIL), NEVER_USED(0xc1, null), FALSE(0xc2, ValueType.BOOLEAN), TRUE(0xc3, ValueType.BOOLEAN), BIN8(0xc4, ValueType.BINARY), BIN16(0xc5, ValueType.BINARY), BIN32(0xc6, ValueType.BINARY), EXT8(0xc7, ValueType.EXTENSION), EXT16(0xc8, ValueType.EXTENSION), EXT32(0xc9, ValueType.EXTENSION), FLOAT32(0xca, ValueType.FLOAT), FLOAT64(0xcb, ValueType.FLOAT), UINT8(0xcc, ValueType.INTEGER), UINT16(0xcd, ValueType.INTEGER), UINT32(0xce, ValueType.INTEGER), UINT64(0xcf, ValueType.INTEGER), INT8(0xd0, ValueType.INTEGER), INT16(0xd1, ValueType.INTEGER), INT32(0xd2, ValueType.INTEGER), INT64(0xd3, ValueType.INTEGER), FIXEXT1(0xd4, ValueType.EXTENSION), FIXEXT2(0xd5, ValueType.EXTENSION), FIXEXT4(0xd6, ValueType.EXTENSION), FIXEXT8(0xd7, ValueType.EXTENSION), FIXEXT16(0xd8, ValueType.EXTENSION), STR8(0xd9, ValueType.STRING), STR16(0xda, ValueType.STRING), STR32(0xdb, ValueType.STRING), ARRAY16(0xdc, ValueType.ARRAY), ARRAY32(0xdd, ValueType.ARRAY), MAP16(0xde, ValueType.MAP), MAP32(0xdf, ValueType.MAP), NEGFIXINT(0xe0, ValueType.INTEGER);
+	POSFIXINT(0x00, ValueType.INTEGER), FIXMAP(0x80, ValueType.MAP), FIXARRAY(0x90, ValueType.ARRAY),
+	FIXSTR(0xa0, ValueType.STRING), NIL(0xc0, ValueType.NIL), NEVER_USED(0xc1, null), FALSE(0xc2, ValueType.BOOLEAN),
+	TRUE(0xc3, ValueType.BOOLEAN), BIN8(0xc4, ValueType.BINARY), BIN16(0xc5, ValueType.BINARY),
+	BIN32(0xc6, ValueType.BINARY), EXT8(0xc7, ValueType.EXTENSION), EXT16(0xc8, ValueType.EXTENSION),
+	EXT32(0xc9, ValueType.EXTENSION), FLOAT32(0xca, ValueType.FLOAT), FLOAT64(0xcb, ValueType.FLOAT),
+	UINT8(0xcc, ValueType.INTEGER), UINT16(0xcd, ValueType.INTEGER), UINT32(0xce, ValueType.INTEGER),
+	UINT64(0xcf, ValueType.INTEGER), INT8(0xd0, ValueType.INTEGER), INT16(0xd1, ValueType.INTEGER),
+	INT32(0xd2, ValueType.INTEGER), INT64(0xd3, ValueType.INTEGER), FIXEXT1(0xd4, ValueType.EXTENSION),
+	FIXEXT2(0xd5, ValueType.EXTENSION), FIXEXT4(0xd6, ValueType.EXTENSION), FIXEXT8(0xd7, ValueType.EXTENSION),
+	FIXEXT16(0xd8, ValueType.EXTENSION), STR8(0xd9, ValueType.STRING), STR16(0xda, ValueType.STRING),
+	STR32(0xdb, ValueType.STRING), ARRAY16(0xdc, ValueType.ARRAY), ARRAY32(0xdd, ValueType.ARRAY),
+	MAP16(0xde, ValueType.MAP), MAP32(0xdf, ValueType.MAP), NEGFIXINT(0xe0, ValueType.INTEGER);
 
 	private static final MessageFormat[] BY_FIRST_BYTE = new MessageFormat[256];
 

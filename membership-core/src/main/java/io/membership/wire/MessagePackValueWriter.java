@@ -49,7 +49,6 @@ final class MessagePackValueWriter {
 
 	/**
 	 * Writes a value.
-	 * @param value the value
 	 * @param name the name of the value in exception messages
 	 * @throws InvalidPayloadException if the value or a nested value cannot be sent
 	 */

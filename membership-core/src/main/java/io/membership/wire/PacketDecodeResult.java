@@ -14,7 +14,6 @@ public sealed interface PacketDecodeResult {
 	/**
 	 * The result for a packet that holds a valid message.
 	 *
-	 * @param message the message
 	 * @param skipped the number of invalid elements, such as rumors, that were left out
 	 * of the message. The metrics count them under {@link DropReason#BAD_EVENT}.
 	 */

@@ -69,7 +69,8 @@ final class RumorReader {
 		byte incarnation = this.in.byteAt(start + 1);
 		byte payload = this.in.byteAt(start + 2);
 		byte timeToLive = this.in.byteAt(start + 3);
-		if (status < 1 || status > STATUSES.length || incarnation < 1 || payload != MessageFormat.NIL.code() || timeToLive < 0) {
+		if (status < 1 || status > STATUSES.length || incarnation < 1 || payload != MessageFormat.NIL.code()
+				|| timeToLive < 0) {
 			return null;
 		}
 		this.in.consume(4);

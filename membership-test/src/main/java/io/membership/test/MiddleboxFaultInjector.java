@@ -13,8 +13,6 @@ import io.membership.test.MiddleboxRules.Verdict;
  * Injects random faults of middleboxes (firewalls and proxies) into a
  * {@link FaultScenarioCluster}. A middlebox serves a whole machine, so its fault affects
  * all members with the same IP address.
- *
- * @param cluster the cluster
  */
 record MiddleboxFaultInjector(FaultScenarioCluster cluster) {
 

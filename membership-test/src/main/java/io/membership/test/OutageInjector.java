@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 /**
  * Injects outages that keep running nodes from communicating: network partitions, blocked
  * UDP and paused hosts.
- *
- * @param cluster the cluster
  */
 record OutageInjector(FaultScenarioCluster cluster) {
 

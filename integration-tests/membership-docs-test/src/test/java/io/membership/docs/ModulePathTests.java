@@ -28,8 +28,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 @Tag("slow")
 class ModulePathTests {
 
-	private static final List<String> JARS = List.of("membership-core", "membership-test", "jspecify", 
-			"slf4j-api");
+	private static final List<String> JARS = List.of("membership-core", "membership-test", "jspecify", "slf4j-api");
 
 	/** Suppresses SLF4J's warning that no provider is present. */
 	@BeforeEach

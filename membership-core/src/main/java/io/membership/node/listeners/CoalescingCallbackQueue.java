@@ -65,7 +65,6 @@ public final class CoalescingCallbackQueue implements Backlog {
 
 	/**
 	 * Queues a callback, unless an equal one is already queued.
-	 * @param callback the callback
 	 * @return {@code false} if the thread is not running
 	 */
 	public boolean call(Runnable callback) {

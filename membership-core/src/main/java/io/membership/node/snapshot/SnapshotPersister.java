@@ -111,7 +111,8 @@ public final class SnapshotPersister {
 			this.snapshotSupplier = snapshotSupplier;
 			this.nextDelay = SnapshotPersister.this.checkInterval;
 			BooleanSupplier step = this::saveNext;
-			this.thread = Threads.create(threadName, () -> SnapshotPersister.this.errors.runLoop("the snapshot writer", step));
+			this.thread = Threads.create(threadName,
+					() -> SnapshotPersister.this.errors.runLoop("the snapshot writer", step));
 		}
 
 		void start() {

@@ -62,7 +62,6 @@ public final class ErrorReporter {
 	/**
 	 * Counts an error, and logs it unless the rate limit is reached.
 	 * @param context the activity that failed; converted to a string only if it is logged
-	 * @param error the error
 	 */
 	public void report(Object context, Throwable error) {
 		this.count.incrementAndGet();
@@ -111,7 +110,8 @@ public final class ErrorReporter {
 		String name = error.getClass().getName() + (hasLocation ? trace[0].toString() : "");
 		synchronized (this.kinds) {
 			boolean isOverLimit = this.kinds.size() >= MAX_KINDS && !this.kinds.containsKey(name);
-			return this.kinds.computeIfAbsent(isOverLimit ? "" : name, (key) -> new LogThrottle(logger, LOG_INTERVAL, this.nanoTime));
+			return this.kinds.computeIfAbsent(isOverLimit ? "" : name,
+					(key) -> new LogThrottle(logger, LOG_INTERVAL, this.nanoTime));
 		}
 	}
 

@@ -1,6 +1,6 @@
 /**
  * Holds what the other parts of a node share: the member list that application threads
- * read, error reporting and uninterruptible waits. Not API.
+ * read and error reporting. Not API.
  */
 @NullMarked
 package io.membership.node.state;

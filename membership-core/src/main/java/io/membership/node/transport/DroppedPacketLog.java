@@ -81,10 +81,12 @@ public final class DroppedPacketLog {
 		Long lastLogged = this.lastLoggedBySource.get(source);
 		if (lastLogged == null || now - lastLogged >= SOURCE_INTERVAL_NANOS) {
 			this.lastLoggedBySource.put(source, now);
-			this.anySource.log(logger.atWarn()
-				.addKeyValue("membership.source", from::toString)
-				.addKeyValue("membership.reason", reason::displayName), "Dropped a packet: from={} reason={}.{} (logged once an hour for each host)", from, reason,
-						advice(reason));
+			this.anySource.log(
+					logger.atWarn()
+						.addKeyValue("membership.source", from::toString)
+						.addKeyValue("membership.reason", reason::displayName),
+					"Dropped a packet: from={} reason={}.{} (logged once an hour for each host)", from, reason,
+					advice(reason));
 		}
 	}
 

@@ -124,11 +124,12 @@ public final class LargePacketLossDetector {
 
 	/** Warns, at a limited rate, that large packets to or from a peer are lost. */
 	public void warn(MemberUri peer) {
-		this.warning.log(logger.atWarn()
-				.addKeyValue("membership.uri", peer::toString), "Large packets to or from {} appear to be lost, although small packets arrive. The "
+		this.warning.log(logger.atWarn().addKeyValue("membership.uri", peer::toString),
+				"Large packets to or from {} appear to be lost, although small packets arrive. The "
 						+ "network's MTU is probably too small. Lower membership.max-packet-size (maxPacketSize, "
 						+ "currently {} bytes) on all members, but keep the limit large enough for member metadata "
-						+ "and events (logged at most every 10 min)", peer, this.maxPacketSize.getAsInt());
+						+ "and events (logged at most every 10 min)",
+				peer, this.maxPacketSize.getAsInt());
 	}
 
 	/** Tracks the unanswered requests of one kind for each peer. */

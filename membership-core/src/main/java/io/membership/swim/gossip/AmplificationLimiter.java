@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * If a message exceeds the credit, this class queues the message and pings the address. A
  * PING, ACK or NACK is sent at once instead, but without the piggybacked <em>rumors</em>
- * (gossiped member states) that exceed the credit. Those rumors are queued.
+ * that exceed the credit. Those rumors are queued.
  * <p>
  * Addresses that the application supplies need no validation. Validation is disabled if
  * all protocol extensions are off, because Tarantool has no such limit.

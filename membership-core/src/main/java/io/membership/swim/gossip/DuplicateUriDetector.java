@@ -141,9 +141,8 @@ public final class DuplicateUriDetector {
 	}
 
 	/**
-	 * Decides whether to refute a rumor about this node now. A rumor is a gossiped member
-	 * state. The given rumor reports this node as alive, but with a state that this
-	 * process never announced.
+	 * Decides whether to refute a rumor about this node now. The given rumor reports this
+	 * node as alive, but with a state that this process never announced.
 	 * <p>
 	 * If the rumor has the boot id of another process, this method also counts the rumor
 	 * as an observation of that process.

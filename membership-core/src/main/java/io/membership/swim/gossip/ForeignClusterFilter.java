@@ -184,10 +184,9 @@ public final class ForeignClusterFilter {
 	}
 
 	/**
-	 * Returns whether a rumor (gossiped member state) must be ignored. A rumor is ignored
-	 * if it describes an unknown node that may belong to another cluster. If such a rumor
-	 * has the status alive, this method pings the unknown node to check its cluster.
-	 * @param rumor the rumor
+	 * Returns whether a rumor must be ignored. A rumor is ignored if it describes an
+	 * unknown node that may belong to another cluster. If such a rumor has the status
+	 * alive, this method pings the unknown node to check its cluster.
 	 * @param reporter the sender of the rumor, or {@code null} if unknown
 	 */
 	boolean rejectIfUnverified(Rumor rumor, @Nullable MemberUri reporter) {

@@ -17,10 +17,9 @@ import io.membership.swim.state.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes rumors (gossiped member states), both received and created locally (SWIM
- * §4.2). A rumor that supersedes the known state is applied to the member table and
- * gossiped. A rumor about this node is passed to {@link LocalMemberAnnouncer}, which
- * refutes it if necessary.
+ * Processes rumors, both received and created locally (SWIM §4.2). A rumor that
+ * supersedes the known state is applied to the member table and gossiped. A rumor about
+ * this node is passed to {@link LocalMemberAnnouncer}, which refutes it if necessary.
  */
 public final class GossipHandler {
 
@@ -146,8 +145,7 @@ public final class GossipHandler {
 	 * The rumor is changed only if both of these signs of a crash are present:
 	 * <ul>
 	 * <li>The dead member's port is known to be closed.</li>
-	 * <li>This node's lifeline to the member broke. A lifeline is an idle TCP connection
-	 * for crash detection.</li>
+	 * <li>This node's lifeline to the member broke.</li>
 	 * </ul>
 	 */
 	private Rumor withWitnesses(Rumor rumor) {
@@ -258,8 +256,8 @@ public final class GossipHandler {
 
 	/**
 	 * Sets the allow list, which removes all members that are not on the list. Queued
-	 * rumors about the removed members are dropped. In Tarantool mode (all protocol
-	 * extensions off), all queued rumors are dropped.
+	 * rumors about the removed members are dropped. In Tarantool mode, all queued rumors
+	 * are dropped.
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.table.setAllowedMembers(uris);

@@ -28,9 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Announces the state of the local member, and refutes incorrect rumors about that member
- * (SWIM §4.2). A <em>rumor</em> is a gossiped member state. Every change and every
- * refutation uses a new incarnation, because other members accept only one version of
- * each incarnation.
+ * (SWIM §4.2). Every change and every refutation uses a new incarnation, because other
+ * members accept only one version of each incarnation.
  * <p>
  * With {@link MembershipExtension#IDENTITY}, the first incarnation is taken from the wall
  * clock. A restarted node therefore starts with a higher incarnation than it had before,
@@ -105,10 +104,10 @@ public final class LocalMemberAnnouncer {
 	/**
 	 * Announces this node as alive, at startup or under a new URI.
 	 * <p>
-	 * In Tarantool mode (all protocol extensions off), a node with a payload starts at
-	 * incarnation 2 instead of 1. Another member may already have added this node by URI,
-	 * and stored it as incarnation 1 without a payload. That member would ignore a
-	 * payload that arrives with incarnation 1.
+	 * In Tarantool mode, a node with a payload starts at incarnation 2 instead of 1.
+	 * Another member may already have added this node by URI, and stored it as
+	 * incarnation 1 without a payload. That member would ignore a payload that arrives
+	 * with incarnation 1.
 	 * @param minIncarnation the lowest incarnation that other members are expected to
 	 * accept
 	 */
@@ -247,9 +246,8 @@ public final class LocalMemberAnnouncer {
 	 * the known incarnation.
 	 * <p>
 	 * The check applies to rumors about this node, and to rumors about members that
-	 * announce a boot id. A <em>boot id</em> is a random number that identifies a
-	 * process. Members with a boot id run the same check, so they never adopt an
-	 * implausible incarnation.
+	 * announce a boot id. Members with a boot id run the same check, so they never adopt
+	 * an implausible incarnation.
 	 * <p>
 	 * The check does not apply to rumors about members without a boot id, because those
 	 * members do not run the check. For example, a Tarantool member that receives a

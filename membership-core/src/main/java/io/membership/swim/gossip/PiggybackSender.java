@@ -18,8 +18,8 @@ import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
 
 /**
- * Sends PINGs and ACKs with piggybacked rumors (gossiped member states). As in
- * Tarantool's {@code send_message}, a packet is filled in this order:
+ * Sends PINGs and ACKs with piggybacked rumors. As in Tarantool's {@code send_message}, a
+ * packet is filled in this order:
  * <ol>
  * <li>the state of the recipient, so that the recipient can refute it;</li>
  * <li>the state of this node;</li>
@@ -85,7 +85,7 @@ public final class PiggybackSender {
 	}
 
 	/**
-	 * Resends a PING without queued rumors, to detect a refusal (ICMP port unreachable).
+	 * Resends a PING without queued rumors, to detect a refusal.
 	 */
 	public void resendPing(MemberUri to, ProbeData data, Runnable onRefused) {
 		this.limiter.probeRefusal(to, startPacket(to, pingOf(data), true).message(), onRefused);

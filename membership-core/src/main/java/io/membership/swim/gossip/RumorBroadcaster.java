@@ -25,9 +25,8 @@ import io.membership.swim.state.Scheduler;
 import io.membership.swim.state.Suspicion;
 
 /**
- * Forwards new rumors (member state updates) immediately, without waiting for a gossip
- * round. Joins, metadata changes, suspicions, refutations and deaths all use this
- * broadcast.
+ * Forwards new rumors immediately, without waiting for a gossip round. Joins, metadata
+ * changes, suspicions, refutations and deaths all use this broadcast.
  * <p>
  * Each node forwards a rumor once to three members. The first recipient is the node's
  * successor on the {@code MemberRing}, so the rumor travels around the ring and reaches
@@ -298,7 +297,6 @@ final class RumorBroadcaster {
 	/**
 	 * A rumor of the current broadcast.
 	 *
-	 * @param rumor the rumor
 	 * @param number the position in the order in which rumors were added
 	 */
 	private record NumberedRumor(Rumor rumor, int number) {

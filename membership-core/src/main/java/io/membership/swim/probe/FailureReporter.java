@@ -168,10 +168,9 @@ public final class FailureReporter {
 	 * Returns the members that witnessed the target's crash, or {@code null} if no crash
 	 * is proven.
 	 * <p>
-	 * The proof has two parts. First, this node's lifeline to the target broke. A
-	 * lifeline is an idle TCP connection that is kept open to detect a crash. Second, the
-	 * target's UDP port was found closed. With this proof, the target is reported as dead
-	 * without being suspected first.
+	 * The proof has two parts. First, this node's lifeline to the target broke. Second,
+	 * the target's UDP port was found closed. With this proof, the target is reported as
+	 * dead without being suspected first.
 	 */
 	private @Nullable RumorExtensionFields proofOfCrash(Probe probe) {
 		return (probe.reason() == Probe.Reason.LIFELINE_BROKEN

@@ -22,14 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a refusal (ICMP port unreachable) means that a member's process has
- * ended. A refusal can also come from a firewall that rejects packets for a running
- * process.
+ * Decides whether a refusal means that a member's process has ended. A refusal can also
+ * come from a firewall that rejects packets for a running process.
  * <p>
  * This node ignores a refusal in three cases:
  * <ul>
- * <li>Its lifeline (idle TCP connection for crash detection) to the member is still open.
- * If the process had ended, the operating system would have closed the connection.</li>
+ * <li>Its lifeline to the member is still open. If the process had ended, the operating
+ * system would have closed the connection.</li>
  * <li>The member's last ACK came through an indirect prober. The direct path was
  * therefore already failing while the member was running.</li>
  * <li>This node's own network may be faulty: several of its lifelines broke at once, or

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The indirect phase of one probe: records the members that were asked to probe the
- * target, and their NACKs and refusals (SWIM §4.1, Lifeguard §IV.A). A refusal is an ICMP
- * port unreachable from the target's host. A NACK also shows that this node can still
- * receive packets.
+ * target, and their NACKs and refusals (SWIM §4.1, Lifeguard §IV.A). A NACK also shows
+ * that this node can still receive packets.
  */
 final class IndirectProbe {
 
@@ -108,9 +107,8 @@ final class IndirectProbe {
 	 * proven. The gossip about the target's death names these witnesses.
 	 * <p>
 	 * Call this method only after the lifeline between {@code prober} and the target has
-	 * broken. A lifeline is an idle TCP connection that is kept open to detect a crash.
-	 * The broken lifeline makes {@code prober} a witness, even if {@code prober} received
-	 * no refusal.
+	 * broken. The broken lifeline makes {@code prober} a witness, even if {@code prober}
+	 * received no refusal.
 	 * @param prober the member that started the probe
 	 * @param target the probed member
 	 * @param witnesses decides whether the witnesses are sufficient

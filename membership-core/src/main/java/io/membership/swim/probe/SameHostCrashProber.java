@@ -23,10 +23,9 @@ import io.membership.swim.state.Suspicion;
 /**
  * Speeds up the detection of crashes when several members on one host stop together.
  * <p>
- * Fast crash detection depends on <em>refusals</em>. A refusal is the ICMP port
- * unreachable error that a host sends for a packet to a closed port. A Linux host sends
- * each other host at most six refusals at once and then one per second, across all its
- * ports. Refusals to its own processes are not limited.
+ * Fast crash detection depends on <em>refusals</em>. A Linux host sends each other host
+ * at most six refusals at once and then one per second, across all its ports. Refusals to
+ * its own processes are not limited.
  * <p>
  * This class works around the limit in two ways. When a member fails, this class
  * immediately probes the other members on the same host, before gossip and indirect
@@ -144,10 +143,8 @@ public final class SameHostCrashProber {
 	 * suspect's host has recently sent refusals. Those refusals may have used up the
 	 * host's ICMP rate limit, leaving no refusal for this suspect.
 	 * <p>
-	 * No further check is needed if the suspect uses lifelines. A lifeline is an idle TCP
-	 * connection between two members, which breaks when one of them crashes. A member
-	 * whose lifeline to the suspect broke has already asked members on other hosts to
-	 * check the port.
+	 * No further check is needed if the suspect uses lifelines. A member whose lifeline
+	 * to the suspect broke has already asked members on other hosts to check the port.
 	 */
 	private boolean needsMoreRefusals(MemberUri suspect) {
 		Long nanos = this.refusingHosts.get(suspect.host());

@@ -14,16 +14,6 @@ import org.jspecify.annotations.Nullable;
 public interface AddressResolver {
 
 	/**
-	 * Returns an opaque key for a member's current address.
-	 * @param member the member
-	 * @return a key that stays equal until the address changes, or {@code null} if there
-	 * is none
-	 */
-	default @Nullable Object addressKeyOf(MemberUri member) {
-		return null;
-	}
-
-	/**
 	 * Returns whether two members run on the same host, as far as their names and
 	 * addresses show.
 	 * @param one a member
@@ -39,7 +29,6 @@ public interface AddressResolver {
 	 * when the member does not respond, or when a different member responds in its place.
 	 * The call has no effect if the member's URI contains an IP address rather than a
 	 * host name.
-	 * @param member the member
 	 */
 	default void recheckAddress(MemberUri member) {
 	}
@@ -48,14 +37,12 @@ public interface AddressResolver {
 	 * Reports that a member has replied, which confirms its address. The reply must
 	 * answer the last message that this node sent to the member. Call this method while
 	 * that reply is being processed.
-	 * @param member the member
 	 */
 	default void confirmAddress(MemberUri member) {
 	}
 
 	/**
 	 * Reports that a member now responds over a different route.
-	 * @param member the member
 	 * @param via the member that relayed the response, or {@code null} for a direct
 	 * response
 	 */

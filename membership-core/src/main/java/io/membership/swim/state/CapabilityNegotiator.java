@@ -87,8 +87,7 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Records whether this node accepts lifelines (idle TCP connections for crash
-	 * detection).
+	 * Records whether this node accepts lifelines.
 	 */
 	public void acceptsLifelines(boolean accepts) {
 		this.acceptsLifelines = accepts;
@@ -135,8 +134,8 @@ public final class CapabilityNegotiator {
 	}
 
 	/**
-	 * Removes the extension fields from a rumor (gossiped member state) if all of this
-	 * node's protocol extensions are off.
+	 * Removes the extension fields from a rumor if all of this node's protocol extensions
+	 * are off.
 	 */
 	public Rumor stripUnsupportedFields(Rumor rumor) {
 		return this.table.isTarantoolMode() ? rumor.with(RumorExtensionFields.NONE) : rumor;

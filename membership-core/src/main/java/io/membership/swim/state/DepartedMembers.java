@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  * on in the same way. A cluster with daily joins would never remove X.
  * <p>
  * A tombstone prevents outdated gossip from reviving the member. The tombstone rejects
- * every rumor (gossiped member state) that is not newer than the member's last state.
- * Each rejected rumor extends the tombstone's lifetime. This is needed because some
- * nodes, such as Tarantool nodes, never remove departed members and gossip about them
- * indefinitely.
+ * every rumor that is not newer than the member's last state. Each rejected rumor extends
+ * the tombstone's lifetime. This is needed because some nodes, such as Tarantool nodes,
+ * never remove departed members and gossip about them indefinitely.
  */
 public final class DepartedMembers {
 

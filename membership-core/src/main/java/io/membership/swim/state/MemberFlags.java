@@ -26,9 +26,8 @@ public final class MemberFlags {
 	private boolean payloadOutdated;
 
 	/**
-	 * Whether the member's boot id may be outdated. A boot id is a random number that
-	 * identifies the member's process. The id may be outdated if it was received with an
-	 * earlier incarnation of the member.
+	 * Whether the member's boot id may be outdated. The id may be outdated if it was
+	 * received with an earlier incarnation of the member.
 	 */
 	private boolean bootIdOutdated;
 
@@ -45,8 +44,7 @@ public final class MemberFlags {
 	private boolean foreign;
 
 	/**
-	 * Whether the lifeline to the member broke, and the member has not responded since. A
-	 * lifeline is an idle TCP connection that is kept open to detect a crash.
+	 * Whether the lifeline to the member broke, and the member has not responded since.
 	 */
 	private boolean lifelineBroken;
 

@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the state of all known members. This is the only class that applies rumors to the
  * member list and publishes the resulting changes.
  * <p>
- * A rumor is a gossiped member state. A payload is a member's metadata. A boot id is the
- * random id of a member's process.
+ * A rumor is a gossiped member state. A payload is a member's metadata.
  * <p>
  * A rumor about a new incarnation can lack the payload or the boot id. For example, the
  * sender may have had no room in the packet, or may not support boot ids. Both values are

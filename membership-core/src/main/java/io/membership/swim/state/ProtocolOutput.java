@@ -61,7 +61,6 @@ public interface ProtocolOutput {
 
 	/**
 	 * Delivers an application event from another member to this node's listeners.
-	 * @param event the event
 	 */
 	default void deliver(PublishedEvent event) {
 	}

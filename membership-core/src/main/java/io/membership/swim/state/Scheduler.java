@@ -34,7 +34,6 @@ public interface Scheduler {
 	 * {@code StackOverflowError}, it is retried after at least the same delay, unless it
 	 * has been canceled.
 	 * @param delay the delay, zero or more
-	 * @param task the task
 	 * @return a handle that cancels the task
 	 */
 	Cancellable schedule(Duration delay, Runnable task);

@@ -23,20 +23,18 @@ public interface Transport {
 	 * Sends a message. If the recipient's host name is not resolved yet, the message is
 	 * queued. If the lookup then fails, {@code SwimProtocol.undeliverable} is called.
 	 * @param to the recipient
-	 * @param message the message
 	 * @return whether the message was sent or queued, or why not
 	 */
 	SendResult send(MemberUri to, Message message);
 
 	/**
-	 * Resends a message to find out whether the recipient's host refuses it. A refusal is
-	 * an ICMP port unreachable error. The call is harmless on networks that do not
-	 * deliver refusals. The absence of a refusal does not prove that the port is open.
+	 * Resends a message to find out whether the recipient's host refuses it. The call is
+	 * harmless on networks that do not deliver refusals. The absence of a refusal does
+	 * not prove that the port is open.
 	 * <p>
 	 * Nothing is sent if the recipient's address is unknown, or if too many earlier calls
 	 * are still waiting for a refusal.
 	 * @param to the recipient of the original message
-	 * @param message the message
 	 * @param onRefused called asynchronously, at most once, if the host refuses the
 	 * packet
 	 */
@@ -53,7 +51,6 @@ public interface Transport {
 
 	/**
 	 * Opens a lifeline to a member that accepts lifelines, and reconnects when necessary.
-	 * @param member the member
 	 * @param listener notified asynchronously each time the lifeline opens, closes or
 	 * fails to open
 	 * @return a handle that closes the lifeline and ends the notifications
@@ -66,7 +63,6 @@ public interface Transport {
 	/**
 	 * Returns how much longer to wait for a member's response when messages travel over
 	 * TCP. The extra time is needed to open a TCP connection in each direction.
-	 * @param member the member
 	 * @return the extra time, or zero if this node does not reach members by TCP
 	 */
 	default Duration connectionDelay(MemberUri member) {
@@ -77,7 +73,6 @@ public interface Transport {
 	 * Returns whether a member is reachable only by TCP: its last message arrived by TCP,
 	 * and UDP is known to fail. An ICMP port unreachable error for such a member may come
 	 * from a firewall rather than from a crash.
-	 * @param member the member
 	 * @return whether only TCP reaches the member
 	 */
 	default boolean isReachedOnlyByTcp(MemberUri member) {
@@ -98,7 +93,6 @@ public interface Transport {
 	/**
 	 * Reports that large packets to or from a member are lost while small packets arrive.
 	 * The protocol repeats the call as long as it observes this.
-	 * @param member the member
 	 */
 	default void largePacketsLost(MemberUri member) {
 	}

@@ -93,8 +93,7 @@ class PublishedModulesTests {
 			try (JarFile jar = new JarFile(file)) {
 				assertThat(jar.getInputStream(jar.getEntry("META-INF/LICENSE"))).as(file.getName())
 					.hasBinaryContent(Files.readAllBytes(ROOT.resolve("LICENSE")));
-				assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version"))
-					.as(file.getName())
+				assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version")).as(file.getName())
 					.isEqualTo(version(ROOT));
 			}
 		}

@@ -27,11 +27,10 @@ class StarterTests {
 
 	/** The starter's exact transitive dependencies. */
 	private static final Set<String> STARTER = Set.of("membership-core", "membership-spring-boot-autoconfigure",
-			"spring-boot-starter", "spring-boot", "spring-boot-autoconfigure",
-			"spring-boot-starter-logging", "logback-classic", "logback-core", "log4j-to-slf4j", "log4j-api",
-			"jul-to-slf4j", "slf4j-api", "spring-aop", "spring-beans", "spring-context", "spring-core",
-			"spring-expression", "commons-logging", "micrometer-commons", "micrometer-observation",
-			"jakarta.annotation-api", "jspecify", "snakeyaml");
+			"spring-boot-starter", "spring-boot", "spring-boot-autoconfigure", "spring-boot-starter-logging",
+			"logback-classic", "logback-core", "log4j-to-slf4j", "log4j-api", "jul-to-slf4j", "slf4j-api", "spring-aop",
+			"spring-beans", "spring-context", "spring-core", "spring-expression", "commons-logging",
+			"micrometer-commons", "micrometer-observation", "jakarta.annotation-api", "jspecify", "snakeyaml");
 
 	/** The test dependencies and the starter's own empty jar. */
 	private static final Set<String> IGNORED = Set.of("membership-spring-boot-starter",

@@ -25,7 +25,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Checks the package structure: the dependencies between features, the layers of service discovery and of exclusive jobs, and the absence of cycles.
+ * Checks the package structure: the dependencies between features, the layers of service
+ * discovery and of exclusive jobs, and the absence of cycles.
  */
 @AnalyzeClasses(packages = "io.membership.spring", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")
@@ -57,8 +58,8 @@ class LayerTests {
 			"prometheus", "configserver", "settings", "cache", "calls", "ejection"));
 
 	@ArchTest
-	static final ArchRule exclusiveIsLayered = layers("exclusive", List.of("context", "time", "schedule", "storage", "lease",
-			"job", "fencing", "coordination", "recovery", "integration"));
+	static final ArchRule exclusiveIsLayered = layers("exclusive", List.of("context", "time", "schedule", "storage",
+			"lease", "job", "fencing", "coordination", "recovery", "integration"));
 
 	@ArchTest
 	static final ArchRule packagesHaveNoCycles = slices().matching("io.membership.spring.boot.(**)")
@@ -93,8 +94,8 @@ class LayerTests {
 			.filter((name) -> name.contains(".internal."))
 			.map((name) -> name.replaceAll(".*\\.|\\$.*", ""))
 			.distinct()).containsExactlyInAnyOrder("ServiceDescription", "ServiceDescriptionReader",
-					"LoadBalancerShareReporter", "KeyRotationCoordinator", "KeyRotationResponder",
-					"RotationOutcome", "RotationRejectedException", "RotationReply");
+					"LoadBalancerShareReporter", "KeyRotationCoordinator", "KeyRotationResponder", "RotationOutcome",
+					"RotationRejectedException", "RotationReply");
 	}
 
 	private static Stream<Dependency> betweenFeatures(JavaClasses classes) {

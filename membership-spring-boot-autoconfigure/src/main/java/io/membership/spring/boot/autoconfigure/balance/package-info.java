@@ -1,5 +1,6 @@
 /**
- * The auto-configuration of the load balancer. The implementation is in {@code discovery.internal.balancing}.
+ * The auto-configuration of the load balancer. The implementation is in
+ * {@code discovery.internal.balancing}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.balance;

@@ -97,9 +97,10 @@ public final class MembershipBusAutoConfiguration {
 		}
 
 		@Bean("membership.busRefreshLock")
-		ServiceRefreshLock membershipBusRefreshLock(ClusterBusTransport transport, ServiceMatcher matcher, ApplicationContext context,
-				DelayedTaskScheduler timer) {
-			return new ServiceRefreshLock(transport, matcher.getBusId(), context, System::nanoTime, timer.delayedExecutors("membership-bus-lock"));
+		ServiceRefreshLock membershipBusRefreshLock(ClusterBusTransport transport, ServiceMatcher matcher,
+				ApplicationContext context, DelayedTaskScheduler timer) {
+			return new ServiceRefreshLock(transport, matcher.getBusId(), context, System::nanoTime,
+					timer.delayedExecutors("membership-bus-lock"));
 		}
 
 		@Bean("membership.busRefreshTurn")

@@ -193,10 +193,7 @@ final class RollingRefreshCoordinator extends PublishedEventReceiver {
 				if (result != null) {
 					return result;
 				}
-				if (this.transport.node()
-					.member(request.member())
-					.filter(MemberStatuses::isAliveOrSuspect)
-					.isEmpty()) {
+				if (this.transport.node().member(request.member()).filter(MemberStatuses::isAliveOrSuspect).isEmpty()) {
 					return "the member left or was declared dead";
 				}
 			}

@@ -84,7 +84,8 @@ final class ServiceRefreshLock extends PublishedEventReceiver implements Applica
 
 	private volatile long startNanos;
 
-	ServiceRefreshLock(ClusterBusTransport transport, String busId, ApplicationContext context, LongSupplier nanoTime, Function<Duration, Executor> delayedExecutor) {
+	ServiceRefreshLock(ClusterBusTransport transport, String busId, ApplicationContext context, LongSupplier nanoTime,
+			Function<Duration, Executor> delayedExecutor) {
 		super("membership-bus-lock", transport.node(), transport.tracing());
 		this.transport = transport;
 		this.context = context;

@@ -80,7 +80,8 @@ final class NonBlockingCacheEvictor {
 		// A transaction may still commit after this executor has shut down. The rejection
 		// handler then runs the eviction on the calling thread.
 		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, SLOW_EVICTION_THRESHOLD.toSeconds(),
-				TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.factory("membership-cache-eviction"), (task, pool) -> task.run());
+				TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.factory("membership-cache-eviction"),
+				(task, pool) -> task.run());
 		this.delayedExecutor = delayedExecutor;
 		this.tracing = tracing;
 	}

@@ -324,8 +324,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			if (this.executor != null) {
 				return;
 			}
-			ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(
-					Threads.factory("membership-dashboard"));
+			ScheduledExecutorService started = Executors
+				.newSingleThreadScheduledExecutor(Threads.factory("membership-dashboard"));
 			this.executor = started;
 			this.eventIdPrefix = UUID.randomUUID().toString().substring(0, 8);
 			scheduleEvery(started, REACHABILITY_POLL_INTERVAL, this::publishReachability);

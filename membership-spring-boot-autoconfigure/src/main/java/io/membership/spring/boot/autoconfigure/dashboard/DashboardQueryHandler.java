@@ -130,7 +130,6 @@ final class DashboardQueryHandler {
 	/**
 	 * Looks up the member that is currently responsible for a job, or for one key of a
 	 * job that is split by key.
-	 * @param jobName the job name
 	 * @param key the key, or {@code null} for the owner of the whole job
 	 */
 	String owner(@Nullable String jobName, @Nullable String key) {

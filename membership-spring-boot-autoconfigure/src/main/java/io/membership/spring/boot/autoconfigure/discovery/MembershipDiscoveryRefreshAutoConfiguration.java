@@ -30,8 +30,7 @@ public final class MembershipDiscoveryRefreshAutoConfiguration {
 	 */
 	@Bean("membership.discoveryRefresher")
 	PropertyRefreshListener.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {
-		return new PropertyRefreshListener.Participant("The service description",
-				1, registry::refresh);
+		return new PropertyRefreshListener.Participant("The service description", 1, registry::refresh);
 	}
 
 }

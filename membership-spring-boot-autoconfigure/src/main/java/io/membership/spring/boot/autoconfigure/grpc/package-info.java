@@ -1,5 +1,6 @@
 /**
- * The auto-configuration for gRPC. The implementation is in {@code discovery.internal.grpc}.
+ * The auto-configuration for gRPC. The implementation is in
+ * {@code discovery.internal.grpc}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.grpc;

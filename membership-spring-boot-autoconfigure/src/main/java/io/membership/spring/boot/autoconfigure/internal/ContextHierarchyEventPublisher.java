@@ -72,8 +72,7 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	 */
 	public ContextHierarchyEventPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
 		// Replay on a new thread, so that a starting context never waits for a listener
-		this(context, errorHandler,
-				Threads.threadPerTask("membership-context-events"));
+		this(context, errorHandler, Threads.threadPerTask("membership-context-events"));
 	}
 
 	/**

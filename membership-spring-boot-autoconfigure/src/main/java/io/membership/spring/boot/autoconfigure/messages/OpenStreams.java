@@ -24,7 +24,8 @@ final class OpenStreams {
 
 	private final Set<TopicStream<?>> streams = ConcurrentHashMap.newKeySet();
 
-	private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(MAX_THREADS, Threads.factory("membership-message-streams"), new ThreadPoolExecutor.DiscardPolicy());
+	private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(MAX_THREADS,
+			Threads.factory("membership-message-streams"), new ThreadPoolExecutor.DiscardPolicy());
 
 	private final DropCounter drops;
 

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The application code that answers the requests of a topic, with its declared types.
  *
- * @param topic the topic
  * @param requestType the only type that is deserialized, or {@link Void} for none
  * @param acceptsNull whether the request may be {@code null}
  * @param replyType the declared type of the reply

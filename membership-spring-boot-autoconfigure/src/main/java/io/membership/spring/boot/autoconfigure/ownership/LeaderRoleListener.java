@@ -11,7 +11,6 @@ interface LeaderRoleListener {
 
 	/**
 	 * Called when {@link RoleOwnershipTracker#isGranted()} has changed.
-	 * @param role the role
 	 * @param publisher delivers an event to all listeners, even if one of them fails
 	 */
 	void onRoleChanged(RoleOwnershipTracker role, ApplicationEventPublisher publisher);
@@ -19,7 +18,6 @@ interface LeaderRoleListener {
 	/**
 	 * Called when one application context in a hierarchy closes, but this instance keeps
 	 * the role for the remaining contexts.
-	 * @param role the role
 	 * @param publisher delivers an event only to the listeners of the closing context
 	 */
 	void onContextClosing(RoleOwnershipTracker role, ApplicationEventPublisher publisher);

@@ -19,7 +19,6 @@ import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Unsubscribe
  * which {@code docs/websocket.md} describes.
  *
  * @param epoch a random number that identifies one run of the sending application
- * @param message the message
  */
 record RegistryEnvelope(long epoch, RegistryMessage message) {
 

@@ -40,7 +40,6 @@ sealed interface RegistryMessage {
 	 *
 	 * @param id the number of the request, which determines the start of the range
 	 * @param next the exclusive end of the range, or {@code null} on the last page
-	 * @param sessions the sessions
 	 */
 	record Page(long id, @Nullable String next, List<SessionState> sessions) implements RegistryMessage {
 	}

@@ -67,8 +67,7 @@ final class StompClientDisconnector implements ApplicationListener<ContextClosed
 	public void onApplicationEvent(ContextClosedEvent event) {
 		if (this.context.equals(event.getApplicationContext())) {
 			this.isClosing = true;
-			ExecutorService closers = Executors.newFixedThreadPool(THREADS,
-					Threads.factory("membership-stomp-close"));
+			ExecutorService closers = Executors.newFixedThreadPool(THREADS, Threads.factory("membership-stomp-close"));
 			this.sessions.forEach((session) -> closers.execute(() -> close(session)));
 			closers.shutdown();
 			awaitClosed(closers);

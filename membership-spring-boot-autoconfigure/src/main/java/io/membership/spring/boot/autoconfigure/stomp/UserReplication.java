@@ -159,7 +159,9 @@ final class UserReplication implements ApplicationListener<AbstractSubProtocolEv
 	/** Catches up after this node has started or left. */
 	private synchronized void readMemberList() {
 		Map<MemberUri, Member> members = this.membership.members();
-		if (members.values().stream().noneMatch((member) -> isThisInstance(member) && MemberStatuses.isAliveOrSuspect(member))) {
+		if (members.values()
+			.stream()
+			.noneMatch((member) -> isThisInstance(member) && MemberStatuses.isAliveOrSuspect(member))) {
 			this.synchronizer.retainPeers(Set.of());
 			return;
 		}

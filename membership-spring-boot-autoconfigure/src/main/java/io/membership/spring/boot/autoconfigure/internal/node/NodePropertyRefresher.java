@@ -49,8 +49,7 @@ public final class NodePropertyRefresher {
 	 * refresher.
 	 */
 	public PropertyRefreshListener.Participant participant() {
-		return new PropertyRefreshListener.Participant("The node",
-				0, this::refresh);
+		return new PropertyRefreshListener.Participant("The node", 0, this::refresh);
 	}
 
 	private synchronized void refresh() {

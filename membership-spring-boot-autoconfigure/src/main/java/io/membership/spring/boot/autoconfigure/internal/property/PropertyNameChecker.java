@@ -49,8 +49,8 @@ public final class PropertyNameChecker {
 	 * expression is used because a JSON parser would be many times slower, and this runs
 	 * at every startup.
 	 */
-	private static final Pattern PROPERTY = Pattern.compile("\"name\": \"(" + PREFIX
-			+ "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"");
+	private static final Pattern PROPERTY = Pattern
+		.compile("\"name\": \"(" + PREFIX + "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"");
 
 	private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
 

@@ -103,8 +103,7 @@ public final class TraceSupportAnnouncer implements SmartInitializingSingleton {
 	 * have no boot ID, which is how this method recognizes them.
 	 */
 	private static boolean receivesEvents(Member member) {
-		return member.bootId() != null
-				&& MemberStatuses.isAliveOrSuspect(member);
+		return member.bootId() != null && MemberStatuses.isAliveOrSuspect(member);
 	}
 
 }

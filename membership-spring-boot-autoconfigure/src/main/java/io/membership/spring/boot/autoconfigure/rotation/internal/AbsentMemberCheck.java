@@ -88,7 +88,8 @@ final class AbsentMemberCheck {
 		List<Callable<Object>> checks = members.stream().map((member) -> Executors.callable(() -> {
 			states.put(member.uri(), this.ports.apply(member.uri()));
 		})).toList();
-		ExecutorService executor = Executors.newFixedThreadPool(MAX_THREADS, Threads.factory("membership-key-rotation"));
+		ExecutorService executor = Executors.newFixedThreadPool(MAX_THREADS,
+				Threads.factory("membership-key-rotation"));
 		try {
 			executor.invokeAll(checks, TOTAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 			return states;

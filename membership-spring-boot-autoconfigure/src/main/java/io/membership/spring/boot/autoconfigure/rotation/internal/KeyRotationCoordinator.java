@@ -136,8 +136,8 @@ public final class KeyRotationCoordinator {
 			.stream()
 			.filter((member) -> !member.uri().equals(self))
 			.toList();
-		Map<MemberUri, String> possiblyRunning = this.absentMemberCheck
-			.findPossiblyRunning(others.stream().filter((member) -> !MemberStatuses.isAliveOrSuspect(member)).toList(), Instant.now());
+		Map<MemberUri, String> possiblyRunning = this.absentMemberCheck.findPossiblyRunning(
+				others.stream().filter((member) -> !MemberStatuses.isAliveOrSuspect(member)).toList(), Instant.now());
 		Map<MemberUri, RotationReply> statuses = this.client.ask(
 				others.stream().filter(MemberStatuses::isAliveOrSuspect).map(Member::uri).toList(),
 				RotationRequest.STATUS);

@@ -18,7 +18,6 @@ import org.springframework.cloud.client.ServiceInstance;
 /**
  * A service instance that the load balancer may choose, with its member and weight.
  *
- * @param instance the instance
  * @param member the instance's member, or {@code null} if the instance is from another
  * registry or the member is not known yet
  * @param weight the instance's share of the load relative to other instances, which may

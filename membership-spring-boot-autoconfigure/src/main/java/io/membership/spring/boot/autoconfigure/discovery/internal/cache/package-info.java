@@ -1,5 +1,6 @@
 /**
- * Evicts the instance lists that Spring Cloud LoadBalancer caches when a service changes. Not API.
+ * Evicts the instance lists that Spring Cloud LoadBalancer caches when a service changes.
+ * Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.discovery.internal.cache;

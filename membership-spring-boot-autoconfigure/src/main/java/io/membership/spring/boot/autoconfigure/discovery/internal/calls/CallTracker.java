@@ -17,9 +17,9 @@ import org.springframework.cloud.client.loadbalancer.Response;
 
 /**
  * Follows each load-balanced call, and passes its {@link CallOutcome} to the
- * {@link InstanceLoadTracker} and a {@link CallListener}. Spring Cloud does not
- * report the cancellation of a reactive call, so {@link WebClientCancellationReporter}
- * and {@link GatewayCancellationReporter} do. Thread-safe.
+ * {@link InstanceLoadTracker} and a {@link CallListener}. Spring Cloud does not report
+ * the cancellation of a reactive call, so {@link WebClientCancellationReporter} and
+ * {@link GatewayCancellationReporter} do. Thread-safe.
  */
 public final class CallTracker implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
@@ -47,8 +47,7 @@ public final class CallTracker implements LoadBalancerLifecycle<Object, Object, 
 
 	private final @Nullable CallListener listener;
 
-	public CallTracker(ServiceSettingsLookup settings, InstanceLoadTracker loads,
-			@Nullable CallListener listener) {
+	public CallTracker(ServiceSettingsLookup settings, InstanceLoadTracker loads, @Nullable CallListener listener) {
 		this.settings = settings;
 		this.loads = loads;
 		this.listener = listener;

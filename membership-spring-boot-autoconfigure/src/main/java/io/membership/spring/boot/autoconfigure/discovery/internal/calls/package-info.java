@@ -1,5 +1,6 @@
 /**
- * Follows each load-balanced call, classifies its outcome, and measures the load of each instance. Not API.
+ * Follows each load-balanced call, classifies its outcome, and measures the load of each
+ * instance. Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.discovery.internal.calls;

@@ -1,5 +1,6 @@
 /**
- * Temporarily ejects instances that are unreachable or keep failing from load balancing. Not API.
+ * Temporarily ejects instances that are unreachable or keep failing from load balancing.
+ * Not API.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.discovery.internal.ejection;

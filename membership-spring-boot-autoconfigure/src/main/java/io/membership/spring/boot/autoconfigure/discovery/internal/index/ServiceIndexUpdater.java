@@ -168,8 +168,7 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	 * receive calls.
 	 */
 	private @Nullable ServiceInstance instance(@Nullable Member member) {
-		return (member != null && MemberStatuses.isAliveOrSuspect(member))
-				? this.instanceFactory.create(member) : null;
+		return (member != null && MemberStatuses.isAliveOrSuspect(member)) ? this.instanceFactory.create(member) : null;
 	}
 
 	private boolean isFound(Member member) {

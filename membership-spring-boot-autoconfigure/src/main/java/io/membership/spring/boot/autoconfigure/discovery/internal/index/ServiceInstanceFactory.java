@@ -13,7 +13,6 @@ public interface ServiceInstanceFactory {
 
 	/**
 	 * Creates the service instance of a member, regardless of the member's status.
-	 * @param member the member
 	 * @return the instance, or {@code null} if the member has no service that accepts
 	 * calls
 	 */

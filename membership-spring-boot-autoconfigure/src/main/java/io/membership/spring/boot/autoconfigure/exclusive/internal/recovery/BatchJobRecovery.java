@@ -204,8 +204,7 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 			else {
 				// Use a new thread, because the JobOperator may run the whole job
 				// synchronously
-				Threads.create("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart))
-					.start();
+				Threads.create("membership-exclusive-job-" + id, () -> launch(orphan, operator, restart)).start();
 			}
 		}
 		return shouldRestart && restart.executionCreated().join();
