@@ -19,5 +19,6 @@ module io.membership.core {
 	exports io.membership.node.listeners to io.membership.spring.boot.autoconfigure;
 	exports io.membership.swim.state to io.membership.test;
 	exports io.membership.wire to io.membership.test;
+	exports io.membership.wire.encryption to io.membership.test;
 
 }

@@ -187,7 +187,7 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * @param uri the URI to ping
 	 * @return a future that completes within the ack timeout, including the time for a
 	 * DNS lookup. The result is {@link ProbeResult.NotSent} if this node is not running.
-	 * The future completes on a thread of the common pool, and never exceptionally.
+	 * The future completes on a background thread, and never exceptionally.
 	 */
 	CompletableFuture<ProbeResult> probeUri(MemberUri uri);
 
@@ -379,7 +379,7 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * @return a future with the sorted differences, or with an empty {@code Optional} if
 	 * the member does not respond or does not support
 	 * {@link MembershipExtension#VIEW_DIGEST}. The future takes at least a second. It
-	 * completes on a thread of the common pool, and never exceptionally.
+	 * completes on a background thread, and never exceptionally.
 	 */
 	default CompletableFuture<Optional<List<ViewDifference>>> compareWith(MemberUri uri) {
 		return CompletableFuture.completedFuture(Optional.empty());

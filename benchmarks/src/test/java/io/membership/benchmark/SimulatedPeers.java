@@ -25,9 +25,9 @@ import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 
 /**

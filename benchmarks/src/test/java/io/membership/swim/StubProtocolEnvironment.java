@@ -14,8 +14,8 @@ import io.membership.packet.WireFormat;
 import io.membership.swim.state.MemberSnapshot;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 
 /**

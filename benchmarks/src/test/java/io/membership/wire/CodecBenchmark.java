@@ -11,6 +11,7 @@ import io.membership.MemberUri;
 import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;

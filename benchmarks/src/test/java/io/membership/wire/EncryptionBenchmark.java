@@ -14,6 +14,10 @@ import javax.crypto.spec.SecretKeySpec;
 
 import io.membership.EncryptionKey;
 import io.membership.MemberUri;
+import io.membership.wire.encryption.DecryptionResult;
+import io.membership.wire.encryption.PacketCipher;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;

@@ -9,7 +9,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-import io.membership.wire.Hkdf;
+import io.membership.wire.encryption.Hkdf;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -89,7 +90,7 @@ public final class AddressBook implements AutoCloseable {
 
 	private final LookupExecutor lookupExecutor;
 
-	private final LogThrottle failureLog = new LogThrottle(logger);
+	private final LogThrottle failureLog = new LogThrottle(logger, 10, Duration.ofSeconds(10), System::nanoTime);
 
 	private final Map<MemberUri, CacheEntry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -324,7 +325,7 @@ public final class AddressBook implements AutoCloseable {
 		}
 		catch (UnknownHostException | RuntimeException ex) {
 			if (!entry.failureLogged) {
-				entry.failureLogged = true;
+				entry.failureLogged = this.failureLog.isDue();
 				logFailure(uri, ex);
 			}
 			return List.of();
@@ -340,11 +341,7 @@ public final class AddressBook implements AutoCloseable {
 	 * can make the lookups of all members fail.
 	 */
 	private void logFailure(MemberUri uri, Exception ex) {
-		String format = "The host name of {} does not resolve: {}. Check the DNS record and the DNS server";
-		if (!this.failureLog.isDue()) {
-			logger.debug(format, uri, ex.getMessage());
-		}
-		this.failureLog.warn(format, uri, ex.getMessage());
+		this.failureLog.warn("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri, ex.getMessage());
 	}
 
 	private void onLookupComplete(MemberUri uri, CacheEntry entry, List<InetSocketAddress> addresses) {

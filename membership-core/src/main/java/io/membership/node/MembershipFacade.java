@@ -12,7 +12,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -80,6 +84,10 @@ import org.jspecify.annotations.Nullable;
  * the shutdown for a crash.
  */
 public final class MembershipFacade implements Membership {
+
+	/** Has no limit, because the application's callbacks may block. */
+	private static final Executor CALLBACKS = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 100, TimeUnit.MILLISECONDS,
+			new SynchronousQueue<>(), Threads.factory("membership-callback"));
 
 	/** How long closing waits for the listeners. */
 	private static final Duration LISTENER_SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
@@ -558,7 +566,7 @@ public final class MembershipFacade implements Membership {
 	 */
 	private static <T> void complete(CompletableFuture<T> future, T result) {
 		try {
-			future.completeAsync(() -> result, Threads.threadPerTask("membership-callback"));
+			future.completeAsync(() -> result, CALLBACKS);
 		}
 		catch (Throwable ex) {
 			future.complete(result);

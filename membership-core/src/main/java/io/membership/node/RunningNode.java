@@ -69,8 +69,8 @@ import io.membership.packet.WireFormat;
 import io.membership.swim.ProtocolState;
 import io.membership.swim.SwimProtocol;
 import io.membership.swim.state.ProtocolEnvironment;
-import io.membership.wire.PacketCipherContext;
-import io.membership.wire.SenderReplayCache;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
 
 /**

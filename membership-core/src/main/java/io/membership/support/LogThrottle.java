@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Logs one kind of problem at most once in an interval, with the number of suppressed
+ * Logs one kind of problem at most once, or a few times, in an interval, with the number of suppressed
  * repetitions. Arguments are shortened and lose their control characters, because clients
  * and other members choose them. Thread-safe.
  */
@@ -28,7 +28,11 @@ public final class LogThrottle {
 
 	private final LongSupplier nanoTime;
 
-	private long dueNanos;
+	private final int maxLines;
+
+	private long intervalEndNanos;
+
+	private int lines;
 
 	private long suppressed;
 
@@ -43,15 +47,20 @@ public final class LogThrottle {
 	}
 
 	public LogThrottle(Logger logger, Duration interval, LongSupplier nanoTime) {
+		this(logger, 1, interval, nanoTime);
+	}
+
+	public LogThrottle(Logger logger, int maxLines, Duration interval, LongSupplier nanoTime) {
 		this.logger = logger;
+		this.maxLines = maxLines;
 		this.intervalNanos = interval.toNanos();
 		this.nanoTime = nanoTime;
-		this.dueNanos = nanoTime.getAsLong();
+		this.intervalEndNanos = nanoTime.getAsLong();
 	}
 
 	/** Returns whether the next line would be logged. */
 	public synchronized boolean isDue() {
-		return this.nanoTime.getAsLong() - this.dueNanos >= 0;
+		return this.lines < this.maxLines || this.nanoTime.getAsLong() - this.intervalEndNanos >= 0;
 	}
 
 	/**
@@ -66,11 +75,16 @@ public final class LogThrottle {
 	public void log(LoggingEventBuilder event, String format, @Nullable Object... arguments) {
 		long repetitions;
 		synchronized (this) {
-			if (!isDue()) {
+			long now = this.nanoTime.getAsLong();
+			if (now - this.intervalEndNanos >= 0) {
+				this.intervalEndNanos = now + this.intervalNanos;
+				this.lines = 0;
+			}
+			if (this.lines == this.maxLines) {
 				this.suppressed++;
 				return;
 			}
-			this.dueNanos = this.nanoTime.getAsLong() + this.intervalNanos;
+			this.lines++;
 			repetitions = this.suppressed;
 			this.suppressed = 0;
 		}

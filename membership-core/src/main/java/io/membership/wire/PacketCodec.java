@@ -16,6 +16,10 @@ import io.membership.packet.Message;
 import io.membership.packet.Payload;
 import io.membership.packet.Rumor;
 import io.membership.packet.WireFormat;
+import io.membership.wire.encryption.DecryptionResult;
+import io.membership.wire.encryption.PacketCipher;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.ReplayWindow;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 /**
- * The wire format: encodes messages as MessagePack, encrypts packets and computes their
- * sizes. The public types in this package are internal, and applications must not use
+ * The wire format: encodes messages as MessagePack and computes their sizes. The ciphers are in {@code wire.encryption}. The public types in this package are internal, and applications must not use
  * them.
  */
 @NullMarked

@@ -19,9 +19,9 @@ import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
 import io.membership.process.ParentProcessIo;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
+import io.membership.wire.encryption.PacketCipher;
 
 /**
  * Child process that simulates many members. Each has its own port and responds to PINGs,

@@ -12,9 +12,9 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.process.ParentProcessIo;
 import io.membership.process.StatusObservation;
-import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
-import io.membership.wire.SenderReplayCache;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 
 /**
  * Child process that runs one node of the flood measurement. Prints the events of real

@@ -31,7 +31,7 @@ final class ResourceSampler {
 
 	/** Name prefixes of the classes that fill bounded caches. */
 	private static final List<String> CACHED_CLASSES = List.of("io.membership.MemberUri",
-			"io.membership.wire.SenderReplayCache$", "io.membership.wire.ReplayWindow",
+			"io.membership.wire.encryption.SenderReplayCache$", "io.membership.wire.encryption.ReplayWindow",
 			"io.membership.net.AddressBook$", "io.membership.swim.probe.EventReplayProtection$Challenge");
 
 	private static final String ENGINE = "io.membership.";

@@ -53,6 +53,16 @@ class WorkerPoolTests {
 		assertThat(this.tasks).containsExactly(0);
 	}
 
+	@Test
+	void retryStartsTheWorkerThatCouldNotStart() {
+		WorkerPool pool = pool(4, false, (thread) -> thread == 1);
+		submitBlockingTasks(pool, 1);
+
+		pool.retry();
+
+		assertThat(pool.hasWaitingTasks()).isFalse();
+	}
+
 	private static WorkerPool pool(int workers, boolean grows, IntPredicate failsToStart) {
 		AtomicInteger threads = new AtomicInteger();
 		return new WorkerPool(workers, grows, new MessageCounters(System::nanoTime),

@@ -16,8 +16,8 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.packet.Message;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 
 import static io.membership.reference.Eventually.eventually;

@@ -16,9 +16,9 @@ import io.membership.packet.Payload;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.state.CompactMemberStorage;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.alive;

@@ -19,8 +19,8 @@ import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.state.ProtocolEnvironment;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 
 /**
  * Factory methods for the URIs, rumors and payloads that protocol tests use.

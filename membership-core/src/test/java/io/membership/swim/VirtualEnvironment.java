@@ -28,8 +28,8 @@ import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
 import io.membership.test.TestSeeds;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,7 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
-import io.membership.wire.PacketCipher;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -16,6 +16,7 @@ import io.membership.packet.Message;
 import io.membership.packet.Payload;
 import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;

@@ -12,6 +12,7 @@ import java.util.Map;
 import io.membership.Binary;
 import io.membership.InvalidPayloadException;
 import io.membership.packet.Payload;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.wire.TestPackets.hex;

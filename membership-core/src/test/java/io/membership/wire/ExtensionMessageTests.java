@@ -12,6 +12,7 @@ import io.membership.packet.ProbeData;
 import io.membership.packet.Publication;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

@@ -16,6 +16,7 @@ import io.membership.EncryptionKey;
 import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;

@@ -12,6 +12,7 @@ import com.sun.management.ThreadMXBean;
 import io.membership.DropReason;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

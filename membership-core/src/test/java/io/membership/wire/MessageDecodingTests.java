@@ -10,6 +10,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

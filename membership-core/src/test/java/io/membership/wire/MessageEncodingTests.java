@@ -12,6 +12,7 @@ import io.membership.packet.Message;
 import io.membership.packet.Payload;
 import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -11,6 +11,9 @@ import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
 import io.membership.packet.Message;
+import io.membership.wire.encryption.PacketCipher;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -6,6 +6,7 @@ import java.util.List;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -11,17 +11,18 @@ import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
+import io.membership.wire.encryption.PacketCipher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Helper methods that build and decode packets in tests.
  */
-final class TestPackets {
+public final class TestPackets {
 
-	static final String SENDER = "sender:3301";
+	public static final String SENDER = "sender:3301";
 
-	static final MemberUri SENDER_URI = MemberUri.parse(SENDER);
+	public static final MemberUri SENDER_URI = MemberUri.parse(SENDER);
 
 	private static final PacketCodec CODEC = new PacketCodec(PacketCipher.none());
 
@@ -29,14 +30,14 @@ final class TestPackets {
 	}
 
 	/** Encodes a value as MessagePack. */
-	static byte[] pack(Object value) {
+	public static byte[] pack(Object value) {
 		ByteArrayMessagePackOutput out = new ByteArrayMessagePackOutput();
 		new MessagePackValueWriter(out, -1000).write(value, "test");
 		return out.toByteArray();
 	}
 
 	/** Returns an array that may hold nulls. */
-	static List<Object> array(Object... elements) {
+	public static List<Object> array(Object... elements) {
 		return Arrays.asList(elements);
 	}
 
@@ -59,11 +60,11 @@ final class TestPackets {
 		return CODEC.encode(message);
 	}
 
-	static PacketDecodeResult decode(byte[] packet) {
+	public static PacketDecodeResult decode(byte[] packet) {
 		return CODEC.decode(packet, packet.length);
 	}
 
-	static PacketDecodeResult decode(Object value) {
+	public static PacketDecodeResult decode(Object value) {
 		return decode(pack(value));
 	}
 

@@ -29,10 +29,10 @@ import io.membership.swim.SwimProtocol;
 import io.membership.swim.state.MemberSnapshot;
 import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
-import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
-import io.membership.wire.SenderReplayCache;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
 
 /**

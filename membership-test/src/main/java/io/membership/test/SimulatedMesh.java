@@ -15,8 +15,8 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Rumor;
 import io.membership.swim.SwimProtocol;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipEvent;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,8 +7,8 @@ import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.test.TestSeeds.vary;

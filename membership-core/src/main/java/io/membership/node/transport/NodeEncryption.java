@@ -15,9 +15,9 @@ import io.membership.MembershipCipher;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.WireFormat;
 import io.membership.support.MemberStatuses;
-import io.membership.wire.PacketCipherContext;
 import io.membership.wire.PacketCodec;
-import io.membership.wire.SenderReplayCache;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -71,7 +71,7 @@ class ErrorReporterTests {
 			this.now += Duration.ofSeconds(1).toNanos();
 		}
 		assertThat(lines()).hasSize(2);
-		assertThat(lines().get(1)).isEqualTo("Unexpected error in a test (59 similar errors were suppressed)");
+		assertThat(lines().get(1)).isEqualTo("Unexpected error in a test (59 similar messages were suppressed)");
 	}
 
 	@Test

@@ -13,8 +13,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
-import io.membership.wire.PacketCipherContext;
-import io.membership.wire.SenderReplayCache;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,8 +120,7 @@ class DroppedPacketLogTests {
 		}
 		assertThat(this.lines.list)
 			.extracting((line) -> line.getArgumentArray()[0], (line) -> line.getArgumentArray()[1])
-			.containsExactly(tuple(ONE, DropReason.UNDECRYPTABLE), tuple(OTHER, DropReason.UNDECRYPTABLE),
-					tuple(OTHER, DropReason.RATE_LIMITED));
+			.containsExactly(tuple(ONE.toString(), "undecryptable"), tuple(OTHER.toString(), "undecryptable"), tuple(OTHER.toString(), "rate-limited"));
 	}
 
 	@Test

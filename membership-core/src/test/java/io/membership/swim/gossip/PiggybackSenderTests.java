@@ -24,7 +24,7 @@ import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
 import io.membership.test.TestSeeds;
-import io.membership.wire.PacketCipher;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;

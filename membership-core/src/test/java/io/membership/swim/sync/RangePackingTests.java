@@ -12,8 +12,8 @@ import io.membership.swim.NoOpListeners;
 import io.membership.swim.ProtocolFixture;
 import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.MemberTable;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.SwimTestData.EVIDENCE;

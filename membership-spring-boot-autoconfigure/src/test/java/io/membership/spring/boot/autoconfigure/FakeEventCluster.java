@@ -20,8 +20,8 @@ import io.membership.MembershipState;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import io.membership.net.Platform;
-import io.membership.wire.PacketCipher;
 import io.membership.wire.PacketCodec;
+import io.membership.wire.encryption.PacketCipher;
 
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 

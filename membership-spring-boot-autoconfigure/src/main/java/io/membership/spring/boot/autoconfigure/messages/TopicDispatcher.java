@@ -85,7 +85,7 @@ final class TopicDispatcher<T> implements TopicListener {
 			this.unreadable.warn(
 					"Cannot deserialize a message. Check that the sender uses a compatible type: "
 							+ "topic={} sender={} type={} cause={}",
-					message.topic(), message.sender(), this.type.getTypeName(), ex);
+					message.topic(), message.sender(), this.type.getTypeName(), ex.toString());
 			return null;
 		}
 	}

@@ -183,7 +183,7 @@ final class StompBridge
 		}
 		catch (RuntimeException ex) {
 			this.notForwarded.warn("A STOMP message reaches only local clients: destination={} cause={}. This is "
-					+ "expected while the node starts or stops", destination, ex);
+					+ "expected while the node starts or stops", destination, ex.toString());
 		}
 	}
 

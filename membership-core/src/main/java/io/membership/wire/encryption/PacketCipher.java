@@ -1,4 +1,4 @@
-package io.membership.wire;
+package io.membership.wire.encryption;
 
 import java.util.Arrays;
 import java.util.List;
@@ -6,6 +6,7 @@ import java.util.List;
 import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
+import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,4 +1,4 @@
-package io.membership.wire;
+package io.membership.wire.encryption;
 
 import java.security.GeneralSecurityException;
 import java.util.Arrays;

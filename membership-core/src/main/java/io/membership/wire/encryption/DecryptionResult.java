@@ -1,4 +1,4 @@
-package io.membership.wire;
+package io.membership.wire.encryption;
 
 import io.membership.DropReason;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +51,12 @@ public final class DecryptionResult {
 	}
 
 	/** Returns the encoded message, or {@code null} if the packet was not decrypted. */
-	byte @Nullable [] plaintext() {
+	public byte @Nullable [] plaintext() {
 		return this.plaintext;
 	}
 
 	/** Returns the drop reason, or {@code null} if the packet is accepted. */
-	@Nullable DropReason reason() {
+	public @Nullable DropReason reason() {
 		return this.reason;
 	}
 
@@ -64,7 +64,7 @@ public final class DecryptionResult {
 	 * Returns the sender's replay window, or {@code null} if the packet has no sequence
 	 * number.
 	 */
-	@Nullable ReplayWindow window() {
+	public @Nullable ReplayWindow window() {
 		return this.window;
 	}
 
@@ -72,7 +72,7 @@ public final class DecryptionResult {
 	 * Returns the hash of the sender's cluster name, if the packet comes from another
 	 * cluster.
 	 */
-	long clusterTag() {
+	public long clusterTag() {
 		return this.clusterTag;
 	}
 

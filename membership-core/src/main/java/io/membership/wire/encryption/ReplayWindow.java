@@ -1,4 +1,4 @@
-package io.membership.wire;
+package io.membership.wire.encryption;
 
 import java.util.Arrays;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * sender's response. Any packet with a higher number must have been sent after the
  * challenge.
  */
-final class ReplayWindow {
+public final class ReplayWindow {
 
 	/**
 	 * How far a packet's sequence number may lag behind the highest number received. The
@@ -70,7 +70,7 @@ final class ReplayWindow {
 	 * Records that the last accepted packet answers a challenge that was sent at the
 	 * given time.
 	 */
-	void onChallengeResponse(long challengedNanos) {
+	public void onChallengeResponse(long challengedNanos) {
 		this.previousResponse = this.response;
 		this.response = new ChallengeResponse(this.lastAccepted, challengedNanos);
 	}
@@ -79,7 +79,7 @@ final class ReplayWindow {
 	 * Returns whether the last accepted packet is proven to have been sent at or after
 	 * the given time.
 	 */
-	boolean wasSentSince(long nanos) {
+	public boolean wasSentSince(long nanos) {
 		return provesSentSince(this.response, nanos) || provesSentSince(this.previousResponse, nanos);
 	}
 

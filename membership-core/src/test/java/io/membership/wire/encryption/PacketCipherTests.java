@@ -1,4 +1,4 @@
-package io.membership.wire;
+package io.membership.wire.encryption;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -6,6 +6,9 @@ import java.util.HexFormat;
 
 import io.membership.DropReason;
 import io.membership.EncryptionKey;
+import io.membership.wire.PacketCodec;
+import io.membership.wire.PacketDecodeResult;
+import io.membership.wire.TestPackets;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

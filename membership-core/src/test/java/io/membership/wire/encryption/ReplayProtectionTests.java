@@ -1,4 +1,4 @@
-package io.membership.wire;
+package io.membership.wire.encryption;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
