@@ -66,13 +66,6 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>io.membership</groupId>
-			<artifactId>membership-test</artifactId>
-			<version>${project.version}</version>
-			<type>test-jar</type>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
 			<groupId>ch.qos.logback</groupId>
 			<artifactId>logback-classic</artifactId>
 			<scope>test</scope>
@@ -121,12 +114,6 @@
 			<groupId>org.openjdk.jmh</groupId>
 			<artifactId>jmh-core</artifactId>
 			<version>${jmh.version}</version>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<!-- The released engines need it -->
-			<groupId>org.msgpack</groupId>
-			<artifactId>msgpack-core</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>

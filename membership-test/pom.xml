@@ -68,31 +68,5 @@
 				<tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
 			</properties>
 		</profile>
-		<profile>
-			<!-- Builds a test jar, whose report and plot classes the benchmarks reuse -->
-			<id>benchmarks</id>
-			<build>
-				<plugins>
-					<plugin>
-						<groupId>org.apache.maven.plugins</groupId>
-						<artifactId>maven-jar-plugin</artifactId>
-						<executions>
-							<execution>
-								<id>test-jar</id>
-								<goals>
-									<goal>test-jar</goal>
-								</goals>
-								<configuration>
-									<excludes>
-										<exclude>junit-platform.properties</exclude>
-										<exclude>logback-test.xml</exclude>
-									</excludes>
-								</configuration>
-							</execution>
-						</executions>
-					</plugin>
-				</plugins>
-			</build>
-		</profile>
 	</profiles>
 </project>

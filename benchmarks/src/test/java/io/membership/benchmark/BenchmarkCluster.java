@@ -133,9 +133,7 @@ final class BenchmarkCluster implements AutoCloseable {
 				}
 			}
 			running.addAll(batch);
-			if (this.engine.formsCluster()) {
-				awaitConvergence(running);
-			}
+			awaitConvergence(running);
 		}
 		awaitResponses("all nodes start", missing.size());
 	}

@@ -22,7 +22,7 @@ class BenchmarkClusterTests {
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	@ParameterizedTest
-	@ValueSource(strings = { "membership", "membership-3414fb0f", "scalecube", "jgroups", "hazelcast", "pekko" })
+	@ValueSource(strings = { "membership", "membership-encrypted", "scalecube", "jgroups", "hazelcast", "pekko" })
 	void clusterConvergesAndDetectsLeave(String id) throws Exception {
 		List<Long> pids;
 		try (BenchmarkCluster cluster = new BenchmarkCluster(BenchmarkedEngines.of(id), TIMEOUT)) {

@@ -3,7 +3,6 @@ package io.membership.benchmark;
 import java.util.Locale;
 
 import io.membership.benchmark.engine.BenchmarkedEngine;
-import io.membership.benchmark.engine.BenchmarkedEngines;
 
 /**
  * The scenarios that run on one cluster, in the order in which they run. The setting
@@ -20,9 +19,6 @@ enum BenchmarkPart {
 	/** One node changes its metadata. */
 	PAYLOAD,
 
-	/** A large cluster is idle for a long time. */
-	WATCH,
-
 	/** One node leaves gracefully. */
 	LEAVE,
 
@@ -35,7 +31,7 @@ enum BenchmarkPart {
 	/** One host's link is down until its node is declared dead. */
 	LOST,
 
-	/** One process pauses briefly. */
+	/** One process pauses for two seconds, and then for five. */
 	PAUSE,
 
 	/** One host's link is down briefly. */
@@ -59,9 +55,8 @@ enum BenchmarkPart {
 
 	/** Whether this part can run with an engine at a cluster size. */
 	boolean appliesTo(BenchmarkedEngine engine, int nodes) {
-		return engine.formsCluster() && switch (this) {
+		return switch (this) {
 			case PAYLOAD -> engine.hasPayload();
-			case WATCH -> nodes >= BenchmarkScenarios.LARGE && engine.id().equals(BenchmarkedEngines.SUBJECT);
 			case STARVE -> nodes == BenchmarkScenarios.STARVATION_CLUSTER_SIZE;
 			case TENTH -> nodes >= 10;
 			case REJECT -> nodes >= 5;

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeoutException;
 
 import io.membership.benchmark.engine.NodeEventType;
 import io.membership.process.CommandLineSettings;
-import io.membership.test.report.ExperimentResults;
 
 /**
  * Runs the benchmark scenarios on one cluster and records the results.
@@ -49,15 +48,6 @@ final class BenchmarkScenarios {
 	/** The cluster size for the CPU starvation scenario. */
 	static final int STARVATION_CLUSTER_SIZE = 50;
 
-	/** The minimum cluster size for the long false-positive scenario. */
-	static final int LARGE = 1000;
-
-	static final String WATCHED = "watched: seconds";
-
-	static final String WATCHED_CPU = "watched: processors";
-
-	static final String WATCHED_FALSE = "watched: false positives";
-
 	/** Metric name suffixes for the first and the last node to detect an event. */
 	static final String FIRST = ", first";
 
@@ -72,7 +62,9 @@ final class BenchmarkScenarios {
 	/** The metric name suffix for the time until a member is suspected or dead. */
 	static final String SUSPECTED = ", suspected";
 
-	static final String PAUSE_DEATHS = "pause of 2 s: deaths";
+	static final String SHORT_PAUSE_DEATHS = "pause of 2 s: deaths";
+
+	static final String LONG_PAUSE_DEATHS = "pause of 5 s: deaths";
 
 	static final String OUTAGE_DEATHS = "outage of 3 s: deaths";
 
@@ -83,8 +75,6 @@ final class BenchmarkScenarios {
 	static final String HALF_DEATHS = "half paused: false deaths per member";
 
 	static final String PAYLOAD_BYTES = "payload: additional bytes";
-
-	private static final Duration PAUSE_TIME = Duration.ofSeconds(2);
 
 	private static final Duration OUTAGE_TIME = Duration.ofSeconds(3);
 
@@ -133,15 +123,16 @@ final class BenchmarkScenarios {
 		}
 		switch (part) {
 			case START -> recordStart();
-			case IDLE -> idle();
+			case IDLE -> repeat((repetition) -> idle());
 			case PAYLOAD -> payload();
-			case WATCH -> watch();
 			case LEAVE -> repeat(this::leave);
 			case KILL -> repeat(this::kill);
 			case STOP -> repeat((repetition) -> silence(STOP, this::pauseSingle));
 			case LOST -> repeat((repetition) -> silence(LOST, this.cluster::disconnectSingle));
-			case PAUSE ->
-				repeat((repetition) -> countDeaths(PAUSE_DEATHS, this::pauseSingle, PAUSE_TIME, this.cluster.ports()));
+			case PAUSE -> repeat((repetition) -> {
+				pause(SHORT_PAUSE_DEATHS, Duration.ofSeconds(2));
+				pause(LONG_PAUSE_DEATHS, Duration.ofSeconds(5));
+			});
 			case OUTAGE -> repeat((repetition) -> countDeaths(OUTAGE_DEATHS, this.cluster::disconnectSingle,
 					OUTAGE_TIME, this.cluster.ports()));
 			case STARVE -> starve();
@@ -156,14 +147,10 @@ final class BenchmarkScenarios {
 		return Duration.ofSeconds(this.settings.number(setting));
 	}
 
-	/** Repeats a scenario until the repetition count or the time budget is reached. */
 	private void repeat(Repetition repetition) throws IOException, InterruptedException, TimeoutException {
-		long end = System.nanoTime() + Duration.ofSeconds(this.settings.number("budget")).toNanos();
-		int times = 0;
-		while (times < this.settings.number("repetitions") && (times == 0 || System.nanoTime() < end)) {
+		for (int times = 0; times < this.settings.number("repetitions"); times++) {
 			this.cluster.events().clearHistory();
 			repetition.run(times);
-			times++;
 		}
 	}
 
@@ -211,19 +198,6 @@ final class BenchmarkScenarios {
 		}
 		add(THREADS, threads / this.cluster.sampled());
 		add(MEMORY, memory / 1000 / this.cluster.sampled());
-	}
-
-	private void watch() throws IOException, InterruptedException {
-		List<Integer> all = this.cluster.ports();
-		this.cluster.events().clearHistory();
-		ProcessCpuTime cpuBefore = ProcessCpuTime.of(this.cluster.pids());
-		long begin = System.nanoTime();
-		// Observe for a fixed time, because no event is expected
-		Thread.sleep(Duration.ofSeconds(this.settings.number("watch")).toMillis());
-		double seconds = (System.nanoTime() - begin) / NANOS;
-		add(WATCHED, seconds);
-		add(WATCHED_CPU, ProcessCpuTime.of(this.cluster.pids()).secondsSince(cpuBefore) / seconds);
-		add(WATCHED_FALSE, (double) this.cluster.events().countDownEvents(all, all, begin));
 	}
 
 	private void payload() throws IOException, InterruptedException, TimeoutException {
@@ -337,6 +311,25 @@ final class BenchmarkScenarios {
 		double recovery = injectAndRecover(fault, duration);
 		add(metric, (double) this.cluster.events().countDownEvents(counted, counted, since));
 		requireRecovered(recovery);
+	}
+
+	/**
+	 * Pauses the single node, and counts the members that declare it dead. A node that is
+	 * not back soon is replaced, because some engines need minutes to merge it again.
+	 */
+	private void pause(String metric, Duration duration) throws IOException, InterruptedException, TimeoutException {
+		rest();
+		int paused = this.cluster.singlePort();
+		long since = System.nanoTime();
+		try (Closeable active = pauseSingle()) {
+			TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+		}
+		// Observe for a fixed time, because a false death can follow the end of the pause
+		TimeUnit.NANOSECONDS.sleep(seconds("hold").toNanos());
+		add(metric, (double) detectionTimes(paused, since).getCount());
+		if (!this.cluster.events().hasConverged(this.cluster.ports())) {
+			this.cluster.replaceSingle();
+		}
 	}
 
 	private void pauseHalf() throws IOException, InterruptedException, TimeoutException {

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 
 import io.membership.benchmark.engine.BenchmarkedEngine;
 import io.membership.process.CommandLineSettings;
-import io.membership.test.report.ExperimentResults;
 
 /**
  * Runs the selected parts for one engine and cluster size. Each part has its own result
@@ -159,7 +158,8 @@ final class ClusterRun {
 	}
 
 	private void save(BenchmarkPart part) throws IOException {
-		this.results.get(part).save(this.directory.resolve(SavedResults.file(this.engine.id(), this.nodes, part)));
+		this.results.get(part)
+			.save(this.directory.resolve(BenchmarkReport.fileName(this.engine.id(), this.nodes, part)));
 	}
 
 }

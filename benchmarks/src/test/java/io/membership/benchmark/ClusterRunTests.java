@@ -12,7 +12,6 @@ import io.membership.benchmark.engine.BenchmarkProcessController;
 import io.membership.benchmark.engine.BenchmarkedEngine;
 import io.membership.process.ChildProcess;
 import io.membership.process.CommandLineSettings;
-import io.membership.test.report.ExperimentResults;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,15 +64,14 @@ class ClusterRunTests {
 	}
 
 	private boolean run(int maximumJoins, String parts) throws IOException, InterruptedException {
-		CommandLineSettings settings = new CommandLineSettings(
-				Map.of("parts", parts, "starts", "2", "batch", "0", "processes", "3", "wait", "0", "patience", "0",
-						"settle", "0", "rest", "0", "repetitions", "1", "budget", "0"));
+		CommandLineSettings settings = new CommandLineSettings(Map.of("parts", parts, "starts", "2", "batch", "0",
+				"processes", "3", "wait", "0", "patience", "0", "settle", "0", "rest", "0", "repetitions", "1"));
 		return new ClusterRun(new StubEngine(maximumJoins), NODES, settings, this.directory, ExperimentResults::new)
 			.run();
 	}
 
 	private ExperimentResults saved(BenchmarkPart part) throws IOException {
-		return ExperimentResults.load(this.directory.resolve(SavedResults.file("stub", NODES, part)));
+		return ExperimentResults.load(this.directory.resolve(BenchmarkReport.fileName("stub", NODES, part)));
 	}
 
 	/**

@@ -1,20 +1,11 @@
 package io.membership.benchmark;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.membership.process.CommandLineSettings;
-import io.membership.test.report.ExperimentResults;
-import io.membership.test.report.MarkdownPageBuilder;
-import io.membership.test.report.ReportNumberFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.openjdk.jmh.profile.GCProfiler;
@@ -29,7 +20,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
  * Runs the JMH benchmarks and prints each result next to its floor, which is the
  * unavoidable work, such as copying the bytes or running the JDK's cipher. Run it
  * manually: <pre>
- *  mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,:membership-benchmarks \
+ *  mvn -B -ntp verify -Pbenchmarks -pl membership-core,:membership-benchmarks \
  *      -Dsurefire.failIfNoSpecifiedTests=false -Dtest=Microbenchmarks -Dmembership.micro="forks=2"
  * </pre>
  * <p>
@@ -39,10 +30,6 @@ import org.openjdk.jmh.runner.options.TimeValue;
  */
 public final class Microbenchmarks {
 
-	static final String FILE = "micro.tsv";
-
-	static final Path RESULTS = Path.of("target", "benchmarks", FILE);
-
 	static final String NANOS = "ns";
 
 	static final String ALLOCATED = "bytes allocated";
@@ -51,15 +38,11 @@ public final class Microbenchmarks {
 
 	@Test
 	@EnabledIfSystemProperty(named = "membership.micro", matches = ".*")
-	void measure() throws RunnerException, IOException {
+	void measure() throws RunnerException {
 		CommandLineSettings settings = new CommandLineSettings(
 				Map.of("include", ".*", "forks", "2", "warmups", "5", "iterations", "5", "seconds", "1"))
 			.read(System.getProperty("membership.micro").split(" ", -1));
-		ExperimentResults results = run(settings);
-		results.save(RESULTS);
-		MarkdownPageBuilder section = new MarkdownPageBuilder("");
-		write(results, section);
-		System.out.println(section);
+		print(run(settings));
 	}
 
 	private static ExperimentResults run(CommandLineSettings settings) throws RunnerException {
@@ -96,20 +79,15 @@ public final class Microbenchmarks {
 					.collect(Collectors.joining(",", method + " ", ""));
 	}
 
-	/** Writes the table, unless there are no results. */
-	static void write(ExperimentResults results, MarkdownPageBuilder section) {
-		Map<String, String> names = new LinkedHashMap<>();
-		List<String> groups = results.groups();
-		groups.stream().filter((name) -> !name.startsWith(FLOOR)).forEach((name) -> names.put(name, floorOf(name)));
-		List<List<String>> rows = new ArrayList<>();
-		new TreeMap<>(names).forEach((name, floor) -> rows.add(List.of(displayName(name), number(results, name, NANOS),
-				number(results, floor, NANOS), number(results, name, ALLOCATED), number(results, floor, ALLOCATED))));
-		if (!rows.isEmpty()) {
-			section.heading(3, "Single operations")
-				.paragraph(
-						"JMH measured each operation together with a baseline (*floor*), which is a plain copy of the bytes or the JDK's cipher alone. A number in an operation's name is the number of known members.")
-				.file("operations", List.of("operation", "ns", "floor, ns", "bytes allocated", "floor, bytes"), rows);
-		}
+	private static void print(ExperimentResults results) {
+		System.out.println("operation\tns\tfloor, ns\tbytes allocated\tfloor, bytes");
+		results.groups()
+			.stream()
+			.filter((name) -> !name.startsWith(FLOOR))
+			.sorted()
+			.forEach((name) -> System.out.println(String.join("\t", displayName(name), number(results, name, NANOS),
+					number(results, floorOf(name), NANOS), number(results, name, ALLOCATED),
+					number(results, floorOf(name), ALLOCATED))));
 	}
 
 	private static String floorOf(String name) {
@@ -117,7 +95,7 @@ public final class Microbenchmarks {
 	}
 
 	private static String number(ExperimentResults results, String name, String metric) {
-		return ReportNumberFormat.fixed(results.sample(name, metric).median(), 0);
+		return String.format(Locale.ROOT, "%.0f", results.sample(name, metric).median());
 	}
 
 	/** Converts a camel-case name to lowercase words. */

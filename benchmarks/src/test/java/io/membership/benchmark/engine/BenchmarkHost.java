@@ -9,16 +9,22 @@ import java.util.List;
  * @param prefix the command prefix that runs a program on the host
  * @param address the host's address
  * @param seedAddress the seed node's address
+ * @param variant how the process configures its nodes
  */
-public record BenchmarkHost(List<String> prefix, String address, String seedAddress) {
+public record BenchmarkHost(List<String> prefix, String address, String seedAddress, EngineVariant variant) {
+
+	public BenchmarkHost(List<String> prefix, String address, String seedAddress) {
+		this(prefix, address, seedAddress, EngineVariant.DEFAULTS);
+	}
 
 	/**
-	 * Wraps a command so that it runs on this host. The host's address and the seed
-	 * node's address are passed as environment variables.
+	 * Wraps a command so that it runs on this host. The addresses and the variant are
+	 * passed as environment variables.
 	 */
 	List<String> command(String... arguments) {
 		List<String> command = new ArrayList<>(this.prefix);
-		command.addAll(List.of("env", "NODE_HOST=" + this.address, "SEED_HOST=" + this.seedAddress));
+		command.addAll(List.of("env", "NODE_HOST=" + this.address, "SEED_HOST=" + this.seedAddress,
+				EngineVariant.VARIABLE + "=" + this.variant));
 		command.addAll(List.of(arguments));
 		return command;
 	}

@@ -14,6 +14,9 @@ interface BenchmarkNodeLauncher {
 	/** The address of the seed node. */
 	String SEED_HOST = System.getenv("SEED_HOST");
 
+	/** The 32 bytes of the key of {@link EngineVariant#ENCRYPTED}. */
+	String SHARED_KEY = "0123456789abcdef0123456789abcdef";
+
 	/**
 	 * Starts a node.
 	 * @param port the port, which also identifies the node

@@ -1,6 +1,7 @@
 package io.membership.benchmark.engine;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
@@ -16,24 +17,21 @@ public interface BenchmarkedEngine {
 	/** Returns the product name with its version. */
 	String title();
 
-	/** Returns the product name without its version. */
-	default String product() {
-		return title().replaceFirst(" \\d.*", "");
-	}
-
 	/** Describes the configuration of the nodes. */
 	String setup();
+
+	/**
+	 * Returns the variants beside the defaults, each with the settings that it changes.
+	 */
+	default Map<EngineVariant, String> variants() {
+		return Map.of();
+	}
 
 	/** Returns why the engine cannot run on this machine, or {@code null} if it can. */
 	@Nullable String unavailableReason();
 
 	/** Returns the maximum number of nodes per process. */
 	int nodesPerProcess();
-
-	/** Whether the nodes have member lists. A baseline without a protocol has none. */
-	default boolean formsCluster() {
-		return true;
-	}
 
 	/** Whether members have metadata that can change at runtime. */
 	boolean hasPayload();

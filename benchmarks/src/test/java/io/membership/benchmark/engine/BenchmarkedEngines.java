@@ -1,7 +1,6 @@
 package io.membership.benchmark.engine;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -14,26 +13,31 @@ public final class BenchmarkedEngines {
 	 */
 	public static final String TARANTOOL_DIRECTORY_PROPERTY = "membership.benchmark.reference";
 
+	/** The system property with the version of that module, which it does not report. */
+	public static final String TARANTOOL_VERSION_PROPERTY = "membership.benchmark.reference-version";
+
 	/** The ID of this project's engine. */
 	public static final String SUBJECT = "membership";
-
-	public static final String RELEASE = SUBJECT + "-" + ReleasedEngine.BUILD;
-
-	public static final String ECHO = "echo";
 
 	private BenchmarkedEngines() {
 	}
 
-	/** Returns all engines, including those that cannot run on this machine. */
+	/**
+	 * Returns all engines in all their variants, including those that cannot run on this
+	 * machine.
+	 */
 	public static List<BenchmarkedEngine> all() {
-		return Stream.concat(Stream.of(BenchmarkedJvmLibrary.values()), Stream.of(new MemberlistEngine(),
-				new SerfEngine(), new TarantoolEngine(System.getProperty(TARANTOOL_DIRECTORY_PROPERTY, ""))))
+		return Stream
+			.<BenchmarkedEngine>concat(Stream.of(BenchmarkedJvmLibrary.values()),
+					Stream.of(new MemberlistEngine(), new SerfEngine(),
+							new TarantoolEngine(System.getProperty(TARANTOOL_DIRECTORY_PROPERTY, ""))))
+			.flatMap((engine) -> Stream.concat(Stream.of(engine),
+					engine.variants()
+						.keySet()
+						.stream()
+						.sorted()
+						.map((variant) -> new ConfiguredEngine(engine, variant))))
 			.toList();
-	}
-
-	/** Returns the comma-separated IDs of all engines. */
-	public static String ids() {
-		return all().stream().map(BenchmarkedEngine::id).collect(Collectors.joining(","));
 	}
 
 	/**

@@ -1,8 +1,8 @@
 package io.membership.benchmark.engine;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 import com.hazelcast.core.Hazelcast;
@@ -20,34 +20,15 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	MEMBERSHIP("membership", Membership.class, "default options, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
 
-	MEMBERSHIP_3414FB0F("membership, release " + ReleasedEngine.BUILD, Membership.class,
-			"`compatibility/membership-core.jar` with default options, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
-
-	MEMBERSHIP_GCM("membership, encrypted", Membership.class,
-			"default options and a key, AES-256-GCM, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
-
-	MEMBERSHIP_PROBES("membership, no lifelines", Membership.class,
-			"default options but no lifelines, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
-
-	MEMBERSHIP_REFERENCE("membership, no extensions", Membership.class,
-			"`MembershipOptions.REFERENCE`, " + BenchmarkedJvmLibrary.SHARED, 1000, true),
-
-	ECHO("send-and-echo loop", EchoLoopDriver.class,
-			"no protocol: one UDP packet per node and second, and its echo, on a selector thread for each processor",
-			1000, false),
-
 	SCALECUBE("ScaleCube cluster", Cluster.class, "default (LAN) configuration, TCP transport", 25, true),
 
-	JGROUPS("JGroups", JChannel.class,
-			"its tcp.xml, by which a node whose first request is lost joins by a merge, after about 48 s", 25, false),
+	JGROUPS("JGroups", JChannel.class, "its `tcp.xml`", 25, false),
 
 	HAZELCAST("Hazelcast", Hazelcast.class, "default configuration, TCP/IP join with a timeout of 120 s, no data", 25,
 			false),
 
-	PEKKO("Apache Pekko cluster", ClusterEvent.class,
-			"default configuration, Artery TCP, its split brain resolver. About 60 nodes saturate two processors. Their"
-					+ " heartbeats then arrive late, they mark each other as unreachable, and the nodes shut down",
-			25, false);
+	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver", 25,
+			false);
 
 	/** The setup that the documentation recommends for many nodes in one process. */
 	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";
@@ -84,11 +65,7 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	BenchmarkNodeLauncher driver() {
 		return switch (this) {
-			case MEMBERSHIP, MEMBERSHIP_3414FB0F -> MembershipBenchmarkDriver.plain();
-			case MEMBERSHIP_GCM -> MembershipBenchmarkDriver.encrypted();
-			case MEMBERSHIP_PROBES -> MembershipBenchmarkDriver.withoutLifelines();
-			case MEMBERSHIP_REFERENCE -> MembershipBenchmarkDriver.withoutExtensions();
-			case ECHO -> new EchoLoopDriver();
+			case MEMBERSHIP -> new MembershipBenchmarkDriver();
 			case SCALECUBE -> new ScaleCubeDriver();
 			case JGROUPS -> new JGroupsDriver();
 			case HAZELCAST -> new HazelcastDriver();
@@ -106,17 +83,7 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	public String title() {
 		String jar = this.type.getProtectionDomain().getCodeSource().getLocation().getPath();
 		String version = jar.replaceFirst(".*?-(\\d[^/]*)\\.jar$", "$1");
-		return (version.equals(jar) || this == MEMBERSHIP_3414FB0F) ? this.name : this.name + " " + version;
-	}
-
-	@Override
-	public String product() {
-		return this.name;
-	}
-
-	@Override
-	public boolean formsCluster() {
-		return this != ECHO;
+		return version.equals(jar) ? this.name : this.name + " " + version;
 	}
 
 	@Override
@@ -125,9 +92,19 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	}
 
 	@Override
+	public Map<EngineVariant, String> variants() {
+		return switch (this) {
+			case MEMBERSHIP -> Map.of(EngineVariant.ENCRYPTED, "AES-256-GCM");
+			case SCALECUBE -> Map.of(EngineVariant.TUNED, "a ping every 0.6 s and `suspicionMult` 1, which gives 3 s");
+			case JGROUPS -> Map.of(EngineVariant.TUNED, "`FD_ALL3` with a heartbeat every 0.5 s and a timeout of 3 s");
+			case HAZELCAST -> Map.of(EngineVariant.TUNED, "a heartbeat every second and a timeout of 3 s");
+			case PEKKO -> Map.of();
+		};
+	}
+
+	@Override
 	public @Nullable String unavailableReason() {
-		return (this == MEMBERSHIP_3414FB0F && !Files.exists(ReleasedEngine.jar()))
-				? "the released jar is missing (`release=`)" : null;
+		return null;
 	}
 
 	@Override
@@ -150,10 +127,7 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	 */
 	@Override
 	public int timeoutFactor() {
-		return switch (this) {
-			case PEKKO, JGROUPS, HAZELCAST, SCALECUBE -> 3;
-			case MEMBERSHIP, MEMBERSHIP_3414FB0F, MEMBERSHIP_GCM, MEMBERSHIP_PROBES, MEMBERSHIP_REFERENCE, ECHO -> 1;
-		};
+		return (this == MEMBERSHIP) ? 1 : 3;
 	}
 
 	/**
@@ -166,11 +140,8 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, name())
 			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
 			.withPrefix(site.command());
-		return new LineProtocolEngineProcess(switch (this) {
-			case MEMBERSHIP_3414FB0F -> ReleasedEngine.start(command, lines);
-			case HAZELCAST -> command.withOptions(HAZELCAST_JVM_OPTIONS).start(lines);
-			default -> command.start(lines);
-		});
+		return new LineProtocolEngineProcess(
+				((this == HAZELCAST) ? command.withOptions(HAZELCAST_JVM_OPTIONS) : command).start(lines));
 	}
 
 }

@@ -27,6 +27,10 @@ final class HazelcastDriver implements BenchmarkNodeLauncher {
 	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = new Config().setClusterName("benchmark").setInstanceName(String.valueOf(port));
 		config.setProperty("hazelcast.logging.type", "slf4j").setProperty("hazelcast.phone.home.enabled", "false");
+		if (EngineVariant.current() == EngineVariant.TUNED) {
+			config.setProperty("hazelcast.heartbeat.interval.seconds", "1")
+				.setProperty("hazelcast.max.no.heartbeat.seconds", "3");
+		}
 		NetworkConfig network = config.getNetworkConfig().setPort(port).setPortAutoIncrement(false);
 		network.getInterfaces().setEnabled(true).addInterface(HOST);
 		JoinConfig join = network.getJoin();

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.jgroups.JChannel;
 import org.jgroups.Receiver;
 import org.jgroups.View;
+import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TP;
@@ -48,6 +49,11 @@ final class JGroupsDriver implements BenchmarkNodeLauncher {
 			.<TCPPING>findProtocol(TCPPING.class)
 			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(SEED_HOST, seed)).toList());
 		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(DETECTOR_PORT_OFFSET);
+		if (EngineVariant.current() == EngineVariant.TUNED) {
+			FD_ALL3 heartbeats = channel.getProtocolStack().findProtocol(FD_ALL3.class);
+			heartbeats.setInterval(500);
+			heartbeats.setTimeout(3000);
+		}
 		// Encode the port in the JGroups address, so that the benchmark can identify a
 		// member at once. The member's logical name also holds the port, but other nodes
 		// learn the name later than the address.

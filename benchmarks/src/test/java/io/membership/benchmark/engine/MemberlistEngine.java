@@ -3,6 +3,7 @@ package io.membership.benchmark.engine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Consumer;
 
 import io.membership.process.ChildProcess;
@@ -27,7 +28,8 @@ final class MemberlistEngine implements BenchmarkedEngine {
 
 	@Override
 	public String title() {
-		return ("memberlist " + ExternalPrograms.firstOutputLine("dpkg-query", "-W", "-f", "${Version}", PACKAGE))
+		return ("memberlist "
+				+ ExternalPrograms.firstOutputLine("dpkg-query", "-W", "-f", "${source:Upstream-Version}", PACKAGE))
 			.strip();
 	}
 
@@ -35,6 +37,12 @@ final class MemberlistEngine implements BenchmarkedEngine {
 	public String setup() {
 		return "`DefaultLANConfig`, "
 				+ ExternalPrograms.firstOutputLine("go", "version").replaceFirst("^go version (\\S+).*", "$1");
+	}
+
+	@Override
+	public Map<EngineVariant, String> variants() {
+		return Map.of(EngineVariant.ENCRYPTED, "AES-256-GCM", EngineVariant.TUNED,
+				"a probe every 0.77 s and `SuspicionMult` 3, which gives 3 s");
 	}
 
 	@Override

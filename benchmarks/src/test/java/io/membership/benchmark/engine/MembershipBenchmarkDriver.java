@@ -1,5 +1,6 @@
 package io.membership.benchmark.engine;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import io.membership.Encryption;
@@ -11,7 +12,6 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MembershipEvent;
-import io.membership.MembershipOptions;
 import io.membership.net.EventLoopGroup;
 
 /**
@@ -22,34 +22,11 @@ final class MembershipBenchmarkDriver implements BenchmarkNodeLauncher {
 
 	private static final String KEY = "payload";
 
-	private final MembershipOptions options;
-
-	private final Encryption encryption;
+	private final Encryption encryption = (EngineVariant.current() == EngineVariant.ENCRYPTED) ? Encryption
+		.of(MembershipCipher.AES_256_GCM, EncryptionKey.ofBytes(SHARED_KEY.getBytes(StandardCharsets.US_ASCII)))
+			: Encryption.NONE;
 
 	private final EventLoopGroup threads = new EventLoopGroup(Runtime.getRuntime().availableProcessors());
-
-	private MembershipBenchmarkDriver(MembershipOptions options, Encryption encryption) {
-		this.options = options;
-		this.encryption = encryption;
-	}
-
-	static MembershipBenchmarkDriver plain() {
-		return new MembershipBenchmarkDriver(MembershipOptions.DEFAULTS, Encryption.NONE);
-	}
-
-	static MembershipBenchmarkDriver encrypted() {
-		return new MembershipBenchmarkDriver(MembershipOptions.DEFAULTS,
-				Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("the key of a benchmark")));
-	}
-
-	static MembershipBenchmarkDriver withoutLifelines() {
-		return new MembershipBenchmarkDriver(MembershipOptions.DEFAULTS.toBuilder().lifelines(false).build(),
-				Encryption.NONE);
-	}
-
-	static MembershipBenchmarkDriver withoutExtensions() {
-		return new MembershipBenchmarkDriver(MembershipOptions.REFERENCE, Encryption.NONE);
-	}
 
 	@Override
 	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
@@ -58,7 +35,6 @@ final class MembershipBenchmarkDriver implements BenchmarkNodeLauncher {
 			.bindAddress(HOST)
 			.advertisedHost(HOST)
 			.port(port)
-			.options(this.options)
 			.encryption(this.encryption)
 			.seeds(BenchmarkNodeLauncher.addresses(seeds).toArray(String[]::new))
 			.build();

@@ -16,10 +16,13 @@ final class ScaleCubeDriver implements BenchmarkNodeLauncher {
 
 	@Override
 	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
+		boolean isTuned = EngineVariant.current() == EngineVariant.TUNED;
 		Cluster cluster = new ClusterImpl().transportFactory(TcpTransportFactory::new)
 			.transport((transport) -> transport.port(port))
 			.config((config) -> config.externalHost(HOST).metadata("none"))
 			.membership((membership) -> membership.seedMembers(BenchmarkNodeLauncher.addresses(seeds)))
+			.membership((membership) -> isTuned ? membership.suspicionMult(1) : membership)
+			.failureDetector((detector) -> isTuned ? detector.pingInterval(600).pingTimeout(300) : detector)
 			.handler((same) -> new ClusterMessageHandler() {
 
 				@Override

@@ -1,8 +1,10 @@
 package io.membership.benchmark.engine;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -49,6 +51,13 @@ final class SerfAgentProcess implements BenchmarkProcessController {
 		emit(port, NodeEventType.START, port);
 		List<String> command = this.site.command("serf", "agent", "-node=" + port,
 				"-bind=" + this.site.address() + ":" + port, "-rpc-addr=" + rpcAddress(port));
+		if (this.site.variant() == EngineVariant.ENCRYPTED) {
+			command.add("-encrypt=" + Base64.getEncoder()
+				.encodeToString(BenchmarkNodeLauncher.SHARED_KEY.getBytes(StandardCharsets.US_ASCII)));
+		}
+		else if (this.site.variant() == EngineVariant.TUNED) {
+			command.add("-profile=local");
+		}
 		seeds.forEach((seed) -> command.add("-join=" + this.site.seedAddress() + ":" + seed));
 		this.agent = ChildProcess.of(new ProcessBuilder(command).redirectErrorStream(true).start(),
 				(line) -> read(port, line));

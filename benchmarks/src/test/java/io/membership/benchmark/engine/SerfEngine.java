@@ -1,6 +1,7 @@
 package io.membership.benchmark.engine;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -20,12 +21,20 @@ final class SerfEngine implements BenchmarkedEngine {
 
 	@Override
 	public String title() {
-		return ("Serf " + ExternalPrograms.firstOutputLine("dpkg-query", "-W", "-f", "${Version}", "serf")).strip();
+		return ("Serf "
+				+ ExternalPrograms.firstOutputLine("dpkg-query", "-W", "-f", "${source:Upstream-Version}", "serf"))
+			.strip();
 	}
 
 	@Override
 	public String setup() {
 		return "`serf agent` with its `lan` profile, one node in each process, a tag set by `serf tags`";
+	}
+
+	@Override
+	public Map<EngineVariant, String> variants() {
+		return Map.of(EngineVariant.ENCRYPTED, "AES-256-GCM", EngineVariant.TUNED,
+				"the profile `local`, which gives 3.9 s");
 	}
 
 	@Override

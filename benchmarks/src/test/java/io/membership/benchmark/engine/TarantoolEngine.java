@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -18,6 +19,8 @@ final class TarantoolEngine implements BenchmarkedEngine {
 	private static final String MAIN = "membership.lua";
 
 	private final String directory;
+
+	private final String version = System.getProperty(BenchmarkedEngines.TARANTOOL_VERSION_PROPERTY, "");
 
 	/**
 	 * Creates the engine.
@@ -35,12 +38,18 @@ final class TarantoolEngine implements BenchmarkedEngine {
 
 	@Override
 	public String title() {
-		return "tarantool/membership on " + ExternalPrograms.firstOutputLine("tarantool", "--version");
+		return "tarantool/membership " + this.version + " on "
+				+ ExternalPrograms.firstOutputLine("tarantool", "--version").replaceFirst("-.*", "");
 	}
 
 	@Override
 	public String setup() {
 		return "default options, one node in each process";
+	}
+
+	@Override
+	public Map<EngineVariant, String> variants() {
+		return Map.of(EngineVariant.ENCRYPTED, "AES-256-CBC");
 	}
 
 	@Override

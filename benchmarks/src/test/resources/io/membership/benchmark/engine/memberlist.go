@@ -99,6 +99,15 @@ func start(port string, seeds string) (*node, error) {
 	w := &witness{observer: port}
 	w.see("START", port, "")
 	config := memberlist.DefaultLANConfig()
+	switch os.Getenv("ENGINE_VARIANT") {
+	case "ENCRYPTED":
+		config.SecretKey = []byte("0123456789abcdef0123456789abcdef")
+	case "TUNED":
+		// The shortest suspicion lasts SuspicionMult * log10(nodes) * ProbeInterval
+		config.SuspicionMult = 3
+		config.ProbeInterval = 770 * time.Millisecond
+		config.ProbeTimeout = 385 * time.Millisecond
+	}
 	config.Name = port
 	config.BindAddr = host
 	config.BindPort, _ = strconv.Atoi(port)

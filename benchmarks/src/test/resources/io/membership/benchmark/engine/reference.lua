@@ -60,6 +60,9 @@ local commands = {}
 function commands.start(port, seeds)
     own = port
     see('START', port)
+    if os.getenv('ENGINE_VARIANT') == 'ENCRYPTED' then
+        membership.set_encryption_key('0123456789abcdef0123456789abcdef')
+    end
     membership.init(os.getenv('NODE_HOST'), tonumber(port))
     fiber.create(watch)
     for seed in seeds:gmatch('%d+') do
