@@ -492,6 +492,9 @@
 		<profile>
 			<!-- Runs the tests that the default build excludes, and the sweeps with all seeds -->
 			<id>slow</id>
+			<modules>
+				<module>integration-tests/membership-kotlin-test</module>
+			</modules>
 			<properties>
 				<groups>${tests.slow}</groups>
 				<excludedGroups/>

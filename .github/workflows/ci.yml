@@ -38,3 +38,51 @@ jobs:
         with:
           name: test-reports
           path: "**/target/*-reports/"
+
+  # The other versions that docs/platforms.md names
+  matrix:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { java: 17, steps: boot41 }
+          - { java: 17, steps: boot40 }
+          - { java: 25, steps: jdk25 }
+          - { java: 17, steps: consumers release }
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - name: Run ${{ matrix.steps }}
+        env:
+          STEPS: ${{ matrix.steps }}
+        run: JDK25_HOME="$JAVA_HOME" .ci/matrix "$STEPS"
+
+  site:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
+      - name: Build the site
+        run: pip install mkdocs==1.6.1 mkdocs-material==9.7.6 && .ci/site
+      - uses: actions/upload-artifact@v4
+        with:
+          name: site
+          path: target/site

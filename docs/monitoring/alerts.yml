@@ -14,6 +14,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/runbooks.md#membershipnodeisalone
           summary: '{{ $labels.instance }} ({{ $labels.member }}) is isolated: no member responds to it, or it has no seeds'
           description: 'Check its seeds, encryption key, membership.cluster-name and advertised address, and that UDP is allowed in both directions. Its log lists the seeds that it contacts.'
       # At least half of the nodes must agree, because a node with an unstable network sees all other members flap.
@@ -24,6 +25,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipmemberflaps
           summary: '{{ $labels.member }} in the cluster {{ $labels.mesh }} is flapping'
           description: 'The member rejoined more than three times in 30 minutes. Likely causes are a crash loop, long pauses or an unstable network. The history endpoint shows the cause of each change.'
       # Ignores members that Prometheus still scrapes, and reports from isolated nodes.
@@ -38,6 +40,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipmemberisdead
           summary: '{{ $labels.member }} in the cluster {{ $labels.mesh }} is {{ $labels.status }}'
           description: >-
             {{ with printf "last_over_time(membership_node_info{mesh=%q, member=%q}[1d])" $labels.mesh $labels.member | query -}}
@@ -59,6 +62,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipviewsdiffer
           summary: 'Nodes of the cluster {{ $labels.mesh }} have disagreed for 3 minutes about which members are alive'
           description: 'Member lists normally converge within seconds. Look for a network partition, or for links that drop all packets or large packets.'
       - alert: MembershipWrongSuspicions
@@ -70,6 +74,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipwrongsuspicions
           summary: 'Members of the cluster {{ $labels.mesh }} were falsely suspected {{ $value | printf "%.0f" }} times in 10 minutes'
           description: 'A member is pausing for seconds, or packets are being lost. The history endpoint shows the suspected and the suspecting members.'
       - alert: MembershipOtherKeyOrMesh
@@ -82,6 +87,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipotherkeyormesh
           summary: 'Nodes of the cluster {{ $labels.mesh }} are receiving packets from outside the cluster'
           description: >-
             The sender has a different key or membership.cluster-name, is outside the allowed networks, or is an attacker. Find its address in the log of
@@ -92,13 +98,15 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipflood
           summary: '{{ $labels.instance }} dropped {{ $value | printf "%.0f" }} invalid or rate-limited packets in 5 minutes'
-          description: 'Its log reports a source address every ten seconds.'
+          description: 'Its log names the sources. Block them, or raise membership.max-datagrams-per-source if they are members.'
       - alert: MembershipTooManyMembers
         expr: sum by (job, instance) (increase(membership_datagrams_dropped_total{reason="too-many-members"}[5m])) > 0
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershiptoomanymembers
           summary: '{{ $labels.instance }} has reached its member limit'
           description: 'Raise membership.max-members, or look for a sender that gossips fake members.'
       - alert: MembershipMessageTooLarge
@@ -106,6 +114,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipmessagetoolarge
           summary: 'A message exceeds membership.max-packet-size on {{ $labels.instance }}'
           description: 'Reduce the size of the payloads, or raise the limit on all members.'
       - alert: MembershipNodeDoubtsItself
@@ -114,6 +123,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipnodedoubtsitself
           summary: '{{ $labels.instance }} has a local health multiplier of {{ $value }}'
           description: 'The node keeps missing acks and has extended its timeouts. Check for CPU starvation or packet loss on its network link.'
       - alert: MembershipProcessPauses
@@ -121,6 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipprocesspauses
           summary: '{{ $labels.instance }} was paused for {{ $value | humanizeDuration }} in the last 10 minutes'
           description: 'Likely causes are GC pauses, CPU throttling or an overcommitted host.'
       - alert: MembershipListenersLag
@@ -128,6 +139,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershiplistenerslag
           summary: 'Listeners on {{ $labels.instance }} cannot keep up with membership events'
           description: 'Events are coalesced when the backlog grows. Move slow processing from the listeners to separate threads.'
       # Counts gaps, because membership_messaging_lost_total omits gaps of unknown size.
@@ -136,6 +148,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipmessageslost
           summary: '{{ $labels.instance }} missed messages from other members in the last 15 minutes'
           description: 'A connection broke, or its listeners are slower than the sender. Lost messages are not sent again. If their number is known, its log names the sender and the topic.'
       - alert: MembershipErrors
@@ -143,6 +156,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershiperrors
           summary: 'Unexpected errors on {{ $labels.instance }}'
           description: 'The node is still running. Its log has the stack traces.'
       - alert: MembershipSeedsNotFound
@@ -150,6 +164,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipseedsnotfound
           summary: '{{ $labels.instance }} cannot look up its seeds'
           description: 'A host name does not resolve, or a seed provider is throwing exceptions; see the log. The cluster keeps running, but new members may fail to join and partitions may not heal.'
   - name: membership-exclusive
@@ -160,6 +175,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/runbooks.md#membershipnobodydoeswork
           summary: 'No instance holds the lock {{ $labels.work }}'
           description: 'The database is unavailable, or a former holder is paused in a commit. Check /actuator/membershipexclusive and /actuator/health.'
       # A job is also overdue while its previous run is in progress. Raise "for" if runs regularly overlap their next trigger time by more.
@@ -169,6 +185,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/runbooks.md#membershipjoboverdue
           summary: 'A job under the lock {{ $labels.work }} has been due for {{ $value | humanizeDuration }}'
           description: 'A run hangs, the scheduler of the lock holder is blocked, or no instance holds the lock. /actuator/membershipexclusive shows the job, its last run and the holder.'
       # The next run of a frequent job clears the gauge between two scrapes, so the counter keeps the alert for 15 minutes.
@@ -184,6 +201,7 @@ groups:
         labels:
           severity: critical
         annotations:
+          runbook_url: docs/runbooks.md#membershipjobinterrupted
           summary: 'A run under the lock {{ $labels.work }} was interrupted and will not be repeated'
           description: >-
             The run may have committed part of its work. GET /actuator/membershipexclusive?work={{ $labels.work | urlquery }} lists the runs
@@ -198,6 +216,7 @@ groups:
         labels:
           severity: warning
         annotations:
+          runbook_url: docs/runbooks.md#membershipjobfailed
           summary: 'A run under the lock {{ $labels.work }} failed in the last 15 minutes'
           description: >-
             The job threw an exception. GET /actuator/membershipexclusive?work={{ $labels.work | urlquery }} lists the runs with the class

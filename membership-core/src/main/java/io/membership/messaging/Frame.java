@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import io.membership.MemberUri;
 
 /**
- * The unit of a message connection, as specified in docs/wire-protocol.md. The
- * <em>client</em> opens the connection and sends messages and requests. The
+ * The unit of a message connection, as specified in docs/maintainers/wire-protocol.md.
+ * The <em>client</em> opens the connection and sends messages and requests. The
  * <em>server</em> sends subscriptions, credits and replies. Large content is split into
  * chunks, so that the frames of different topics can alternate.
  */

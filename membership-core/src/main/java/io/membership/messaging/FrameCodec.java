@@ -23,7 +23,9 @@ import io.membership.messaging.Frame.ReplyStatus;
 import io.membership.messaging.Frame.Request;
 import io.membership.messaging.Frame.Welcome;
 
-/** Converts frames to bytes and back, as specified in docs/wire-protocol.md. */
+/**
+ * Converts frames to bytes and back, as specified in docs/maintainers/wire-protocol.md.
+ */
 final class FrameCodec {
 
 	/** An upper bound on the size of any frame, without its chunk. */

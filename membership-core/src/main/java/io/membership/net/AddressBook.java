@@ -341,7 +341,8 @@ public final class AddressBook implements AutoCloseable {
 	 * can make the lookups of all members fail.
 	 */
 	private void logFailure(MemberUri uri, Exception ex) {
-		this.failureLog.warn("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri, ex.getMessage());
+		this.failureLog.warn("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri,
+				ex.getMessage());
 	}
 
 	private void onLookupComplete(MemberUri uri, CacheEntry entry, List<InetSocketAddress> addresses) {

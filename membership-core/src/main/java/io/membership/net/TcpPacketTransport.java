@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries packets over TCP as length-prefixed frames, as specified in
- * docs/wire-protocol.md. Outgoing packets are queued only in the kernel's send buffer.
+ * docs/maintainers/wire-protocol.md. Outgoing packets are queued only in the kernel's
+ * send buffer.
  * <p>
  * Every connection begins with a handshake. Each end sends a magic number, and then waits
  * for the magic number of the other end before it sends anything else. The handshake is

@@ -12,7 +12,7 @@ import io.membership.packet.Hash64;
  * scores.
  * <p>
  * <b>The algorithm must never change</b>, or nodes of different versions would disagree
- * about owners (docs/wire-protocol.md, "Owners of keys").
+ * about owners (docs/maintainers/wire-protocol.md, "Owners of keys").
  */
 public final class RendezvousHashing {
 

@@ -3,7 +3,7 @@ package io.membership.packet;
 /**
  * The 64-bit hash functions for values that members compare. They are part of the wire
  * format, so all members of a cluster must compute identical results
- * (docs/wire-protocol.md, "View digest").
+ * (docs/maintainers/wire-protocol.md, "View digest").
  */
 public final class Hash64 {
 

@@ -31,7 +31,7 @@ public interface Payload {
 	/**
 	 * Returns a hash of the content that is independent of the encoding. The hash
 	 * therefore stays the same when a Tarantool node re-encodes the payload
-	 * (docs/wire-protocol.md, "View digest").
+	 * (docs/maintainers/wire-protocol.md, "View digest").
 	 * @return the hash
 	 */
 	long canonicalHash();

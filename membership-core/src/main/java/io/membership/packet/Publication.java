@@ -18,8 +18,8 @@ import io.membership.MemberUri;
 public record Publication(MemberUri origin, long bootId, long number, long ageMillis, Payload content) {
 
 	/**
-	 * Returns the cluster-wide id of this event (docs/wire-protocol.md, "Published
-	 * events").
+	 * Returns the cluster-wide id of this event (docs/maintainers/wire-protocol.md,
+	 * "Published events").
 	 * @return a hash of the origin, the series id and the sequence number
 	 */
 	public long id() {

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Logs one kind of problem at most once, or a few times, in an interval, with the number of suppressed
- * repetitions. Arguments are shortened and lose their control characters, because clients
- * and other members choose them. Thread-safe.
+ * Logs one kind of problem at most once, or a few times, in an interval, with the number
+ * of suppressed repetitions. Arguments are shortened and lose their control characters,
+ * because clients and other members choose them. Thread-safe.
  */
 public final class LogThrottle {
 

@@ -24,9 +24,9 @@ import io.membership.MemberUri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The client side of a message connection, written from docs/wire-protocol.md. It shares
- * no code with the handshake and the records of the engine, and lets a test send any
- * bytes.
+ * The client side of a message connection, written from
+ * docs/maintainers/wire-protocol.md. It shares no code with the handshake and the records
+ * of the engine, and lets a test send any bytes.
  */
 final class SpecificationClient implements AutoCloseable {
 

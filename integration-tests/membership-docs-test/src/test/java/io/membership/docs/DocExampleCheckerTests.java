@@ -48,6 +48,7 @@ class DocExampleCheckerTests {
 					xml        | <dependency><groupId>io.membership</groupId><artifactId>none</artifactId></dependency> | does not have
 					groovy     | implementation 'io.membership:membership-core:0.0.1'   | does not have
 					kotlin     | implementation("org.slf4j:slf4j")                      | does not have
+					kotlin     | import kotlin.Unit                                     | must quote a file
 					json       | { "a": }                                               | Unexpected character
 					json       | "a": 1, b                                              | Unexpected character
 					shell      | echo "                                                 | unexpected EOF

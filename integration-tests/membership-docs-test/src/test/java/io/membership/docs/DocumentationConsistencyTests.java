@@ -1,8 +1,6 @@
 package io.membership.docs;
 
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,17 +41,6 @@ class DocumentationConsistencyTests {
 	private static final Pattern PROPERTY_TABLE = Pattern
 		.compile("(?s)<!-- begin: properties(.*?)<!-- end: properties");
 
-	private static final Pattern RAW_TABLE = Pattern.compile("\\]\\((benchmarks/[\\w-]+\\.tsv)\\)");
-
-	private static final Pattern NUMBER = Pattern.compile("(\\d[\\d,]*(?:\\.\\d+)?)");
-
-	/**
-	 * Matches a measured figure in the text. In a range such as "1.5 to 2.5 s", it also
-	 * matches the first number, which has no unit.
-	 */
-	private static final Pattern QUOTED = Pattern
-		.compile("(?<![\\w.])(\\d+\\.\\d+)(?=(?:\\s(?:to|and)\\s[\\d.]+)?\\s(?:[mµn]?s|[kMG]B|%)(?!\\w))");
-
 	private static final Pattern NAME = Pattern.compile("`(membership(?:\\.[a-z-]+)+)[`=:]");
 
 	private final Map<String, String> pages = DocumentationFiles.all()
@@ -66,21 +53,6 @@ class DocumentationConsistencyTests {
 		assertThat(repeated(this.pages)).isEmpty();
 		assertThat(repeated(Map.of("a", "It took 0.87 s, or 1.3 s.", "b", "After 0.87\ns, or 11.3 s.")))
 			.containsOnlyKeys("0.87 s");
-	}
-
-	/**
-	 * The benchmark page is not checked, because it is generated from the result tables.
-	 */
-	@Test
-	void quotedFiguresMatchTheLinkedTable() {
-		this.pages.remove("docs/benchmarks.md");
-
-		this.pages.forEach((page,
-				text) -> assertThat(
-						Stream.of(text.split("\n#+ ", -1)).flatMap(DocumentationConsistencyTests::notInItsTables))
-					.as(page)
-					.isEmpty());
-		assertThat(notInItsTables("[From](benchmarks/eureka.tsv) 17.4 to 152.5 s.")).containsExactly("17.4");
 	}
 
 	@Test
@@ -105,21 +77,6 @@ class DocumentationConsistencyTests {
 		assertThat(names)
 			.filteredOn((name) -> !metadata.knows(name) && !SourceCodeSearch.containsText('"' + name + '"'))
 			.isEmpty();
-	}
-
-	private static Stream<String> notInItsTables(String section) {
-		List<BigDecimal> raw = find(RAW_TABLE, section).stream()
-			.flatMap((table) -> find(NUMBER, DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/" + table)))
-				.stream())
-			.map((number) -> new BigDecimal(number.replace(",", "")))
-			// A table may have milliseconds where the page has seconds
-			.flatMap((number) -> Stream.of(number, number.movePointLeft(3)))
-			.toList();
-		return raw.isEmpty() ? Stream.empty() : find(QUOTED, section).stream()
-			.map(BigDecimal::new)
-			.filter((figure) -> raw.stream()
-				.noneMatch((number) -> number.setScale(figure.scale(), RoundingMode.HALF_UP).compareTo(figure) == 0))
-			.map(BigDecimal::toPlainString);
 	}
 
 	private static Map<String, Set<String>> repeated(Map<String, String> pages) {

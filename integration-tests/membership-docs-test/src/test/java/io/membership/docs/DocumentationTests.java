@@ -3,6 +3,7 @@ package io.membership.docs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,10 +55,11 @@ class DocumentationTests {
 			.isEmpty();
 	}
 
-	@Test
-	void referencedTestsExist() {
-		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement))(?:#(\\w+))?");
-		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/measuring.md"));
+	@ParameterizedTest
+	@ValueSource(strings = { "docs/guarantees.md", "docs/platforms.md", "docs/maintainers/measuring.md" })
+	void referencedTestsExist(String name) {
+		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement|Contract|Faults))(?:#(\\w+))?");
+		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve(name));
 
 		assertThat(test.matcher(page).results()).isNotEmpty()
 			.allSatisfy((found) -> assertThat(
@@ -69,6 +72,20 @@ class DocumentationTests {
 	void linkTargetsExist() {
 		assertThat(DocumentationFiles.all())
 			.allSatisfy((file) -> assertThat(MarkdownLinkChecker.broken(file)).as(file.toString()).isEmpty());
+	}
+
+	@Test
+	void eachAlertLinksToItsRunbook() {
+		String alerts = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/monitoring/alerts.yml"));
+		String runbooks = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/runbooks.md"));
+
+		assertThat(alerts.split("- alert: ", -1)).hasSizeGreaterThan(10)
+			.filteredOn((rule) -> !rule.startsWith("#"))
+			.allSatisfy((rule) -> {
+				String name = rule.substring(0, rule.indexOf('\n'));
+				assertThat(rule).contains("runbook_url: docs/runbooks.md#" + name.toLowerCase(Locale.ROOT) + "\n");
+				assertThat(runbooks).contains("\n## " + name + "\n");
+			});
 	}
 
 	/** Checks the table whose first column quotes fragments of log messages. */

@@ -15,6 +15,9 @@ final class GradleExampleChecker {
 	}
 
 	static List<String> problems(String script) {
+		if (script.contains("import ")) {
+			return List.of("Kotlin code must quote a file of membership-kotlin-test, which the build compiles");
+		}
 		String boot = "platform(\"org.springframework.boot:spring-boot-dependencies:"
 				+ PomChecker.root().getProperties().getProperty("spring-boot.version") + "\")";
 		if (script.contains("id(\"org.springframework.boot\")") && !script.contains(boot)) {

@@ -120,7 +120,8 @@ class DroppedPacketLogTests {
 		}
 		assertThat(this.lines.list)
 			.extracting((line) -> line.getArgumentArray()[0], (line) -> line.getArgumentArray()[1])
-			.containsExactly(tuple(ONE.toString(), "undecryptable"), tuple(OTHER.toString(), "undecryptable"), tuple(OTHER.toString(), "rate-limited"));
+			.containsExactly(tuple(ONE.toString(), "undecryptable"), tuple(OTHER.toString(), "undecryptable"),
+					tuple(OTHER.toString(), "rate-limited"));
 	}
 
 	@Test

@@ -24,7 +24,7 @@ public class MembershipAdvertiseProperties {
 	private @Nullable String network;
 
 	/**
-	 * UDP port at which other members reach this node. Defaults to the bound port.
+	 * Port at which other members reach this node. Defaults to the bound port.
 	 */
 	private @Nullable Integer port;
 

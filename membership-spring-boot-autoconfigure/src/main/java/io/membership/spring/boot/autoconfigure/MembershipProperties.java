@@ -28,12 +28,13 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	private boolean enabled = true;
 
 	/**
-	 * Local address to which the UDP socket is bound. Defaults to all local addresses.
+	 * Local address to which the UDP and TCP sockets are bound. Defaults to all local
+	 * addresses.
 	 */
 	private @Nullable String address;
 
 	/**
-	 * UDP port to bind. Use 0 for any free port.
+	 * Port to bind, for UDP and TCP. Use 0 for any free port.
 	 */
 	private int port = 3301;
 

@@ -17,8 +17,9 @@ import org.springframework.messaging.support.NativeMessageHeaderAccessor;
 import org.springframework.util.MimeType;
 
 /**
- * A STOMP message between instances, and its wire format, which {@code docs/websocket.md}
- * describes. Of Spring's headers, only those that a client can see are included.
+ * A STOMP message between instances, and its wire format, which
+ * {@code docs/maintainers/wire-protocol.md} describes. Of Spring's headers, only those
+ * that a client can see are included.
  *
  * @param target the handler that gets the message
  * @param destination the destination, which is unresolved for a user

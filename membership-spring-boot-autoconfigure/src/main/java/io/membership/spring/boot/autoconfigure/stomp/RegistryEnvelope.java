@@ -16,7 +16,7 @@ import io.membership.spring.boot.autoconfigure.stomp.RegistryMessage.Unsubscribe
 
 /**
  * A {@link RegistryMessage} with the epoch of its sender, and the wire format of both,
- * which {@code docs/websocket.md} describes.
+ * which {@code docs/maintainers/wire-protocol.md} describes.
  *
  * @param epoch a random number that identifies one run of the sending application
  */

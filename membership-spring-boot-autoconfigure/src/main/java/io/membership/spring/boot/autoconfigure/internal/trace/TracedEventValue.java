@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The value of a published event together with its trace headers. Events have no header
  * section, so the trace headers are embedded in the value. They are placed where older
- * releases of this library ignore them (see "Traces" in docs/wire-protocol.md).
+ * releases of this library ignore them (see "Traces" in
+ * docs/maintainers/wire-protocol.md).
  *
  * @param value the value without trace headers
  * @param traces the headers of each trace

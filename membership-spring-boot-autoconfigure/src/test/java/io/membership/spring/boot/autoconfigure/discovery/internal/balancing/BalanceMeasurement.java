@@ -44,9 +44,8 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Prints the load balancing figures for docs/discovery.md. It runs only when selected by
- * name. Nodes, web servers and callers all run in this process and communicate over
- * loopback.
+ * Prints figures for warm-up, zones and affinity. It runs only when selected by name.
+ * Nodes, web servers and callers all run in this process and communicate over loopback.
  * <p>
  * The deployment measurement replaces one of five instances every two minutes, under 200
  * calls per second. Each instance queues its requests for one worker, whose service time

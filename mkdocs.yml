@@ -1,0 +1,83 @@
+# The configuration of the site that .ci/site builds
+site_name: membership
+site_dir: target/site
+use_directory_urls: false
+strict: true
+hooks:
+  - .ci/site_hooks.py
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+theme:
+  name: material
+  font: false
+  features:
+    - content.code.copy
+    - navigation.sections
+    - search.highlight
+markdown_extensions:
+  - sane_lists
+  - toc:
+      permalink: true
+      # Generates the same anchors as GitHub
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
+nav:
+  - Overview: index.md
+  - Evaluating:
+      - Choosing: choosing.md
+      - guarantees.md
+      - benchmarks.md
+      - scale.md
+      - glossary.md
+  - Getting started:
+      - Tutorial: tutorial.md
+      - Sample application: sample.md
+      - Concepts and production: guide.md
+      - Migration: migration.md
+  - Features:
+      - Service discovery: discovery.md
+      - Single-instance jobs: exclusive.md
+      - Leader election and sharding: ownership.md
+      - events.md
+      - Messages and requests: messages.md
+      - WebSocket and STOMP: websocket.md
+      - Spring Cloud Bus: bus.md
+      - Cache eviction: caches.md
+      - tarantool.md
+  - Developing:
+      - configuration.md
+      - Seeds: seeds.md
+      - testing.md
+      - kotlin.md
+      - plain-java.md
+      - Versions and platforms: platforms.md
+  - Operating:
+      - Security: security.md
+      - lifecycle.md
+      - kubernetes.md
+      - Monitoring: metrics.md
+      - Dashboard: dashboard.md
+      - Tracing: tracing.md
+      - extensions.md
+      - Runbooks: runbooks.md
+      - troubleshooting.md
+      - upgrading.md
+      - changelog.md
+      - security-policy.md
+  - Javadoc:
+      - Core: api/membership-core/index.html
+      - Spring Boot: api/membership-spring-boot-autoconfigure/index.html
+      - Test kit: api/membership-spring-boot-test/index.html
+      - Simulator: api/membership-test/index.html
+  - For maintainers:
+      - contributing.md
+      - maintainers/architecture.md
+      - maintainers/wire-protocol.md
+      - maintainers/measuring.md
