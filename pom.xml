@@ -295,7 +295,21 @@
 						<additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption>
 						<!-- Disables "missing": properties are documented on their fields, and record components on the record -->
 						<doclint>all,-missing</doclint>
-						<excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+						<sourceFileExcludes>
+							<exclude>**/internal/**</exclude>
+						</sourceFileExcludes>
+						<!-- Javadoc fails on a part of the sources, unless it runs without modules and reads the rest from the jar -->
+						<legacyMode>true</legacyMode>
+						<additionalOptions>
+							<option>-sourcepath '${project.build.outputDirectory}'</option>
+						</additionalOptions>
+						<additionalDependencies>
+							<dependency>
+								<groupId>${project.groupId}</groupId>
+								<artifactId>${project.artifactId}</artifactId>
+								<version>${project.version}</version>
+							</dependency>
+						</additionalDependencies>
 						<failOnWarnings>true</failOnWarnings>
 						<quiet>true</quiet>
 					</configuration>

@@ -204,10 +204,6 @@
 						<include>io/membership/net/EventLoopGroup.java</include>
 						<include>io/membership/net/Platform.java</include>
 					</sourceFileIncludes>
-					<additionalOptions>
-						<option>-sourcepath</option>
-						<option>${project.build.sourceDirectory}</option>
-					</additionalOptions>
 				</configuration>
 			</plugin>
 			<plugin>
