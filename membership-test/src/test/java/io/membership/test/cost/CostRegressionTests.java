@@ -33,11 +33,7 @@ class CostRegressionTests {
 	 */
 	private static final Percentage TRAFFIC_TOLERANCE = withinPercentage(5);
 
-	/**
-	 * The allowed deviation from the recorded allocations. The ciphers of JDK 17 and JDK
-	 * 25 allocate different amounts, and the recorded values lie between the two. Each
-	 * JDK therefore already uses up most of this tolerance.
-	 */
+	/** The allowed deviation from the recorded allocations. */
 	private static final Percentage ALLOCATION_TOLERANCE = withinPercentage(10);
 
 	/**
@@ -47,6 +43,9 @@ class CostRegressionTests {
 	 */
 	private static final List<String> DETERMINISTIC_JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
 			"-Xmx256m");
+
+	/** The cipher of JDK 25 allocates less than that of JDK 17. */
+	private static final String IDLE_ENCRYPTED_ON_JDK_25 = "2.00 160.4 10996";
 
 	private static final Map<CostWorkload, ResourceCost> COSTS = new EnumMap<>(CostWorkload.class);
 
@@ -67,10 +66,11 @@ class CostRegressionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "IDLE, 2.00 72.4 3100", "IDLE_ENCRYPTED, 2.00 160.4 12260",
+	@CsvSource({ "IDLE, 2.00 72.4 3100", "IDLE_ENCRYPTED, 2.00 160.4 13371",
 			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.8 16375", "BUSY, 8.81 581.8 19535", "GATHERING, 5.43 563.1 17650" })
 	void costPerMemberMatchesTheRecordedValues(CostWorkload workload, String recorded) {
-		ResourceCost before = ResourceCost.parse(recorded);
+		boolean hasNewCipher = workload == CostWorkload.IDLE_ENCRYPTED && Runtime.version().feature() >= 25;
+		ResourceCost before = ResourceCost.parse(hasNewCipher ? IDLE_ENCRYPTED_ON_JDK_25 : recorded);
 		ResourceCost now = COSTS.get(workload);
 		String figures = "packets, bytes sent and bytes allocated: recorded " + before + ", measured " + now;
 		assertThat(now.packets()).as(figures).isCloseTo(before.packets(), TRAFFIC_TOLERANCE);
