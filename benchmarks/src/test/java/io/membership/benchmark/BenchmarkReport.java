@@ -84,7 +84,8 @@ final class BenchmarkReport {
 
 	String fillTables(String page) {
 		return TABLE.matcher(page)
-			.replaceAll((found) -> Matcher.quoteReplacement(found.group(1) + "\n" + table(found.group(2)) + "\n" + found.group(3)));
+			.replaceAll((found) -> Matcher
+				.quoteReplacement(found.group(1) + "\n" + table(found.group(2)) + "\n" + found.group(3)));
 	}
 
 	private String table(String name) {
