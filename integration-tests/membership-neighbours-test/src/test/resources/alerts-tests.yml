@@ -402,6 +402,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, mesh: shop }
             exp_annotations:
+              runbook_url: docs/runbooks.md#membershipotherkeyormesh
               summary: Nodes of the cluster shop are receiving packets from outside the cluster
               description: >-
                 The sender has a different key or membership.cluster-name, is outside the allowed networks, or is an attacker. Find its address in the log of
@@ -501,6 +502,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, work: payouts }
             exp_annotations:
+              runbook_url: docs/runbooks.md#membershipjoboverdue
               summary: A job under the lock payouts has been due for 5m 30s
               description: A run hangs, the scheduler of the lock holder is blocked, or no instance holds the lock. /actuator/membershipexclusive shows the job, its last run and the holder.
 
@@ -582,6 +584,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, work: eu/pay outs }
             exp_annotations:
+              runbook_url: docs/runbooks.md#membershipjobfailed
               summary: A run under the lock eu/pay outs failed in the last 15 minutes
               description: >-
                 The job threw an exception. GET /actuator/membershipexclusive?work=eu%2Fpay+outs lists the runs with the class
