@@ -21,6 +21,8 @@
 		<maven.javadoc.skip>true</maven.javadoc.skip>
 		<maven.source.skip>true</maven.source.skip>
 		<maven.install.skip>true</maven.install.skip>
+		<!-- A daemon would outlive the build -->
+		<kotlin.compiler.daemon>false</kotlin.compiler.daemon>
 		<kotlin-compiler.version>2.4.21</kotlin-compiler.version>
 		<skipTests>true</skipTests>
 	</properties>
