@@ -45,10 +45,6 @@ final class SampleDistribution {
 		return percentile(50);
 	}
 
-	public double p99() {
-		return percentile(99);
-	}
-
 	public double max() {
 		return percentile(100);
 	}

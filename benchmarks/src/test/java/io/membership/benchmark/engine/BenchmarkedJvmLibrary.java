@@ -132,8 +132,8 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	/**
 	 * Uses the serial collector for all engines, because the default depends on the
-	 * machine. A process that runs out of heap exits with a message, which the report
-	 * shows.
+	 * machine. A process that runs out of heap exits with a message, which is saved with
+	 * the results.
 	 */
 	@Override
 	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {

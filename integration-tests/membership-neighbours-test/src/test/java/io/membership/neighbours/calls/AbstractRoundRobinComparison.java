@@ -66,6 +66,7 @@ abstract class AbstractRoundRobinComparison {
 			}
 			balanced.add(call(caller, cell, cell.service(), i));
 			roundRobin.add(call(caller, cell, cell.roundRobinService(), i));
+			// Paces the calls in real time, because the clients use real timeouts
 			Thread.sleep(CALL_INTERVAL_MILLIS);
 		}
 		List<Result> results = balanced.stream().map(CompletableFuture::join).toList();

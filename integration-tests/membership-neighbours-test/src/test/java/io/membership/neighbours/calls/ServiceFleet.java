@@ -117,6 +117,7 @@ final class ServiceFleet implements AutoCloseable {
 
 	private static int succeedAfter(long millis) throws IOException {
 		try {
+			// Delays the response of a real server
 			Thread.sleep(millis);
 			return 204;
 		}
