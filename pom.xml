@@ -81,6 +81,9 @@
 		<tests.slow>slow | sweep</tests.slow>
 		<!-- Whether tests with the tag "sweep" try all of their seeds instead of a few -->
 		<tests.all-seeds>false</tests.all-seeds>
+
+		<mutation.excludedMethods>toString</mutation.excludedMethods>
+		<mutation.threads>2</mutation.threads>
 	</properties>
 
 	<dependencyManagement>
@@ -389,6 +392,38 @@
 								<outputDirectory>${project.build.directory}</outputDirectory>
 								<overwriteExistingFiles>true</overwriteExistingFiles>
 							</configuration>
+						</execution>
+					</executions>
+				</plugin>
+				<plugin>
+					<!-- Runs only in the modules' mutation profiles: see docs/maintainers/measuring.md -->
+					<groupId>org.pitest</groupId>
+					<artifactId>pitest-maven</artifactId>
+					<version>1.30.2</version>
+					<dependencies>
+						<dependency>
+							<groupId>org.pitest</groupId>
+							<artifactId>pitest-junit5-plugin</artifactId>
+							<version>1.2.3</version>
+						</dependency>
+					</dependencies>
+					<configuration>
+						<targetClasses>${mutation.classes}</targetClasses>
+						<targetTests>${mutation.tests}</targetTests>
+						<excludedMethods>${mutation.excludedMethods}</excludedMethods>
+						<excludedGroups>slow</excludedGroups>
+						<threads>${mutation.threads}</threads>
+						<!-- A timeout counts as a detection, so it must exceed the start of Spring in a new JVM -->
+						<timeoutConstant>20000</timeoutConstant>
+						<outputFormats>HTML,XML</outputFormats>
+					</configuration>
+					<executions>
+						<execution>
+							<id>mutate</id>
+							<phase>process-test-classes</phase>
+							<goals>
+								<goal>mutationCoverage</goal>
+							</goals>
 						</execution>
 					</executions>
 				</plugin>

@@ -275,7 +275,6 @@
 				<mutation.tests>io.membership.swim.*DeathVerifier*Tests,io.membership.swim.*FailureDetector*Tests,io.membership.swim.*FinalPingSenderTests,io.membership.swim.*IndirectProbe*Tests,io.membership.swim.*Refusal*Tests,io.membership.swim.*Tarantool*Tests,io.membership.swim.*Suspicion*Tests,io.membership.swim.*NegativeAcksTests,io.membership.swim.*SuspectTimeoutTests,io.membership.swim.*CrashWitnessQuorumTests,io.membership.swim.*IsolationDetectorTests,io.membership.swim.*SelfReachabilityCheckTests,io.membership.swim.*AddressValidation*Tests,io.membership.swim.*AmplificationLimiterTests,io.membership.swim.*PortUnreachable*Tests,io.membership.swim.*ReplayProtectionTests,io.membership.wire.encryption.AesGcmPacketCipherTests,io.membership.wire.encryption.Replay*Tests</mutation.tests>
 				<!-- After toString: the methods of FailureDetector that only schedule probes -->
 				<mutation.excludedMethods>toString,allowedMembersChanged,*startPeriod*,*probeAfterFailedCall*,*expediteProbe*,maxExtraProbes,periodStartNanos,periodNanos</mutation.excludedMethods>
-				<mutation.threads>1</mutation.threads>
 			</properties>
 			<dependencies>
 				<!-- Surefire supplies its own launcher, but PIT needs one of the same version as the engine -->
@@ -290,31 +289,6 @@
 					<plugin>
 						<groupId>org.pitest</groupId>
 						<artifactId>pitest-maven</artifactId>
-						<version>1.30.2</version>
-						<dependencies>
-							<dependency>
-								<groupId>org.pitest</groupId>
-								<artifactId>pitest-junit5-plugin</artifactId>
-								<version>1.2.3</version>
-							</dependency>
-						</dependencies>
-						<configuration>
-							<targetClasses>${mutation.classes}</targetClasses>
-							<targetTests>${mutation.tests}</targetTests>
-							<excludedMethods>${mutation.excludedMethods}</excludedMethods>
-							<excludedGroups>slow</excludedGroups>
-							<threads>${mutation.threads}</threads>
-							<outputFormats>HTML,CSV</outputFormats>
-						</configuration>
-						<executions>
-							<execution>
-								<id>mutate</id>
-								<phase>process-test-classes</phase>
-								<goals>
-									<goal>mutationCoverage</goal>
-								</goals>
-							</execution>
-						</executions>
 					</plugin>
 				</plugins>
 			</build>

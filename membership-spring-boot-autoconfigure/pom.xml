@@ -393,5 +393,28 @@
 				</dependency>
 			</dependencies>
 		</profile>
+		<profile>
+			<!-- Mutation testing of fencing and leases: see docs/maintainers/measuring.md -->
+			<id>mutation-jobs</id>
+			<properties>
+				<mutation.classes>io.membership.*.FencingCheck,io.membership.*.FencingTransactionListener*,io.membership.*.ExclusiveRun,io.membership.*.HeldLease,io.membership.*.LeaseSession,io.membership.*.DatabaseOutageLog*,io.membership.*.LeaseElection,io.membership.*.LeaseStorage,io.membership.*.SessionEndReason</mutation.classes>
+				<mutation.tests>io.membership.*.coordination.*Tests,io.membership.*.fencing.*Tests,io.membership.*.lease.*Tests</mutation.tests>
+			</properties>
+			<dependencies>
+				<dependency>
+					<groupId>org.junit.platform</groupId>
+					<artifactId>junit-platform-launcher</artifactId>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.pitest</groupId>
+						<artifactId>pitest-maven</artifactId>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
 	</profiles>
 </project>

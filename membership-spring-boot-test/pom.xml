@@ -103,4 +103,56 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<!-- Mutation testing of cache eviction: see docs/maintainers/measuring.md -->
+			<id>mutation-caches</id>
+			<properties>
+				<mutation.classes>io.membership.*.EvictionBroadcastingCache*,io.membership.*.CacheLoadTracker*,io.membership.*.CacheEvictionCoordinator,io.membership.*.CacheEvictionPublisher,io.membership.*.CacheEvictionReceiver,io.membership.*.StaleCacheKeys,io.membership.*.EvictionHistory*,io.membership.*.EvictionSummaryPublisher,io.membership.*.MissedEvictionDetector</mutation.classes>
+				<mutation.tests>io.membership.*.autoconfigure.cache.*Tests,io.membership.*.MissedEvictionTests</mutation.tests>
+			</properties>
+			<dependencies>
+				<dependency>
+					<groupId>org.junit.platform</groupId>
+					<artifactId>junit-platform-launcher</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-cache</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-jdbc</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>com.h2database</groupId>
+					<artifactId>h2</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>io.projectreactor</groupId>
+					<artifactId>reactor-core</artifactId>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.pitest</groupId>
+						<artifactId>pitest-maven</artifactId>
+						<configuration>
+							<!-- The code and its tests without a virtual network are in the autoconfigure module -->
+							<crossModule>true</crossModule>
+							<additionalClasspathElements>${project.basedir}/../membership-spring-boot-autoconfigure/target/test-classes</additionalClasspathElements>
+							<excludedClasses>*Tests*</excludedClasses>
+						</configuration>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

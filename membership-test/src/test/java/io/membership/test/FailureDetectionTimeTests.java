@@ -28,7 +28,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests how quickly a cluster with all extensions detects a failure, and that it has no
  * false positives.
  */
-@Tag("slow")
 class FailureDetectionTimeTests {
 
 	private static final MembershipOptions EXTENDED = MembershipOptions.REFERENCE.toBuilder()
@@ -39,17 +38,20 @@ class FailureDetectionTimeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "20, 30, 2.1", "100, 9, 2.5" })
+	@Tag("slow")
 	void killedProcessIsDetectedByAllMembers(int size, int seeds, double seconds) {
 		assertThat(median(seeds, (cluster) -> cluster.crash(7), size, EXTENDED)).isLessThan(seconds);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "20, 30, 5.0", "100, 9, 5.5" })
+	@Tag("slow")
 	void crashedHostIsDetectedByAllMembers(int size, int seeds, double seconds) {
 		assertThat(median(seeds, (cluster) -> cluster.crashHost(7), size, EXTENDED)).isLessThan(seconds);
 	}
 
 	@Test
+	@Tag("slow")
 	void manyDeadMembersDoNotDelayTheNextDetection() {
 		Set<MembershipExtension> others = EnumSet.copyOf(MembershipOptions.ALL_EXTENSIONS);
 		others.remove(MembershipExtension.FORGETTING);
@@ -65,6 +67,7 @@ class FailureDetectionTimeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0.02, 1, 0", "0.05, 2, 0", "0.1, 3, 5" })
+	@Tag("slow")
 	void packetLossCausesNoFalseDeaths(double loss, long seed, int suspected) {
 		SimulatedMesh cluster = cluster(20, seed, Link.LAN.withLoss(loss));
 		cluster.run(Duration.ofSeconds(5));
@@ -77,6 +80,7 @@ class FailureDetectionTimeTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6 })
+	@Tag("slow")
 	void restartedProcessRejoinsQuickly(long seed) {
 		SimulatedMesh cluster = cluster(20, seed, Link.LAN);
 		cluster.run(Duration.ofMillis(5000 + seed * 97));

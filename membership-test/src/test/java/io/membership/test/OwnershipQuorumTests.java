@@ -27,7 +27,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * minimum of members. The owner must probe all members instead of relying on a stale
  * member list. The random seed is 7.
  */
-@Tag("slow")
 class OwnershipQuorumTests {
 
 	private static final List<String> KEYS = IntStream.range(0, 60).mapToObj((key) -> "key-" + key).toList();
@@ -69,6 +68,7 @@ class OwnershipQuorumTests {
 
 	@ParameterizedTest
 	@CsvSource({ "3, 1", "20, 1", "9, 4" })
+	@Tag("slow")
 	void degradedLocalHealthDoesNotDelayDetectingAPartition(int size, int minority) {
 		startWithMinimum(size);
 		pauseRepeatedly(this.hosts.subList(0, minority));
@@ -77,6 +77,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void samplesRevealAPartitionToALargeDegradedMinority() {
 		startWithMinimum(41);
 		degradeAllMembers();
@@ -86,6 +87,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void quorumLossIsDetectedWithoutExtensions() {
 		this.options = MembershipOptions.builder().extensions(Set.of()).build();
 		startWithMinimum(15);
@@ -94,6 +96,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void degradedMemberKeepsALargeQuorumThatNeedsManyIndirectAcks() {
 		startWithMinimum(40);
 		pauseRepeatedly(this.hosts.subList(0, 1));
@@ -104,6 +107,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void degradedMemberKeepsItsKeysWithLateIndirectAcks() {
 		startWithMinimum(5);
 		this.network.links(Link.LAN.withLatency(Latency.uniform(Duration.ofMillis(55), Duration.ofMillis(60))));
@@ -115,6 +119,7 @@ class OwnershipQuorumTests {
 
 	@ParameterizedTest
 	@CsvSource({ "2, 5, true", "2, 70, true", "8, 70, true", "8, 70, false" })
+	@Tag("slow")
 	void returningOnlySeedTakesNoMoreThanItsShare(int size, int secondsAway, boolean graceful) {
 		start(size);
 		stop(0, graceful);
@@ -126,6 +131,7 @@ class OwnershipQuorumTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("slow")
 	void stoppedNodeReportsNoOwners(boolean graceful) {
 		start(3);
 		stop(2, graceful);
@@ -136,6 +142,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void healthyClusterSendsNoRollCall() {
 		startWithMinimum(5);
 		this.packets = 0;
@@ -144,6 +151,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void degradedMembersSampleALargeQuorumInsteadOfCheckingIt() {
 		int size = 40;
 		startWithMinimum(size);
@@ -154,6 +162,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void distantMemberThatReachesMostMembersOnlyIndirectlyRegainsItsQuorum() {
 		startWithMinimum(24);
 		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(150))));
@@ -167,6 +176,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void jobWithASmallQuorumContinuesWhileAnotherJobWaitsForItsQuorum() {
 		startWithMinimum(24);
 		List<Ownership> small = this.nodes.subList(0, 3).stream().map((node) -> node.ownership("small")).toList();
@@ -180,6 +190,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void quorumsReturnSoonAfterACongestion() {
 		startWithMinimum(30);
 		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofSeconds(2))));
@@ -192,6 +203,7 @@ class OwnershipQuorumTests {
 
 	@ParameterizedTest
 	@MethodSource
+	@Tag("slow")
 	void quorumChecksDoNotSustainAnOverload(String scenario) {
 		Swarm swarm = new Swarm(System.out);
 		swarm.replay(FaultScenario.parse(scenario));
@@ -205,6 +217,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void delayedAcksDoNotSuspendTheQuorum() {
 		startWithMinimum(12);
 		pauseRepeatedly(this.hosts.subList(0, 1));
@@ -214,6 +227,7 @@ class OwnershipQuorumTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void longButSteadyRoundTripsDoNotSuspendTheQuorum() {
 		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(300))));
 		this.minimum = 7;

@@ -47,7 +47,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests rolling upgrades of a cluster that mixes all released versions.
  */
 @Timeout(60)
-@Tag("slow")
 class RollingUpgradeTests {
 
 	private static List<ReleasedEngineClassLoader> releases;
@@ -104,6 +103,7 @@ class RollingUpgradeTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void releasedVersionsAreNamedAsUnableToReceiveMessagesAndForwardTheTopicsOfOthers()
 			throws ReflectiveOperationException {
 		for (int i = 0; i < releases.size(); i++) {
@@ -132,6 +132,7 @@ class RollingUpgradeTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void releasedVersionsSeeAFinishingMemberAsLeftAndReceiveItsEvents() throws ReflectiveOperationException {
 		List<String> received = new CopyOnWriteArrayList<>();
 		int listeners = 0;
@@ -164,6 +165,7 @@ class RollingUpgradeTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void packetsFromAReleasedVersionCannotBeReplayedToARestartedProcess()
 			throws ReflectiveOperationException, IOException {
 		VersionIndependentNode earlier = releases.get(releases.size() - 1)
@@ -197,6 +199,7 @@ class RollingUpgradeTests {
 
 	@Test
 	@SuppressWarnings("deprecation") // Released versions call the deprecated methods
+	@Tag("slow")
 	void releasesWithAFixedLifelinePortConnectOnlyToEachOther() throws ReflectiveOperationException {
 		List<InetSocketAddress> listening = new ArrayList<>();
 		List<InetSocketAddress> watched = new ArrayList<>();

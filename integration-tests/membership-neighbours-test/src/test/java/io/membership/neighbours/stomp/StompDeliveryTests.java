@@ -48,7 +48,6 @@ class StompDeliveryTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void everyWayOfSendingDeliversEachMessageOnce() {
 		List<StompClient> clients = this.cluster.connectToEach("alice", "/topic/x", "/user/queue/x");
 		List<Integer> calls = this.cluster.all().stream().map(StompInstance::controllerCalls).toList();
@@ -72,6 +71,7 @@ class StompDeliveryTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void patternSubscriptionMatchesMessageOfAnotherInstance() {
 		StompClient client = this.cluster.connect(this.cluster.b(), null, "/topic/price.*");
 		this.cluster.a().template().convertAndSend("/topic/price.tea", Map.of("cents", 250), Map.of());

@@ -59,7 +59,6 @@ import static org.mockito.Mockito.mock;
  * Tests for the rolling refresh, with real nodes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
 class RollingRefreshCoordinatorTests {
 
 	private final LoopbackCluster cluster = new LoopbackCluster();
@@ -152,6 +151,7 @@ class RollingRefreshCoordinatorTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void waitsForASlowInstanceAndRefreshesEachOnce() {
 		List<String> received = new CopyOnWriteArrayList<>();
 		node(2).addPublishedEventListener((event) -> received.add(event.name()));
@@ -183,6 +183,7 @@ class RollingRefreshCoordinatorTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 1", "0, 3" })
+	@Tag("slow")
 	void stopsAtTheFirstInstanceWithABrokenRefreshScopeBean(int broken, int expectedRefreshes) {
 		this.isBeanBroken = (number) -> number == broken;
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop"))
@@ -197,6 +198,7 @@ class RollingRefreshCoordinatorTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runningRefreshOfAnotherServiceDoesNotBlock() {
 		CompletableFuture<Void> billingStarted = new CompletableFuture<>();
 		CompletableFuture<Void> shopEnded = new CompletableFuture<>();
@@ -216,6 +218,7 @@ class RollingRefreshCoordinatorTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 2, 8, false", "0, 1, 2, false", "2, 0, 2, true" })
+	@Tag("slow")
 	void instanceWaitsForTheTurnOfAnotherInstanceOfItsService(int first, int second, int seconds, boolean firstFails) {
 		this.isBeanBroken = (number) -> firstFails && number == first;
 		AtomicInteger secondRequests = new AtomicInteger();
@@ -244,6 +247,7 @@ class RollingRefreshCoordinatorTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void stopsAtAnInstanceThatTimesOutOrLeaves() {
 		Membership caller = startNode();
 		Membership silent = startNode();

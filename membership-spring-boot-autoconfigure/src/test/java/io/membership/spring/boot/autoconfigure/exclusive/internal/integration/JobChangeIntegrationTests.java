@@ -38,7 +38,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 /** Tests what happens to a job when its code or its database changes. */
-@Tag("slow")
 class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
@@ -52,6 +51,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void stoppedRunOfARenamedCallerIsResumedAtItsFirstCall() {
 		stopARun(new Instance(Caller.class));
 		Instance next = new Instance(RenamedCaller.class);
@@ -60,6 +60,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void stoppedRunIsResumedAfterAChangeOfProfilesAndALaterRename() {
 		new Instance(Yearly.class).context.close();
 		stopARun(new Instance(Yearly.class, "spring.profiles.active=metrics"));
@@ -69,6 +70,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void addedJobDoesNotResumeTheRunOfACaller() {
 		stopARun(new Instance(Caller.class));
 		Instance next = new Instance(CallerAndReport.class);
@@ -77,6 +79,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void callerContinuesTheRowThatAnEarlierReleaseUsedLast() {
 		stopARun(new Instance(Caller.class));
 		this.jdbc.update("DELETE FROM MEMBERSHIP_JOB WHERE WORK_NAME <> ?", LOCK);
@@ -91,6 +94,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void shutdownWaitsForALoopThatWouldNotBeResumed() {
 		Instance only = new Instance(Caller.class);
 		AtomicBoolean stopped = new AtomicBoolean();
@@ -104,6 +108,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void lockOfAnUnscheduledCallMovesOnlyToAnInstanceThatKeepsCalling() {
 		Instance holder = new Instance(Idle.class).acquireLock();
 		LocalLockState lock = holder.work.registry().lock(LOCK);
@@ -118,6 +123,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runInProgressWhoseCommitTheDatabaseLostIsRepeated() {
 		Instance only = new Instance(Yearly.class);
 		only.step = () -> {
@@ -133,6 +139,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void triggerAndRequestRunOnceWhileTwoVersionsAreUp() {
 		Instance old = new Instance(Yearly.class);
 		Instance next = new Instance(Renamed.class);
@@ -148,6 +155,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void newScheduleCountsFromTheChange() {
 		Instance old = new Instance(Yearly.class);
 		this.jdbc.update("UPDATE MEMBERSHIP_JOB SET CREATED = CREATED - ?", Duration.ofDays(100).toMillis());
@@ -157,6 +165,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.application.name=archive", "spring.profiles.active=archive" })
+	@Tag("slow")
 	void differentMethodsOfDifferentApplicationsAreDifferentJobs(String otherApplication) {
 		Instance billing = new Instance(Yearly.class);
 		Instance archive = new Instance(Renamed.class, otherApplication);
@@ -168,6 +177,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void sameMethodInTwoApplicationsIsOneJob() {
 		Instance first = new Instance(Yearly.class);
 		first.triggerScheduledTasks();
@@ -178,12 +188,14 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void twoJobsWithOneNameFailStartup() {
 		assertThatRuntimeException().isThrownBy(() -> new Instance(SameNames.class))
 			.withStackTraceContaining("Give each job of the lock 'payouts' its own name");
 	}
 
 	@Test
+	@Tag("slow")
 	void runOfARemovedJobIsReportedAndItsRequestIsRefused(CapturedOutput output) {
 		stopARun(new Instance(Yearly.class));
 		Instance next = new Instance(Idle.class);
@@ -199,6 +211,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void replacedBeanTakesOverItsJob() {
 		Instance only = new Instance(Yearly.class);
 		only.context.getAutowireCapableBeanFactory().initializeBean(autowired(only, new Rescheduled()), "job");
@@ -210,6 +223,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void jobWhoseTaskIsCancelledStopsBeingOverdue() {
 		Instance only = new Instance(Yearly.class);
 		makeOverdue(only);
@@ -222,6 +236,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void callerIsOverdueUntilItRunsWithoutCallingItsJob() {
 		Instance former = new Instance(Caller.class);
 		former.triggerScheduledTasks();
@@ -236,6 +251,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void neitherARenewalNorARunRewritesTheListOfJobs() {
 		Instance only = new Instance(Hourly.class);
 		only.awaitRuns(1);
@@ -252,6 +268,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void instanceWithoutTheJobKnowsItsNextRun() {
 		Instance worker = new Instance(Yearly.class);
 		Instance web = new Instance(Idle.class);
@@ -261,6 +278,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void invocationThatOverlapsALoopDoesNotCutItShort() {
 		Instance only = new Instance(LoopOnItsOwnThread.class);
 		Runnable task = only.context.getBean(ScheduledTaskHolder.class)
@@ -281,6 +299,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runThatNoInstanceWouldResumeIsNotAskedToStop() {
 		Instance old = new Instance(Yearly.class);
 		new Instance(Idle.class).work.processId();
@@ -293,6 +312,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void unscheduledRunIsNotAskedToStop(CapturedOutput output) {
 		Instance only = new Instance(Idle.class).acquireLock();
 		only.context.publishEvent(new ContextClosedEvent(only.context));
@@ -301,6 +321,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void jobThatCannotCatchUpWaitsForALockWhoseHolderLacksIt() {
 		new Instance(Idle.class).acquireLock();
 		Instance worker = new Instance(Punctual.class);
@@ -310,6 +331,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void lockOfAJobThatCannotCatchUpMovesOnlyAtTheEndOfARun() {
 		Instance holder = new Instance(Punctual.class);
 		LocalLockState lock = holder.work.registry().lock(LOCK);
@@ -323,6 +345,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runWithoutATransactionIsWarnedAbout(CapturedOutput output) {
 		Instance only = new Instance(Yearly.class);
 		assertThat(output).containsOnlyOnce("retries = 0");
@@ -331,6 +354,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runWhoseCommitTheDatabaseLostIsReportedAndRepeated(CapturedOutput output) {
 		Instance only = new Instance(Yearly.class);
 		only.step = only::commit;
@@ -345,6 +369,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void epochThatWentBackIsReportedAndNotUsedAgain(CapturedOutput output) {
 		new Instance(Yearly.class).context.close();
 		Instance holder = new Instance(Yearly.class).heartbeat();

@@ -34,11 +34,11 @@ import static org.awaitility.Awaitility.await;
  * Tests how application instances resume interrupted runs, make up for missed runs and
  * report both.
  */
-@Tag("slow")
 class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Yearly.class, Caller.class, ProgrammaticCaller.class })
+	@Tag("slow")
 	void loopThatStopsForAShutdownIsResumedByAnInstanceThatStartsLater(Class<?> job) {
 		Instance former = new Instance(job);
 		former.step = () -> {
@@ -60,6 +60,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Yearly.class, Caller.class, ProgrammaticCaller.class })
+	@Tag("slow")
 	void triggerThatTheHolderDidNotRunIsCaughtUpAfterAHandover(Class<?> job) {
 		Instance former = new Instance(job).acquireLock();
 		Instance next = new Instance(job);
@@ -72,6 +73,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Yearly.class, Caller.class })
+	@Tag("slow")
 	void triggerThatTheHolderRanIsNotRunAgainAfterAHandover(Class<?> job) {
 		Instance former = new Instance(job).acquireLock();
 		Instance next = new Instance(job);
@@ -121,6 +123,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runOfAFormerHolderThatStopsOnRequestIsResumed() {
 		Instance former = new Instance(Yearly.class).acquireLock();
 		Instance next = new Instance(Yearly.class);
@@ -140,6 +143,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runThatAlwaysLacksAConnectionIsTriedTwiceOnAllInstancesTogether() {
 		List<Instance> all = List.of(new Instance(Yearly.class).acquireLock(), new Instance(Yearly.class),
 				new Instance(Yearly.class));
@@ -155,6 +159,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void failedRunIsRecordedWithoutItsMessage() {
 		Instance only = new Instance(Yearly.class);
 		only.step = () -> {
@@ -169,6 +174,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void holderWithoutASchedulerGivesTheLockToTheInstanceThatCallsTheJob() {
 		Instance web = new Instance(Idle.class).acquireLock();
 		Instance worker = new Instance(Yearly.class);
@@ -184,6 +190,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void fixedDelayCountsFromTheRunOfAFormerInstance() {
 		Instance former = new Instance(Hourly.class);
 		former.awaitRuns(1);
@@ -199,6 +206,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void overdueJobIsReportedUntilAnyInstanceRequestsARun(CapturedOutput output) {
 		Instance holder = new Instance(Yearly.class);
 		Instance web = new Instance(Idle.class);
@@ -223,6 +231,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void allCallsOfOneScheduledInvocationRunAndAnIncompleteOneIsReported() {
 		Instance only = new Instance(Caller.class);
 		only.context.getBean(Caller.class).between = List.of(() -> {
@@ -236,6 +245,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void catchUpThatNoLongerReachesTheJobIsNotSubmittedAgain() {
 		Instance former = new Instance(Caller.class).acquireLock();
 		Instance next = new Instance(Caller.class);
@@ -249,6 +259,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void afterAShutdownHasBegunOnlyTheApplicationsOwnCallsRun() {
 		Instance only = new Instance(Yearly.class);
 		only.context.publishEvent(new ContextClosedEvent(only.context));
@@ -261,6 +272,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runWhoseStartIsStillBeingRecordedDoesNotPostponeATakeover() throws Exception {
 		Instance only = new Instance(Idle.class).acquireLock();
 		LocalLockState lock = only.work.registry().lock(LOCK);
@@ -280,6 +292,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void nestedLockMovesToTheHolderOfTheOuterLock() {
 		Instance former = new Instance(Idle.class).acquireLock();
 		Instance next = new Instance(Idle.class);
@@ -292,6 +305,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runsOfAnotherApplicationUnderTheSameLockDoNotPreventACatchUp() {
 		Instance former = new Instance(Monthly.class, "spring.application.name=reports");
 		Instance next = new Instance(Yearly.class);
@@ -304,6 +318,7 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runContinuesDuringAShutdownIfAnEarlierVersionCouldTakeOver() {
 		Instance only = new Instance(Yearly.class);
 		this.jdbc.update(
