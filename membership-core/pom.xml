@@ -95,7 +95,7 @@
 				<artifactId>maven-resources-plugin</artifactId>
 				<executions>
 					<execution>
-						<!-- Copies the virtual network's sources from membership-test, because a dependency on its jar would be cyclic -->
+						<!-- Copies the virtual network and the test helpers from membership-test, because a dependency on its jar would be cyclic -->
 						<id>virtual-network</id>
 						<phase>generate-test-sources</phase>
 						<goals>
@@ -119,6 +119,7 @@
 								<resource>
 									<directory>../membership-test/src/test/java</directory>
 									<includes>
+										<include>**/CapturedLog.java</include>
 										<include>**/TestSeeds.java</include>
 									</includes>
 								</resource>

@@ -17,19 +17,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberUri;
-import io.membership.packet.Message;
+import io.membership.test.CapturedLog;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,17 +51,11 @@ class AddressBookTests {
 
 	private final List<@Nullable InetSocketAddress> destinations = new ArrayList<>();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		logger().addAppender(this.log);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(AddressBook.class);
 
 	@AfterEach
 	void close() {
-		logger().detachAppender(this.log);
 		this.names.releaseAll();
 		this.book.close();
 	}
@@ -249,10 +239,9 @@ class AddressBookTests {
 			find(OTHER);
 			runNext();
 		}
-		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.containsExactly(
-					"The host name of host:3301 does not resolve: no such host. Check the DNS record and the DNS server",
-					"The host name of other:3301 does not resolve: no such host. Check the DNS record and the DNS server");
+		assertThat(this.log.messages()).containsExactly(
+				"The host name of host:3301 does not resolve: no such host. Check the DNS record and the DNS server",
+				"The host name of other:3301 does not resolve: no such host. Check the DNS record and the DNS server");
 	}
 
 	@Test
@@ -263,7 +252,7 @@ class AddressBookTests {
 		this.names.remove("host");
 		findUncertain(HOST);
 		runNext();
-		assertThat(this.log.list).hasSize(2);
+		assertThat(this.log.events()).hasSize(2);
 	}
 
 	@Test
@@ -615,10 +604,6 @@ class AddressBookTests {
 
 	private static InetAddress literal(String text) throws UnknownHostException {
 		return InetAddress.getAllByName(text)[0];
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(AddressBook.class);
 	}
 
 	/** Records the destinations of a message, or {@code null} if it has none. */

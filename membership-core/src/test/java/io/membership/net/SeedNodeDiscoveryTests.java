@@ -18,19 +18,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.AddressSeed;
 import io.membership.MemberUri;
 import io.membership.Seed;
 import io.membership.SeedProvider;
 import io.membership.ServiceSeed;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,21 +54,15 @@ class SeedNodeDiscoveryTests {
 
 	private final List<Collection<MemberUri>> found = new ArrayList<>();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(SeedNodeDiscovery.class);
 
 	private final List<SeedNodeDiscovery> finders = new ArrayList<>();
-
-	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		logger().addAppender(this.log);
-	}
 
 	@AfterEach
 	void close() {
 		this.names.hanging.values().forEach(CountDownLatch::countDown);
 		this.finders.forEach(SeedNodeDiscovery::close);
-		logger().detachAppender(this.log);
 	}
 
 	@Test
@@ -125,7 +116,7 @@ class SeedNodeDiscoveryTests {
 		find(finder, 1);
 		find(finder, 1);
 		assertThat(this.failures).hasValue(2);
-		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
+		assertThat(this.log.messages())
 			.containsExactly("Seed lookup from dns:///cluster:3301 failed, because the name does not resolve: cluster."
 					+ " This node may be unable to join the cluster. Check the DNS record. Still retrying");
 	}
@@ -138,7 +129,7 @@ class SeedNodeDiscoveryTests {
 		find(finder, 1);
 		this.names.addresses.clear();
 		find(finder, 1);
-		assertThat(this.log.list).hasSize(2);
+		assertThat(this.log.events()).hasSize(2);
 	}
 
 	@Test
@@ -235,7 +226,7 @@ class SeedNodeDiscoveryTests {
 		find(finder, 1);
 		assertThat(last()).containsExactly(FIRST);
 		assertThat(this.failures).hasValue(2);
-		assertThat(this.log.list).singleElement()
+		assertThat(this.log.events()).singleElement()
 			.satisfies(
 					(event) -> assertThat(event.getFormattedMessage()).startsWith("Seed lookup from the seed provider"))
 			.satisfies((event) -> assertThat(event.getThrowableProxy().getMessage()).isEqualTo("on purpose"));
@@ -279,7 +270,7 @@ class SeedNodeDiscoveryTests {
 		assertThat(thread).isNotNull();
 		thread.join();
 		assertThat(this.failures).hasValue(0);
-		assertThat(this.log.list).noneMatch((event) -> event.getLevel().isGreaterOrEqual(Level.WARN));
+		assertThat(this.log.events()).noneMatch((event) -> event.getLevel().isGreaterOrEqual(Level.WARN));
 	}
 
 	@Test
@@ -330,10 +321,6 @@ class SeedNodeDiscoveryTests {
 		catch (UnknownHostException ex) {
 			throw new AssertionError(ex);
 		}
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(SeedNodeDiscovery.class);
 	}
 
 	/** A resolver with scripted results. */

@@ -6,12 +6,8 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberStatus;
@@ -21,12 +17,12 @@ import io.membership.net.EventLoopGroup;
 import io.membership.net.Platform;
 import io.membership.net.UdpRefusals;
 import io.membership.node.transport.LifelineHandshake;
+import io.membership.test.CapturedLog;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,25 +35,14 @@ class LifelineNodeTests {
 
 	private static final int SIZE = 4;
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger(LifelineHandshake.class);
-
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(LifelineHandshake.class).atLevel(Level.DEBUG);
 
 	private final List<Membership> nodes = new ArrayList<>();
-
-	@BeforeEach
-	void listen() {
-		this.log.list = new CopyOnWriteArrayList<>();
-		this.log.start();
-		this.logger.addAppender(this.log);
-		this.logger.setLevel(Level.DEBUG);
-	}
 
 	@AfterEach
 	void closeAll() {
 		this.nodes.forEach(Membership::crash);
-		this.logger.detachAppender(this.log);
-		this.logger.setLevel(null);
 	}
 
 	@Test
@@ -126,8 +111,8 @@ class LifelineNodeTests {
 	}
 
 	private long openLifelines(Membership node) {
-		return this.log.list.stream()
-			.map(ILoggingEvent::getFormattedMessage)
+		return this.log.messages()
+			.stream()
 			.filter((line) -> line.contains("self=" + node.myself().uri() + " "))
 			.distinct()
 			.count();

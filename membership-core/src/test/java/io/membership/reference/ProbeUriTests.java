@@ -1,18 +1,16 @@
 package io.membership.reference;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.LoggerFactory;
 
 import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,15 +30,13 @@ class ProbeUriTests {
 	@RegisterExtension
 	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("localhost", 1);
 
-	private static final Logger LOGGER = (Logger) LoggerFactory.getLogger("io.membership.net");
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog("io.membership.net");
 
 	@Test
 	@Order(1)
 	void testProbeUri() {
 		TarantoolStyleNode server = servers.node(1);
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.start();
-		LOGGER.addAppender(log);
 		try (SilentUdpPort silent = new SilentUdpPort(0)) {
 			server.assertReaches(server);
 			assertThat(server.probe(silent.uri())).isEqualTo(new ProbeResult.NoResponse());
@@ -53,13 +49,11 @@ class ProbeUriTests {
 			eventually(() -> assertThat(server.probe(unknownHost)).isInstanceOf(ProbeResult.NotSent.class));
 			assertIsRefused("-:/");
 
-			assertThat(log.list).filteredOn((event) -> event.getFormattedMessage().contains(unknownHost.toString()))
+			assertThat(this.log.events())
+				.filteredOn((event) -> event.getFormattedMessage().contains(unknownHost.toString()))
 				.singleElement()
 				.extracting(ILoggingEvent::getLevel)
 				.isEqualTo(Level.WARN);
-		}
-		finally {
-			LOGGER.detachAppender(log);
 		}
 	}
 

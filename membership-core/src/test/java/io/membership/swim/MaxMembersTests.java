@@ -4,10 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -19,14 +15,14 @@ import io.membership.packet.Message.Capability;
 import io.membership.packet.Rumor;
 import io.membership.swim.gossip.MemberAdmission;
 import io.membership.swim.state.MemberTable;
+import io.membership.test.CapturedLog;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 import static io.membership.swim.SwimTestData.alive;
 import static io.membership.swim.SwimTestData.rumor;
@@ -66,22 +62,12 @@ class MaxMembersTests {
 
 	private final FakePeer gossiper = this.cluster.peer(2).announcing(Capability.VIEW_DIGEST.bit());
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(MemberAdmission.class);
 
 	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		logger().addAppender(this.log);
+	void addGossiper() {
 		gossip(this.gossiper.alive(1));
-	}
-
-	@AfterEach
-	void restoreLog() {
-		logger().detachAppender(this.log);
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(MemberAdmission.class);
 	}
 
 	@Nested
@@ -562,10 +548,7 @@ class MaxMembersTests {
 	}
 
 	private List<String> warnings() {
-		return this.log.list.stream()
-			.filter((event) -> event.getLevel() == Level.WARN)
-			.map(ILoggingEvent::getFormattedMessage)
-			.toList();
+		return this.log.warnings();
 	}
 
 	private VirtualSwimCluster cluster() {

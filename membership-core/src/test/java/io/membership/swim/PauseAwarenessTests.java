@@ -2,23 +2,19 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message;
 import io.membership.swim.state.PauseAwareClock;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,6 +26,9 @@ class PauseAwarenessTests {
 	private static final MembershipOptions PAUSE_AWARE = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.PAUSE_AWARENESS))
 		.build();
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(PauseAwareClock.class).onTestThread();
 
 	private final VirtualSwimCluster cluster = new VirtualSwimCluster(11);
 
@@ -79,7 +78,7 @@ class PauseAwarenessTests {
 	@EnumSource(names = { "PAUSE_AWARENESS", "FORGETTING" })
 	void pauseIsLoggedOnce(MembershipExtension extension) {
 		probing(MembershipOptions.REFERENCE.toBuilder().extensions(Set.of(extension)).build());
-		List<String> lines = logLinesDuring(() -> answerAfterAPauseOf(Duration.ofSeconds(20)));
+		List<String> lines = this.log.messagesDuring(() -> answerAfterAPauseOf(Duration.ofSeconds(20)));
 		assertThat(lines).singleElement()
 			.asString()
 			.matches("This process was paused for (19\\.\\d|20\\.0) s\\. Other members .*");
@@ -88,7 +87,7 @@ class PauseAwarenessTests {
 	@Test
 	void repeatedPausesAreLoggedOncePerMinute() {
 		probing(PAUSE_AWARE);
-		List<String> lines = logLinesDuring(() -> {
+		List<String> lines = this.log.messagesDuring(() -> {
 			for (int i = 0; i < 25; i++) {
 				answerAfterAPauseOf(Duration.ofSeconds(3));
 			}
@@ -99,7 +98,7 @@ class PauseAwarenessTests {
 	@Test
 	void longerPauseIsLoggedAgain() {
 		probing(PAUSE_AWARE);
-		List<String> lines = logLinesDuring(() -> {
+		List<String> lines = this.log.messagesDuring(() -> {
 			answerAfterAPauseOf(Duration.ofSeconds(3));
 			answerAfterAPauseOf(Duration.ofSeconds(30));
 		});
@@ -109,7 +108,7 @@ class PauseAwarenessTests {
 	@Test
 	void shortPauseIsNotLogged() {
 		probing(PAUSE_AWARE);
-		assertThat(logLinesDuring(() -> answerAfterAPauseOf(Duration.ofMillis(900)))).isEmpty();
+		assertThat(this.log.messagesDuring(() -> answerAfterAPauseOf(Duration.ofMillis(900)))).isEmpty();
 	}
 
 	/** The monotonic clock does not advance while the machine is suspended. */
@@ -117,7 +116,7 @@ class PauseAwarenessTests {
 	void aMachineThatWasSuspendedGivesSuspectsMoreTime() {
 		VirtualNode node = this.cluster.node(1, PAUSE_AWARE).begin(this.peer);
 		this.cluster.until("suspect", Duration.ofSeconds(5), () -> node.sees(this.peer, MemberStatus.SUSPECT));
-		List<String> lines = logLinesDuring(() -> {
+		List<String> lines = this.log.messagesDuring(() -> {
 			node.environment().setClockAhead(Duration.ofMinutes(5));
 			Duration more = this.cluster.until("dead", Duration.ofSeconds(20),
 					() -> node.sees(this.peer, MemberStatus.DEAD));
@@ -125,26 +124,6 @@ class PauseAwarenessTests {
 		});
 		assertThat(lines).singleElement().asString().startsWith("This machine was suspended for 300.0 s, or ");
 		assertThat(node.environment().counts().pauses()).hasSize(1);
-	}
-
-	private static List<String> logLinesDuring(Runnable action) {
-		Logger logger = (Logger) LoggerFactory.getLogger(PauseAwareClock.class);
-		Level level = logger.getLevel();
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.start();
-		logger.setLevel(Level.WARN);
-		logger.addAppender(log);
-		try {
-			action.run();
-		}
-		finally {
-			logger.detachAppender(log);
-			logger.setLevel(level);
-		}
-		return log.list.stream()
-			.filter((event) -> Objects.equals(event.getThreadName(), Thread.currentThread().getName()))
-			.map(ILoggingEvent::getFormattedMessage)
-			.toList();
 	}
 
 	/** Returns a node whose probe of the peer is in flight. */

@@ -5,18 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
 import io.membership.swim.gossip.TarantoolPayloadLimit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static io.membership.MemberStatus.ALIVE;
 import static io.membership.MemberStatus.LEFT;
@@ -45,26 +41,14 @@ class TarantoolPayloadLimitTests {
 
 	private final FakePeer java = this.cluster.peer(3).answering();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(TarantoolPayloadLimit.class);
-
-	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		this.logger.addAppender(this.log);
-	}
-
-	@AfterEach
-	void restoreLog() {
-		this.logger.detachAppender(this.log);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(TarantoolPayloadLimit.class);
 
 	@Test
 	void aPayloadThatFitsBesideTheStateOfATarantoolNodeIsSent() {
 		join(200, 1000);
 		assertThat(subjectsWithPayload(this.tarantool)).contains(uri(1));
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
@@ -78,7 +62,7 @@ class TarantoolPayloadLimitTests {
 		assertThat(subjectsWithPayload(this.tarantool)).isEmpty();
 		assertThat(this.tarantool.last(Message.Leave.class).rumors()).extracting(Rumor::status).containsExactly(LEFT);
 		assertThat(subjectsWithPayload(this.java)).contains(uri(1));
-		assertThat(this.log.list).singleElement().asString().contains("m2:3301", "membership.payload");
+		assertThat(this.log.events()).singleElement().asString().contains("m2:3301", "membership.payload");
 	}
 
 	@Test

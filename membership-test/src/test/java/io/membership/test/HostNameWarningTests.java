@@ -4,9 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
 import io.membership.Membership;
@@ -14,9 +11,8 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipOptions;
 import io.membership.swim.join.HostNameWarning;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,20 +26,8 @@ class HostNameWarningTests {
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(HostNameWarning.class);
-
-	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		this.logger.addAppender(this.log);
-	}
-
-	@AfterEach
-	void restoreLog() {
-		this.logger.detachAppender(this.log);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(HostNameWarning.class);
 
 	@AfterEach
 	void crashAll() {
@@ -55,29 +39,31 @@ class HostNameWarningTests {
 		start("10.0.0.1", MembershipOptions.REFERENCE, Encryption.NONE);
 		start("10.0.0.2", MembershipOptions.REFERENCE, Encryption.NONE);
 		start("app1", MembershipOptions.DEFAULTS, Encryption.NONE);
-		assertThat(this.log.list).singleElement().asString().contains("app1", "Tarantool", "membership.advertise.host");
+		assertThat(this.log.events()).singleElement()
+			.asString()
+			.contains("app1", "Tarantool", "membership.advertise.host");
 	}
 
 	@Test
 	void memberWithAnAddressDoesNotWarn() {
 		start("10.0.0.1", MembershipOptions.REFERENCE, CBC);
 		start("10.0.0.2", MembershipOptions.DEFAULTS, CBC);
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
 	void memberWithANameDoesNotWarnBesideJavaMembers() {
 		start("10.0.0.1", MembershipOptions.DEFAULTS, CBC);
 		start("app1", MembershipOptions.DEFAULTS, CBC);
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
 	void memberWhoseSeedsDoNotAnswerWarnsOnlyWithTarantoolsCipher() {
 		start("app1", MembershipOptions.DEFAULTS, Encryption.NONE);
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 		start("app2", MembershipOptions.DEFAULTS, CBC);
-		assertThat(this.log.list).hasSize(1);
+		assertThat(this.log.events()).hasSize(1);
 	}
 
 	private void start(String host, MembershipOptions options, Encryption encryption) {

@@ -6,9 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
@@ -16,10 +13,9 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.ProbeResult;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,9 +25,8 @@ class ListenerSchedulerTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger(ListenerScheduler.class);
-
-	private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog warnings = new CapturedLog(ListenerScheduler.class);
 
 	private final VirtualNetwork network = new VirtualNetwork(vary(1));
 
@@ -43,18 +38,11 @@ class ListenerSchedulerTests {
 
 	private final List<Object> seen = new CopyOnWriteArrayList<>();
 
-	@BeforeEach
-	void recordWarnings() {
-		this.warnings.start();
-		this.logger.addAppender(this.warnings);
-	}
-
 	@AfterEach
 	void noListenerHasLostItsTurn() {
 		this.node.crash();
 		this.peers.forEach(Membership::crash);
-		this.logger.detachAppender(this.warnings);
-		assertThat(this.warnings.list).isEmpty();
+		assertThat(this.warnings.events()).isEmpty();
 	}
 
 	@Test
@@ -150,8 +138,8 @@ class ListenerSchedulerTests {
 		assertThat(this.host.awaitListeners(Duration.ofMillis(10))).isFalse();
 		release.complete(null);
 		assertThat(this.host.awaitListeners(Duration.ofMinutes(1))).isTrue();
-		assertThat(this.warnings.list).singleElement().asString().contains("WARN", "membership-3301-events");
-		this.warnings.list.clear();
+		assertThat(this.warnings.events()).singleElement().asString().contains("WARN", "membership-3301-events");
+		this.warnings.clear();
 	}
 
 	private void onJoin(Runnable action) {

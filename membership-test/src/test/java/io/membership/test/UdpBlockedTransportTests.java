@@ -9,9 +9,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.membership.DropReason;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
@@ -26,9 +23,9 @@ import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +38,10 @@ class UdpBlockedTransportTests implements MembershipObserver {
 	private static final long SEED = 1;
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog("io.membership.node.transport.TcpFallback").atLevel(Level.INFO)
+		.onTestThread();
 
 	private final VirtualNetwork network = new VirtualNetwork(vary(SEED));
 
@@ -112,7 +113,7 @@ class UdpBlockedTransportTests implements MembershipObserver {
 		this.network.blockUdp(this.hosts.subList(0, 1), this.hosts.subList(1, 2));
 		this.network.blockUdp(this.hosts.subList(1, 2), this.hosts.subList(0, 1));
 
-		List<String> lines = logOf(() -> this.network.run(MINUTE.multipliedBy(3)));
+		List<String> lines = this.log.messagesDuring(() -> this.network.run(MINUTE.multipliedBy(3)));
 
 		assertThat(this.nodes).extracting(Membership::reachedByTcp)
 			.containsExactly(Set.of(uri(1)), Set.of(uri(0)), Set.of(), Set.of());
@@ -305,36 +306,6 @@ class UdpBlockedTransportTests implements MembershipObserver {
 		byte[] key = new byte[EncryptionKey.LENGTH];
 		key[0] = (byte) number;
 		return Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.ofBytes(key));
-	}
-
-	/**
-	 * Captures the log of an action. Nodes log on the thread that advances virtual time.
-	 */
-	private static List<String> logOf(Runnable action) {
-		List<String> lines = new ArrayList<>();
-		Thread own = Thread.currentThread();
-		AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-
-			@Override
-			protected void append(ILoggingEvent event) {
-				if (Thread.currentThread().equals(own)) {
-					lines.add(event.getFormattedMessage());
-				}
-			}
-
-		};
-		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.node.transport.TcpFallback");
-		appender.start();
-		logger.setLevel(Level.INFO);
-		logger.addAppender(appender);
-		try {
-			action.run();
-			return lines;
-		}
-		finally {
-			logger.detachAppender(appender);
-			logger.setLevel(null);
-		}
 	}
 
 	@Override

@@ -18,9 +18,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.Member;
@@ -36,14 +33,14 @@ import io.membership.MembershipObserver;
 import io.membership.Subscription;
 import io.membership.concurrent.Uninterruptibles;
 import io.membership.node.state.ErrorReporter;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -265,18 +262,8 @@ class EventDispatcherTests {
 	@Nested
 	class Logging {
 
-		private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-		@BeforeEach
-		void attachAppender() {
-			this.log.start();
-			logger().addAppender(this.log);
-		}
-
-		@AfterEach
-		void detachAppender() {
-			logger().detachAppender(this.log);
-		}
+		@RegisterExtension
+		final CapturedLog log = new CapturedLog(ErrorReporter.class);
 
 		@Test
 		void namesTheEventOfAFailedListenerWithoutItsPayload() {
@@ -288,14 +275,9 @@ class EventDispatcherTests {
 			Member member = new Member(uri(1), MemberStatus.ALIVE, 7, payload, Instant.EPOCH, null, null, null);
 			EventDispatcherTests.this.dispatcher.publish(new MemberPayloadChangedEvent(member, payload, EVIDENCE));
 			stop();
-			assertThat(this.log.list).singleElement()
-				.extracting(ILoggingEvent::getFormattedMessage)
+			assertThat(this.log.messages()).singleElement()
 				.isEqualTo("Unexpected error in a listener of MemberPayloadChangedEvent member=m1:1 status=alive"
 						+ " incarnation=7");
-		}
-
-		private static Logger logger() {
-			return (Logger) LoggerFactory.getLogger(ErrorReporter.class);
 		}
 
 	}

@@ -17,9 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.Member;
@@ -33,10 +31,11 @@ import io.membership.MembershipObserver;
 import io.membership.concurrent.Uninterruptibles;
 import io.membership.node.state.ErrorReporter;
 import io.membership.ownership.OwnershipRegistry;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,6 +48,9 @@ class ListenerRegistryTests {
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	private static final Evidence EVIDENCE = Evidence.own(Cause.REQUESTED);
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(ListenerThread.class);
 
 	private final ListenerRegistry listeners = new ListenerRegistry(MembershipObserver.NONE, new ErrorReporter(() -> {
 	}), Executors::newSingleThreadExecutor,
@@ -98,30 +100,20 @@ class ListenerRegistryTests {
 
 	@Test
 	void slowListenerIsLoggedWithItsStackTrace() {
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.list = new CopyOnWriteArrayList<>();
-		log.start();
-		Logger logger = (Logger) LoggerFactory.getLogger(ListenerThread.class);
-		logger.addAppender(log);
-		try {
-			HangingListener listener = new HangingListener();
-			this.listeners.subscribe(listener, Map.of());
-			this.listeners.start("node");
-			publish(3);
-			long later = listener.calledAtNanos.join() + ListenerThread.SLOW_CALL_THRESHOLD.toNanos();
-			this.listeners.checkProgress(later);
-			await(() -> !log.list.isEmpty());
-			ILoggingEvent warning = log.list.get(0);
-			assertThat(warning.getFormattedMessage()).startsWith("A listener is slow: listener=hanging listener")
-				.contains("elapsed=5s", "waiting=2", "event=MemberIncarnationChangedEvent", "member=m:1");
-			assertThat(warning.getThrowableProxy().getStackTraceElementProxyArray())
-				.anyMatch((element) -> element.getSTEAsString().contains(HangingListener.class.getName() + ".onEvent"));
-			this.listeners.checkProgress(later);
-			assertThat(log.list).as("the warning is not repeated immediately").hasSize(1);
-		}
-		finally {
-			logger.detachAppender(log);
-		}
+		HangingListener listener = new HangingListener();
+		this.listeners.subscribe(listener, Map.of());
+		this.listeners.start("node");
+		publish(3);
+		long later = listener.calledAtNanos.join() + ListenerThread.SLOW_CALL_THRESHOLD.toNanos();
+		this.listeners.checkProgress(later);
+		await(() -> !this.log.events().isEmpty());
+		ILoggingEvent warning = this.log.events().get(0);
+		assertThat(warning.getFormattedMessage()).startsWith("A listener is slow: listener=hanging listener")
+			.contains("elapsed=5s", "waiting=2", "event=MemberIncarnationChangedEvent", "member=m:1");
+		assertThat(warning.getThrowableProxy().getStackTraceElementProxyArray())
+			.anyMatch((element) -> element.getSTEAsString().contains(HangingListener.class.getName() + ".onEvent"));
+		this.listeners.checkProgress(later);
+		assertThat(this.log.events()).as("the warning is not repeated immediately").hasSize(1);
 	}
 
 	@Test

@@ -12,19 +12,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Binary;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import io.membership.node.state.ErrorReporter;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,6 +35,9 @@ class PublishedEventDispatcherTests {
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
 	private static final long MAX_BACKLOG = 3 * PublishedEventDispatcher.bytes(event("a", null));
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(PublishedEventDispatcher.class).onTestThread();
 
 	private final AtomicInteger lost = new AtomicInteger();
 
@@ -200,11 +201,6 @@ class PublishedEventDispatcherTests {
 	void persistentlySlowListenerCausesOneWarning() {
 		Semaphore started = new Semaphore(0);
 		Semaphore allowed = new Semaphore(0);
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.list = new CopyOnWriteArrayList<>();
-		log.start();
-		Logger logger = (Logger) LoggerFactory.getLogger(PublishedEventDispatcher.class);
-		logger.addAppender(log);
 		this.dispatcher.add((event) -> {
 			started.release();
 			allowed.acquireUninterruptibly();
@@ -219,9 +215,7 @@ class PublishedEventDispatcherTests {
 		}
 
 		allowed.release(3);
-		logger.detachAppender(log);
-		assertThat(log.list).filteredOn((line) -> line.getThreadName().equals(Thread.currentThread().getName()))
-			.hasSize(1);
+		assertThat(this.log.events()).hasSize(1);
 		assertThat(this.lost).hasValue(13);
 	}
 

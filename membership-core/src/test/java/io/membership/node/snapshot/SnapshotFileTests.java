@@ -18,20 +18,16 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberUri;
-import org.junit.jupiter.api.AfterEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -51,7 +47,8 @@ class SnapshotFileTests {
 	@TempDir
 	private Path directory = Path.of("");
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(SnapshotFile.class);
 
 	private Path path = Path.of("");
 
@@ -61,30 +58,19 @@ class SnapshotFileTests {
 	void prepare() {
 		this.path = this.directory.resolve("snapshot");
 		this.file = new SnapshotFile(this.path);
-		this.log.start();
-		logger().addAppender(this.log);
-	}
-
-	@AfterEach
-	void detachAppender() {
-		logger().detachAppender(this.log);
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(SnapshotFile.class);
 	}
 
 	@Test
 	void missingFileCausesNoWarning() {
 		assertThat(this.file.read()).isNull();
-		assertThat(warnings()).isEmpty();
+		assertThat(this.log.warnings()).isEmpty();
 	}
 
 	@Test
 	void writtenSnapshotIsReadBack() {
 		assertThat(this.file.write(OLD)).isTrue();
 		assertThat(new SnapshotFile(this.path).read()).isEqualTo(OLD);
-		assertThat(warnings()).isEmpty();
+		assertThat(this.log.warnings()).isEmpty();
 	}
 
 	@Test
@@ -168,7 +154,7 @@ class SnapshotFileTests {
 
 		assertThat(this.file.write(OLD)).isFalse();
 		assertThat(this.path).isSymbolicLink();
-		assertThat(warnings()).hasSize(1);
+		assertThat(this.log.warnings()).hasSize(1);
 	}
 
 	// Read failures
@@ -210,9 +196,9 @@ class SnapshotFileTests {
 			byte[] flipped = text.clone();
 			flipped[random.nextInt(text.length)] = (byte) random.nextInt();
 			Files.write(this.path, flipped);
-			int before = warnings().size();
+			int before = this.log.warnings().size();
 			NodeSnapshot read = this.file.read();
-			assertThat(warnings()).hasSize((read != null) ? before : before + 1);
+			assertThat(this.log.warnings()).hasSize((read != null) ? before : before + 1);
 		}
 	}
 
@@ -259,7 +245,7 @@ class SnapshotFileTests {
 		SnapshotFile inside = new SnapshotFile(missing.resolve("snapshot"));
 		assertThat(inside.write(OLD)).isFalse();
 		assertThat(inside.write(OLD)).isFalse();
-		assertThat(warnings()).containsExactly("Failed to save the member list to the snapshot file: file="
+		assertThat(this.log.warnings()).containsExactly("Failed to save the member list to the snapshot file: file="
 				+ missing.resolve("snapshot") + " reason=\"NoSuchFileException: " + missing.resolve("snapshot.tmp")
 				+ "\". After a restart, this node may be unable to find the cluster without seeds."
 				+ " Check that the directory of membership.snapshot-file exists and is writable."
@@ -278,7 +264,7 @@ class SnapshotFileTests {
 			Files.delete(obstacle.resolve("full"));
 			this.file.write(OLD);
 		}
-		assertThat(warnings()).hasSize(2);
+		assertThat(this.log.warnings()).hasSize(2);
 	}
 
 	@Test
@@ -298,7 +284,7 @@ class SnapshotFileTests {
 		try {
 			assumeThat(Files.isWritable(this.directory)).as("Permissions do not restrict root").isFalse();
 			assertThat(this.file.write(NEW)).isFalse();
-			assertThat(warnings()).hasSize(1);
+			assertThat(this.log.warnings()).hasSize(1);
 			assertThat(this.file.read()).isEqualTo(OLD);
 		}
 		finally {
@@ -351,16 +337,10 @@ class SnapshotFileTests {
 
 	private void assertIgnored(String reason) {
 		assertThat(this.file.read()).isNull();
-		assertThat(warnings()).containsExactly("Cannot read the saved member list from the snapshot file: file="
-				+ this.path + " reason=\"" + reason + "\". This node will use its seeds to find the cluster instead."
-				+ " If this warning recurs, check membership.snapshot-file");
-	}
-
-	private List<String> warnings() {
-		return this.log.list.stream()
-			.filter((event) -> event.getLevel() == Level.WARN)
-			.map(ILoggingEvent::getFormattedMessage)
-			.toList();
+		assertThat(this.log.warnings())
+			.containsExactly("Cannot read the saved member list from the snapshot file: file=" + this.path
+					+ " reason=\"" + reason + "\". This node will use its seeds to find the cluster instead."
+					+ " If this warning recurs, check membership.snapshot-file");
 	}
 
 }

@@ -1,17 +1,13 @@
 package io.membership.node.state;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.read.ListAppender;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -27,24 +23,8 @@ class ErrorReporterTests {
 
 	private final ErrorReporter failures = new ErrorReporter(this.counted::incrementAndGet, () -> this.now);
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	@BeforeEach
-	void listen() {
-		this.log.start();
-		logger().addAppender(this.log);
-		logger().setAdditive(false);
-	}
-
-	@AfterEach
-	void stopListening() {
-		logger().detachAppender(this.log);
-		logger().setAdditive(true);
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(ErrorReporter.class);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(ErrorReporter.class);
 
 	@Test
 	void eachErrorIsCounted() {
@@ -60,8 +40,8 @@ class ErrorReporterTests {
 		for (int i = 0; i < 5; i++) {
 			this.failures.report("a test", new IllegalStateException("number " + i));
 		}
-		assertThat(lines()).singleElement().asString().isEqualTo("Unexpected error in a test");
-		assertThat(this.log.list.get(0).getThrowableProxy().getMessage()).isEqualTo("number 0");
+		assertThat(this.log.messages()).singleElement().asString().isEqualTo("Unexpected error in a test");
+		assertThat(this.log.events().get(0).getThrowableProxy().getMessage()).isEqualTo("number 0");
 	}
 
 	@Test
@@ -70,15 +50,16 @@ class ErrorReporterTests {
 			this.failures.report("a test", new IllegalStateException());
 			this.now += Duration.ofSeconds(1).toNanos();
 		}
-		assertThat(lines()).hasSize(2);
-		assertThat(lines().get(1)).isEqualTo("Unexpected error in a test (59 similar messages were suppressed)");
+		assertThat(this.log.messages()).hasSize(2);
+		assertThat(this.log.messages().get(1))
+			.isEqualTo("Unexpected error in a test (59 similar messages were suppressed)");
 	}
 
 	@Test
 	void errorsFromDifferentLocationsAreDifferentKinds() {
 		this.failures.report("a test", new IllegalStateException());
 		this.failures.report("a test", new IllegalStateException());
-		assertThat(lines()).hasSize(2);
+		assertThat(this.log.messages()).hasSize(2);
 	}
 
 	@Test
@@ -86,7 +67,7 @@ class ErrorReporterTests {
 		for (int depth = 0; depth < 10; depth++) {
 			this.failures.report("a test", overflow(depth));
 		}
-		assertThat(lines()).hasSize(1);
+		assertThat(this.log.messages()).hasSize(1);
 	}
 
 	@Test
@@ -96,7 +77,7 @@ class ErrorReporterTests {
 			error.setStackTrace(new StackTraceElement[] { new StackTraceElement("Some", "method", "Some.java", i) });
 			this.failures.report("a test", error);
 		}
-		assertThat(lines()).hasSize(ErrorReporter.MAX_KINDS + 1);
+		assertThat(this.log.messages()).hasSize(ErrorReporter.MAX_KINDS + 1);
 	}
 
 	@Test
@@ -104,7 +85,7 @@ class ErrorReporterTests {
 		IllegalStateException error = new IllegalStateException();
 		error.setStackTrace(new StackTraceElement[0]);
 		this.failures.report("a test", error);
-		assertThat(lines()).hasSize(1);
+		assertThat(this.log.messages()).hasSize(1);
 	}
 
 	@Test
@@ -114,7 +95,7 @@ class ErrorReporterTests {
 		});
 		assertThatNoException().isThrownBy(() -> other.report("a test", new IllegalStateException()));
 		assertThat(other.count()).isEqualTo(1);
-		assertThat(lines()).hasSize(1);
+		assertThat(this.log.messages()).hasSize(1);
 	}
 
 	@Test
@@ -126,22 +107,18 @@ class ErrorReporterTests {
 			}
 		};
 		broken.start();
-		logger().addAppender(broken);
+		this.log.logger().addAppender(broken);
 		try {
 			assertThatNoException().isThrownBy(() -> this.failures.report("a test", new IllegalStateException()));
 		}
 		finally {
-			logger().detachAppender(broken);
+			this.log.logger().detachAppender(broken);
 		}
 		assertThat(this.failures.count()).isEqualTo(1);
 	}
 
 	private static StackOverflowError overflow(int depth) {
 		return (depth == 0) ? new StackOverflowError() : overflow(depth - 1);
-	}
-
-	private List<String> lines() {
-		return this.log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
 	}
 
 }

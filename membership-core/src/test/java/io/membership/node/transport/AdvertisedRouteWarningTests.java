@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.membership.MemberUri;
-import io.membership.support.CapturedLog;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

@@ -7,20 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
+import io.membership.test.CapturedLog;
 import io.membership.wire.encryption.PacketCipherContext;
 import io.membership.wire.encryption.SenderReplayCache;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,7 +35,8 @@ class DroppedPacketLogTests {
 
 	private static final InetSocketAddress OTHER = InetSocketAddress.createUnresolved("other", 3301);
 
-	private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog lines = new CapturedLog(DroppedPacketLog.class);
 
 	private final List<DropReason> counted = new ArrayList<>();
 
@@ -54,25 +51,10 @@ class DroppedPacketLogTests {
 
 	}, () -> this.now);
 
-	@BeforeEach
-	void listen() {
-		this.lines.start();
-		logger().addAppender(this.lines);
-	}
-
-	@AfterEach
-	void stopListening() {
-		logger().detachAppender(this.lines);
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(DroppedPacketLog.class);
-	}
-
 	@Test
 	void droppedPacketIsLoggedWithStructuredFields() {
 		this.log.dropped(DropReason.UNDECRYPTABLE, ONE);
-		assertThat(this.lines.list).singleElement().satisfies((line) -> {
+		assertThat(this.lines.events()).singleElement().satisfies((line) -> {
 			assertThat(line.getFormattedMessage())
 				.startsWith("Dropped a packet: from=" + ONE + " reason=undecryptable");
 			assertThat(line.getKeyValuePairs()).extracting((KeyValuePair pair) -> pair.key, (pair) -> pair.value)
@@ -86,7 +68,7 @@ class DroppedPacketLogTests {
 			"FOREIGN_NETWORK, membership.allowed-networks", "RATE_LIMITED, membership.max-datagrams-per-source" })
 	void warningNamesThePropertyToCheck(DropReason reason, String property) {
 		this.log.dropped(reason, ONE);
-		assertThat(this.lines.list).singleElement().asString().contains(property);
+		assertThat(this.lines.events()).singleElement().asString().contains(property);
 	}
 
 	/** A node with a wrong key retries indefinitely. */
@@ -96,7 +78,7 @@ class DroppedPacketLogTests {
 			this.log.dropped(DropReason.UNDECRYPTABLE, ONE);
 			this.now += TimeUnit.SECONDS.toNanos(20);
 		}
-		assertThat(this.lines.list).hasSize(3);
+		assertThat(this.lines.events()).hasSize(3);
 		assertThat(this.counted).hasSize(3 * 180);
 	}
 
@@ -107,7 +89,7 @@ class DroppedPacketLogTests {
 					new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000 + i));
 			this.now += TimeUnit.SECONDS.toNanos(10);
 		}
-		assertThat(this.lines.list).hasSize(1);
+		assertThat(this.lines.events()).hasSize(1);
 	}
 
 	@Test
@@ -118,7 +100,7 @@ class DroppedPacketLogTests {
 			this.log.dropped(DropReason.RATE_LIMITED, OTHER);
 			this.now += TimeUnit.SECONDS.toNanos(1);
 		}
-		assertThat(this.lines.list)
+		assertThat(this.lines.events())
 			.extracting((line) -> line.getArgumentArray()[0], (line) -> line.getArgumentArray()[1])
 			.containsExactly(tuple(ONE.toString(), "undecryptable"), tuple(OTHER.toString(), "undecryptable"),
 					tuple(OTHER.toString(), "rate-limited"));
@@ -130,7 +112,7 @@ class DroppedPacketLogTests {
 			this.log.dropped(DropReason.MALFORMED, InetSocketAddress.createUnresolved("host" + i, i));
 			this.now += TimeUnit.MILLISECONDS.toNanos(10);
 		}
-		assertThat(this.lines.list).hasSize(10);
+		assertThat(this.lines.events()).hasSize(10);
 	}
 
 	@ParameterizedTest
@@ -140,8 +122,7 @@ class DroppedPacketLogTests {
 			"'orders\n', orders, its cluster name is 'orders'" })
 	void bothClusterNamesAreLogged(String own, String other, String expected) {
 		log(own).droppedFromOtherCluster(PEER, context(other).clusterTag());
-		assertThat(this.lines.list).singleElement()
-			.extracting(ILoggingEvent::getFormattedMessage)
+		assertThat(this.lines.messages()).singleElement()
 			.asString()
 			.startsWith("Ignoring " + PEER + " because it belongs to another cluster: " + expected
 					+ ". This node's cluster name is '" + own.replace("\n", "\\n") + "'");
@@ -152,7 +133,7 @@ class DroppedPacketLogTests {
 		DroppedPacketLog peers = log("orders");
 		peers.droppedFromOtherCluster(PEER, 0);
 		peers.droppedFromOtherCluster(PEER, 0);
-		assertThat(this.lines.list).singleElement()
+		assertThat(this.lines.events()).singleElement()
 			.satisfies((line) -> assertThat(line.getKeyValuePairs()).extracting((pair) -> pair.key)
 				.containsExactly("membership.uri", "membership.reason", "membership.mesh", "membership.other-mesh"));
 	}

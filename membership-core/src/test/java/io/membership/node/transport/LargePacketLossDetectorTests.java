@@ -6,16 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberUri;
 import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +34,8 @@ class LargePacketLossDetectorTests {
 
 	private static final Message GOSSIP = new Message.Gossip(PEER, List.of());
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(LargePacketLossDetector.class);
 
 	private final Set<MemberUri> members = new HashSet<>(Set.of(PEER));
 
@@ -48,31 +45,19 @@ class LargePacketLossDetectorTests {
 			this.members::contains, () -> {
 			});
 
-	@BeforeEach
-	void listenToTheLog() {
-		this.log.start();
-		logger().addAppender(this.log);
-	}
-
-	@AfterEach
-	void close() {
-		logger().detachAppender(this.log);
-	}
-
 	@Test
 	void warnsIfAReachablePeerDoesNotAnswerLargePings() {
 		requestRepeatedly(PING, LARGE, GOSSIP);
-		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.containsExactly(
-					"Large packets to or from peer:3301 appear to be lost, although small packets arrive. The network's MTU is"
-							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, currently 1472 bytes) on all members,"
-							+ " but keep the limit large enough for member metadata and events (logged at most every 10 min)");
+		assertThat(this.log.messages()).containsExactly(
+				"Large packets to or from peer:3301 appear to be lost, although small packets arrive. The network's MTU is"
+						+ " probably too small. Lower membership.max-packet-size (maxPacketSize, currently 1472 bytes) on all members,"
+						+ " but keep the limit large enough for member metadata and events (logged at most every 10 min)");
 	}
 
 	@Test
 	void lostSmallPingsDoNotWarn() {
 		requestRepeatedly(PING, LargePacketLossDetector.SAFE_BYTES, GOSSIP);
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
@@ -80,14 +65,14 @@ class LargePacketLossDetectorTests {
 		for (int i = 0; i < 20; i++) {
 			this.detector.sent(PEER, PING, LARGE);
 		}
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
 	void nonMemberIsNotTracked() {
 		this.members.clear();
 		requestRepeatedly(PING, LARGE, GOSSIP);
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
@@ -99,7 +84,7 @@ class LargePacketLossDetectorTests {
 				this.detector.forget(PEER);
 			}
 		}
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
@@ -108,7 +93,7 @@ class LargePacketLossDetectorTests {
 			this.detector.sent(PEER, PING, LARGE);
 			this.detector.received((i % LargePacketLossDetector.TOLERATED_LOSSES == 0) ? ACK : GOSSIP);
 		}
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
@@ -118,26 +103,26 @@ class LargePacketLossDetectorTests {
 			this.detector.received(GOSSIP);
 			this.now += Duration.ofSeconds(31).toNanos();
 		}
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
 	void warnsIfDigestsAreUnansweredAlthoughPingsAreAnswered() {
 		Message digests = new Message.SyncDigests(SELF, List.of(1L), List.of());
 		requestRepeatedly(digests, 100, ACK);
-		assertThat(this.log.list).hasSize(1);
+		assertThat(this.log.events()).hasSize(1);
 	}
 
 	@Test
 	void warnsIfOnlyLargeSendsFail() {
 		failRepeatedly(LargePacketLossDetector.SAFE_BYTES);
-		assertThat(this.log.list).hasSize(1);
+		assertThat(this.log.events()).hasSize(1);
 	}
 
 	@Test
 	void occasionalSendFailuresDoNotWarn() {
 		failRepeatedly(LARGE);
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
@@ -146,7 +131,7 @@ class LargePacketLossDetectorTests {
 			this.detector.sendFailed(PEER, LARGE);
 			this.detector.sendFailed(PEER, LargePacketLossDetector.SAFE_BYTES);
 		}
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	/** Alternates failed large sends with successful sends of the given size. */
@@ -163,10 +148,6 @@ class LargePacketLossDetectorTests {
 			this.detector.received(received);
 			this.now += Duration.ofSeconds(2).toNanos();
 		}
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(LargePacketLossDetector.class);
 	}
 
 }

@@ -4,13 +4,9 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.net.LifelinePort;
@@ -22,8 +18,9 @@ import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 import io.membership.swim.MemberSnapshots;
 import io.membership.swim.state.MemberSnapshot;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +35,9 @@ class LifelineHandshakeTests {
 	private static final MemberUri SELF = MemberUri.of("b", 1);
 
 	private static final MemberUri SERVER = MemberUri.of("c", 1);
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(LifelineHandshake.class).atLevel(Level.INFO);
 
 	private final List<Message.Lifeline> sent = new ArrayList<>();
 
@@ -56,21 +56,11 @@ class LifelineHandshakeTests {
 		LifelinePort outdated = new LifelinePort() {
 		};
 		this.handshake = create(outdated);
-		Logger logger = (Logger) LoggerFactory.getLogger(LifelineHandshake.class);
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.list = new CopyOnWriteArrayList<>();
-		log.start();
-		logger.addAppender(log);
-		try {
-			maintain(SERVER);
-			receive(SERVER, this.sent.get(0).number(), 5000);
-			maintain(CLIENT);
-			receive(CLIENT, 7, 0);
-		}
-		finally {
-			logger.detachAppender(log);
-		}
-		assertThat(log.list.toString()).containsOnlyOnce(
+		maintain(SERVER);
+		receive(SERVER, this.sent.get(0).number(), 5000);
+		maintain(CLIENT);
+		receive(CLIENT, 7, 0);
+		assertThat(this.log.events().toString()).containsOnlyOnce(
 				"Implement LifelinePort.invite and LifelinePort.connect in " + outdated.getClass().getName());
 	}
 
@@ -165,25 +155,14 @@ class LifelineHandshakeTests {
 
 	@Test
 	void repeatedFailuresAreLoggedOnce() {
-		Logger logger = (Logger) LoggerFactory.getLogger(LifelineHandshake.class);
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.start();
-		logger.addAppender(log);
-		logger.setLevel(Level.INFO);
-		try {
-			for (int i = 0; i < 20; i++) {
-				if (i % 10 == 0) {
-					maintain(CLIENT);
-				}
-				receive(CLIENT, i, 0);
-				this.port.listener.over(false);
+		for (int i = 0; i < 20; i++) {
+			if (i % 10 == 0) {
+				maintain(CLIENT);
 			}
-			assertThat(log.list).singleElement().asString().contains("a:1", "TCP", "membership.lifelines.enabled");
+			receive(CLIENT, i, 0);
+			this.port.listener.over(false);
 		}
-		finally {
-			logger.detachAppender(log);
-			logger.setLevel(null);
-		}
+		assertThat(this.log.events()).singleElement().asString().contains("a:1", "TCP", "membership.lifelines.enabled");
 	}
 
 	private void maintain(MemberUri member) {

@@ -1,34 +1,18 @@
 package io.membership.node.transport;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Membership;
 import io.membership.ProbeResult;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests for {@link SendFailureLogger}. */
 class SendFailureLoggerTests {
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(SendFailureLogger.class);
-
-	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		this.logger.addAppender(this.log);
-	}
-
-	@AfterEach
-	void restoreLog() {
-		this.logger.detachAppender(this.log);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(SendFailureLogger.class);
 
 	/** A socket that is bound to an IPv4 address cannot send to an IPv6 address. */
 	@Test
@@ -41,7 +25,7 @@ class SendFailureLoggerTests {
 			assertThat(node.probeUri("[::1]:1").join()).isInstanceOf(ProbeResult.NotSent.class);
 			node.probeUri("[::1]:2").join();
 		}
-		assertThat(this.log.list).singleElement()
+		assertThat(this.log.events()).singleElement()
 			.asString()
 			.contains("cannot send packets to [::1]:1", "that IPv6 address", "membership.advertise.host");
 	}

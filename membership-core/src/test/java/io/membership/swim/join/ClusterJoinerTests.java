@@ -5,9 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
@@ -16,15 +13,14 @@ import io.membership.packet.Rumor;
 import io.membership.swim.FakePeer;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
+import io.membership.test.CapturedLog;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowingConsumer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,22 +39,8 @@ class ClusterJoinerTests {
 
 	private final FakePeer seed = this.cluster.peer(2);
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	@BeforeEach
-	void captureLog() {
-		this.log.start();
-		logger().addAppender(this.log);
-	}
-
-	@AfterEach
-	void close() {
-		logger().detachAppender(this.log);
-	}
-
-	private static Logger logger() {
-		return (Logger) LoggerFactory.getLogger(IsolationDetector.class);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(IsolationDetector.class);
 
 	@Test
 	void everySeedIsContactedImmediately() {
@@ -110,10 +92,9 @@ class ClusterJoinerTests {
 	void warningIsLoggedIfNoSeedAnswers() {
 		join(this.seed.uri());
 		this.cluster.advance(Duration.ofSeconds(3));
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 		this.cluster.advance(Duration.ofSeconds(60));
-		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.singleElement(InstanceOfAssertFactories.STRING)
+		assertThat(this.log.messages()).singleElement(InstanceOfAssertFactories.STRING)
 			.contains("No seed responded", this.seed.uri().toString(), "a seed is running", "membership.encryption.key",
 					"membership.cluster-name")
 			.doesNotContain("UDP");
@@ -123,14 +104,14 @@ class ClusterJoinerTests {
 	void nodeWithoutOtherSeedsLogsNoWarning() {
 		join(this.node.uri());
 		this.cluster.advance(Duration.ofSeconds(60));
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test
 	void nodeThatJoinedLogsNoWarning() {
 		join(this.cluster.node(3).begin().uri(), this.seed.uri());
 		this.cluster.advance(Duration.ofSeconds(60));
-		assertThat(this.log.list).isEmpty();
+		assertThat(this.log.events()).isEmpty();
 	}
 
 	@Test

@@ -3,23 +3,18 @@ package io.membership.swim.join;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,24 +27,8 @@ class IsolationDetectorTests {
 
 	private final List<VirtualNode> nodes = new ArrayList<>();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(IsolationDetector.class);
-
-	private final Level level = this.logger.getLevel();
-
-	@BeforeEach
-	void captureLog() {
-		this.logger.setLevel(Level.INFO);
-		this.log.start();
-		this.logger.addAppender(this.log);
-	}
-
-	@AfterEach
-	void releaseLog() {
-		this.logger.detachAppender(this.log);
-		this.logger.setLevel(this.level);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(IsolationDetector.class).atLevel(Level.INFO).onTestThread();
 
 	@Test
 	void isolationInALargeClusterIsDetectedBeforeAllMembersAreDeclaredDead() {
@@ -62,10 +41,10 @@ class IsolationDetectorTests {
 		assertThat(one.environment().members().values())
 			.anyMatch((member) -> member.status() == MemberStatus.ALIVE && !member.uri().equals(one.uri()));
 		assertThat(this.nodes).filteredOn(IsolationDetectorTests::isUnanswered).containsExactly(one);
-		assertThat(logLines()).singleElement().asString().startsWith("No member has responded for 10 s: [");
+		assertThat(this.log.messages()).singleElement().asString().startsWith("No member has responded for 10 s: [");
 		this.nodes.forEach((other) -> this.cluster.heal(one.uri(), other.uri()));
 		this.cluster.until("the isolation ends", Duration.ofSeconds(60), () -> !isUnanswered(one));
-		assertThat(logLines()).last()
+		assertThat(this.log.messages()).last()
 			.asString()
 			.startsWith("This node is receiving responses again. No other member or seed had responded for ");
 	}
@@ -83,9 +62,9 @@ class IsolationDetectorTests {
 		begin(40, MembershipOptions.DEFAULTS);
 		this.nodes.subList(3, 40).forEach(VirtualNode::crash);
 		this.cluster.advance(Duration.ofMinutes(2));
-		this.log.list.clear();
+		this.log.clear();
 		this.cluster.advance(Duration.ofMinutes(10));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 		assertThat(this.nodes.subList(0, 3)).noneMatch(IsolationDetectorTests::isUnanswered);
 	}
 
@@ -95,7 +74,7 @@ class IsolationDetectorTests {
 		this.cluster.setLossEverywhere(0.2);
 		begin(10, MembershipOptions.DEFAULTS);
 		this.cluster.advance(Duration.ofHours(1));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 	}
 
 	@Test
@@ -105,7 +84,7 @@ class IsolationDetectorTests {
 		node.environment().setMemberAt(VirtualSwimCluster.uri(2), node.uri());
 		node.protocol().join(List.of(VirtualSwimCluster.uri(2)), 0);
 		this.cluster.advance(Duration.ofMinutes(2));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 	}
 
 	@Test
@@ -116,7 +95,7 @@ class IsolationDetectorTests {
 		this.cluster.advance(Duration.ofMinutes(1));
 		this.nodes.get(1).protocol().leave();
 		this.cluster.advance(Duration.ofMinutes(1));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 		assertThat(isUnanswered(last)).isFalse();
 	}
 
@@ -132,7 +111,7 @@ class IsolationDetectorTests {
 		this.cluster.advance(Duration.ofMinutes(1));
 		seed.protocol().leave();
 		this.cluster.advance(Duration.ofMinutes(2));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 	}
 
 	@Test
@@ -140,7 +119,7 @@ class IsolationDetectorTests {
 		begin(4, MembershipOptions.DEFAULTS);
 		this.nodes.subList(1, 4).forEach((node) -> node.protocol().leave());
 		this.cluster.advance(Duration.ofMinutes(2));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 	}
 
 	@Test
@@ -150,7 +129,7 @@ class IsolationDetectorTests {
 		this.cluster.advance(Duration.ofMinutes(1));
 		this.nodes.subList(1, 3).forEach((node) -> node.protocol().leave());
 		this.cluster.advance(Duration.ofMinutes(2));
-		assertThat(logLines()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 		assertThat(isUnanswered(this.nodes.get(0))).isFalse();
 	}
 
@@ -159,7 +138,7 @@ class IsolationDetectorTests {
 		begin(3, MembershipOptions.DEFAULTS);
 		this.nodes.subList(1, 3).forEach(VirtualNode::crash);
 		this.cluster.advance(Duration.ofMinutes(2));
-		assertThat(logLines()).singleElement().asString().startsWith("No member has responded");
+		assertThat(this.log.messages()).singleElement().asString().startsWith("No member has responded");
 		assertThat(isUnanswered(this.nodes.get(0))).isTrue();
 	}
 
@@ -178,13 +157,6 @@ class IsolationDetectorTests {
 
 	private static boolean isUnanswered(VirtualNode node) {
 		return node.protocol().state().unanswered();
-	}
-
-	private List<String> logLines() {
-		return this.log.list.stream()
-			.filter((event) -> Objects.equals(event.getThreadName(), Thread.currentThread().getName()))
-			.map(ILoggingEvent::getFormattedMessage)
-			.toList();
 	}
 
 }

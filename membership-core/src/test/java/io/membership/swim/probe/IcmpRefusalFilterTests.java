@@ -4,19 +4,17 @@ import java.time.Duration;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message.Capability;
 import io.membership.swim.FailureDetectorFixture;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 import static io.membership.swim.SwimTestData.EVIDENCE;
 import static io.membership.swim.VirtualSwimCluster.uri;
@@ -30,6 +28,9 @@ class IcmpRefusalFilterTests {
 	private static final Duration NANOSECOND = Duration.ofNanos(1);
 
 	private static final MemberUri TARGET = uri(2);
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(IcmpRefusalFilter.class).atLevel(Level.INFO);
 
 	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
@@ -165,20 +166,8 @@ class IcmpRefusalFilterTests {
 
 	@Test
 	void aLocalFaultIsLoggedOnceWhenItBegins() {
-		Logger logger = (Logger) LoggerFactory.getLogger(IcmpRefusalFilter.class);
-		Level level = logger.getLevel();
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.start();
-		logger.setLevel(Level.INFO);
-		logger.addAppender(log);
-		try {
-			breakLifelines(3, 4, 5, 3, 4);
-		}
-		finally {
-			logger.detachAppender(log);
-			logger.setLevel(level);
-		}
-		assertThat(log.list).singleElement().asString().contains("lost several lifelines", "m5:3301");
+		breakLifelines(3, 4, 5, 3, 4);
+		assertThat(this.log.events()).singleElement().asString().contains("lost several lifelines", "m5:3301");
 	}
 
 	@Test

@@ -1,20 +1,14 @@
 package io.membership.swim.probe;
 
 import java.time.Duration;
-import java.util.List;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,30 +21,14 @@ class SelfReachabilityCheckTests {
 
 	private final VirtualSwimCluster cluster = new VirtualSwimCluster(SEED);
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(SelfReachabilityCheck.class);
-
-	private final Level level = this.logger.getLevel();
-
-	@BeforeEach
-	void captureLog() {
-		this.logger.setLevel(Level.WARN);
-		this.log.start();
-		this.logger.addAppender(this.log);
-	}
-
-	@AfterEach
-	void restoreLog() {
-		this.logger.detachAppender(this.log);
-		this.logger.setLevel(this.level);
-	}
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(SelfReachabilityCheck.class).onTestThread();
 
 	@Test
 	void nodeStaysAliveAndWarnsOnce() {
 		VirtualNode node = startWithoutHairpinning(MembershipOptions.DEFAULTS);
 		assertStaysAlive(node);
-		assertThat(warnings()).singleElement()
+		assertThat(this.log.messages()).singleElement()
 			.asString()
 			.contains("cannot reach its own advertised address m1:3301", "This node keeps running", "hairpinning",
 					"membership.advertise.host");
@@ -61,7 +39,7 @@ class SelfReachabilityCheckTests {
 		VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS);
 		this.cluster.setUnresolvable(node.uri());
 		assertStaysAlive(node.begin());
-		assertThat(warnings()).hasSize(1);
+		assertThat(this.log.messages()).hasSize(1);
 	}
 
 	@Test
@@ -80,7 +58,7 @@ class SelfReachabilityCheckTests {
 		VirtualNode node = startWithoutHairpinning(MembershipOptions.REFERENCE);
 		this.cluster.advance(Duration.ofMinutes(1));
 		assertThat(node.statusOf(node)).isEqualTo(MemberStatus.DEAD);
-		assertThat(warnings()).singleElement().asString().contains("With extensions off");
+		assertThat(this.log.messages()).singleElement().asString().contains("With extensions off");
 	}
 
 	@Test
@@ -90,7 +68,7 @@ class SelfReachabilityCheckTests {
 		this.cluster.cut(VirtualSwimCluster.uri(2), VirtualSwimCluster.uri(2));
 		node.moveTo(VirtualSwimCluster.uri(2));
 		this.cluster.advance(Duration.ofSeconds(30));
-		assertThat(warnings()).hasSize(2).last().asString().contains("m2:3301");
+		assertThat(this.log.messages()).hasSize(2).last().asString().contains("m2:3301");
 	}
 
 	@Test
@@ -102,7 +80,7 @@ class SelfReachabilityCheckTests {
 			this.cluster.heal(node.uri(), node.uri());
 			this.cluster.advance(Duration.ofMillis(3500));
 		}
-		assertThat(warnings()).isEmpty();
+		assertThat(this.log.messages()).isEmpty();
 	}
 
 	private VirtualNode startWithoutHairpinning(MembershipOptions options) {
@@ -115,15 +93,6 @@ class SelfReachabilityCheckTests {
 		for (int i = 0; i < 120; i++) {
 			this.cluster.advance(Duration.ofMillis(500));
 			assertThat(node.statusOf(node)).isEqualTo(MemberStatus.ALIVE);
-		}
-	}
-
-	private List<String> warnings() {
-		synchronized (this.log) {
-			return this.log.list.stream()
-				.filter((event) -> event.getThreadName().equals(Thread.currentThread().getName()))
-				.map(ILoggingEvent::getFormattedMessage)
-				.toList();
 		}
 	}
 

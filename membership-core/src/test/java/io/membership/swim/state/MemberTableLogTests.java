@@ -4,12 +4,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -18,10 +15,10 @@ import io.membership.node.MemberChangeLogger;
 import io.membership.packet.RumorExtensionFields;
 import io.membership.swim.SwimTestData;
 import io.membership.swim.VirtualEnvironment;
-import org.junit.jupiter.api.AfterEach;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static io.membership.swim.SwimTestData.alive;
 import static io.membership.swim.SwimTestData.payload;
@@ -42,30 +39,19 @@ class MemberTableLogTests {
 
 	private final MemberTable table = SwimTestData.fixture(this.environment).table();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger("io.membership.swim.MemberTable");
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog("io.membership.swim.MemberTable").atLevel(Level.INFO).onTestThread();
 
 	private final MemberChangeLogger memberLog = new MemberChangeLogger(this.environment::nanoTime);
 
 	private int written;
 
-	private final Level level = this.logger.getLevel();
-
 	@BeforeEach
-	void captureLog() {
+	void addMembers() {
 		this.table.apply(alive(1), EVIDENCE);
 		this.table.apply(alive(2), EVIDENCE);
 		this.written = this.environment.events().size();
-		this.log.start();
-		this.logger.setLevel(Level.INFO);
-		this.logger.addAppender(this.log);
-	}
-
-	@AfterEach
-	void restoreLog() {
-		this.logger.detachAppender(this.log);
-		this.logger.setLevel(this.level);
+		this.log.clear();
 	}
 
 	@Test
@@ -152,7 +138,7 @@ class MemberTableLogTests {
 
 	@Test
 	void everyJoinIsLoggedAtDebugLevel() {
-		this.logger.setLevel(Level.DEBUG);
+		this.log.logger().setLevel(Level.DEBUG);
 		for (int number = 100; number < 150; number++) {
 			this.table.apply(alive(number), EVIDENCE);
 		}
@@ -189,9 +175,7 @@ class MemberTableLogTests {
 
 	private List<ILoggingEvent> lines() {
 		written();
-		return this.log.list.stream()
-			.filter((event) -> Objects.equals(event.getThreadName(), Thread.currentThread().getName()))
-			.toList();
+		return this.log.events();
 	}
 
 	/** Passes the table's new events to the log, as a node does. */

@@ -7,16 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.membership.EncryptionKey;
+import io.membership.test.CapturedLog;
 import io.membership.test.Link;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +29,9 @@ class PathMtuWarningTests {
 
 	private static final String KEY = EncryptionKey.BASE64 + "A".repeat(43);
 
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog("io.membership");
+
 	private final VirtualNetwork network = new VirtualNetwork(vary(40));
 
 	private final List<String> errors = new CopyOnWriteArrayList<>();
@@ -39,10 +40,6 @@ class PathMtuWarningTests {
 	@ValueSource(booleans = { true, false })
 	void currentMemberWarnsWhicheverEndPublishes(boolean olderPublishes)
 			throws IOException, ReflectiveOperationException {
-		Logger logger = (Logger) LoggerFactory.getLogger("io.membership");
-		ListAppender<ILoggingEvent> log = new ListAppender<>();
-		log.start();
-		logger.addAppender(log);
 		this.network.links(Link.LAN.withMtu(1280));
 		try (ReleasedEngineClassLoader release = new ReleasedEngineClassLoader(
 				Path.of("..", "compatibility", "engines", "03-3414fb0.jar"))) {
@@ -56,11 +53,7 @@ class PathMtuWarningTests {
 			older.stop();
 			current.stop();
 		}
-		finally {
-			logger.detachAppender(log);
-		}
-		assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.filteredOn((line) -> line.contains("membership.max-packet-size"))
+		assertThat(this.log.messages()).filteredOn((line) -> line.contains("membership.max-packet-size"))
 			.singleElement()
 			.asString()
 			.contains("older:3301");
