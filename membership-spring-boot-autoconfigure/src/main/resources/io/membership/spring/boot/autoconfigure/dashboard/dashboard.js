@@ -257,7 +257,7 @@
 		dirty.clear();
 		some.forEach(drawTile);
 		drawCluster(list);
-		some.filter((member) => member.row && member.row.isConnected).forEach(drawRow);
+		some.filter((member) => member.row?.isConnected).forEach(drawRow);
 		if (orderDirty || statusAffectsTable()) {
 			drawTable(list);
 		}
@@ -388,7 +388,7 @@
 		if (count <= 1) {
 			$('alone').textContent = 'No other member is known yet. Start another node with membership.seeds=' + self;
 		}
-		if (!focusable || !focusable.isConnected) {
+		if (!focusable?.isConnected) {
 			setFocusable(document.querySelector('.tile'));
 		}
 	}
@@ -480,7 +480,7 @@
 		tableDue = (list.length > 2000) ? performance.now() + 1000 : 0;
 		const matching = list.filter(matches).sort(compareRows);
 		const shown = matching.slice(0, view.rows);
-		shown.filter((member) => !member.row || !member.row.isConnected).forEach(drawRow);
+		shown.filter((member) => !member.row?.isConnected).forEach(drawRow);
 		arrange($('rows'), shown.map((member) => member.row));
 		setText($('shown'), (matching.length === list.length) ? String(list.length) : matching.length + ' of ' + list.length);
 		$('nobody').hidden = matching.length > 0 || list.length === 0;
@@ -888,7 +888,7 @@
 	}
 
 	function drawOwner() {
-		setText($('owner'), (ownerQuery && ownerQuery.answer) ? ownerOf(ownerQuery.answer) : '');
+		setText($('owner'), ownerQuery?.answer ? ownerOf(ownerQuery.answer) : '');
 	}
 
 	function ownerOf({ owner, failed }) {
@@ -1126,7 +1126,7 @@
 		try {
 			return preferences[name] || localStorage.getItem('membership.' + name);
 		}
-		catch (forbidden) {
+		catch {
 			return null;
 		}
 	}
@@ -1136,7 +1136,7 @@
 		try {
 			localStorage.setItem('membership.' + name, value);
 		}
-		catch (forbidden) {
+		catch {
 			// Storage is blocked, so the preference lasts only until the page is reloaded
 		}
 	}
