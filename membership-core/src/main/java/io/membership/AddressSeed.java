@@ -1,5 +1,6 @@
 package io.membership;
 
+import io.membership.support.Defaults;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public record AddressSeed(String name, int port) implements Seed {
 	 * @throws IllegalArgumentException if the name is malformed
 	 */
 	public AddressSeed(String name) {
-		this(name, MembershipBuilder.DEFAULT_PORT);
+		this(name, Defaults.PORT);
 	}
 
 	/**
@@ -38,7 +39,7 @@ public record AddressSeed(String name, int port) implements Seed {
 	 */
 	static @Nullable AddressSeed tryParse(String text) {
 		boolean hasPort = text.lastIndexOf(':') > text.lastIndexOf(']');
-		MemberUri uri = MemberUri.tryParse(hasPort ? text : text + ":" + MembershipBuilder.DEFAULT_PORT);
+		MemberUri uri = MemberUri.tryParse(hasPort ? text : text + ":" + Defaults.PORT);
 		return (uri != null) ? new AddressSeed(uri.host(), uri.port()) : null;
 	}
 

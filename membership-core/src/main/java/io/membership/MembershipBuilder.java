@@ -22,6 +22,7 @@ import io.membership.node.NodeSettings;
 import io.membership.node.SeedClientSettings;
 import io.membership.node.SeedMemberListClient;
 import io.membership.node.SeedSettings;
+import io.membership.support.Defaults;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +42,10 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipBuilder {
 
 	/** The default port, which Tarantool's examples also use. */
-	public static final int DEFAULT_PORT = 3301;
+	public static final int DEFAULT_PORT = Defaults.PORT;
 
 	/** The default cluster name. */
-	public static final String DEFAULT_CLUSTER_NAME = "default";
+	public static final String DEFAULT_CLUSTER_NAME = Defaults.CLUSTER_NAME;
 
 	private Platform platform = Platform.REAL;
 

@@ -11,7 +11,6 @@ import java.util.function.BooleanSupplier;
 import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.MemberUri;
-import io.membership.MembershipBuilder;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
@@ -21,7 +20,7 @@ import io.membership.net.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that a {@link MembershipBuilder} passes to a node.
+ * The settings that a {@code MembershipBuilder} passes to a node.
  *
  * @param platform provides sockets, threads and clocks
  * @param address the bind address and the advertised address

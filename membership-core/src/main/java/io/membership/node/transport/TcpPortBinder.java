@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-import io.membership.MembershipBuilder;
 import io.membership.MembershipException;
 import io.membership.MembershipTransport;
 import io.membership.net.StreamPort;
+import io.membership.support.Defaults;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -294,7 +294,7 @@ public final class TcpPortBinder {
 	}
 
 	private boolean isDefaultPort() {
-		return this.udpAddress.get().getPort() == MembershipBuilder.DEFAULT_PORT;
+		return this.udpAddress.get().getPort() == Defaults.PORT;
 	}
 
 	private static void cancel(@Nullable Cancellable timer) {
