@@ -57,6 +57,7 @@ import io.membership.node.transport.LifelineHandshake;
 import io.membership.node.transport.MultipathDuplicateDetector;
 import io.membership.node.transport.NodeEncryption;
 import io.membership.node.transport.OwnAddressMonitor;
+import io.membership.node.transport.PacketDispatcher;
 import io.membership.node.transport.PacketReceiver;
 import io.membership.node.transport.PacketSender;
 import io.membership.node.transport.PeerAddressLearner;
@@ -202,9 +203,11 @@ final class RunningNode {
 					() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
 			PeerAddressLearner addressLearner = new PeerAddressLearner(this.addressBook, addressManager,
 					this::boundAddress, this::isTarantoolMode);
-			this.receiver = new PacketReceiver(this::protocol, this::isTarantoolMode, this.sourceFilter,
-					this.encryption, duplicates, droppedPacketLog, this.rejectedSenders, lossDetector, this.tcpFallback,
-					this.lifelines, addressManager, this.addressBook, addressLearner, memberList, observer, errors);
+			PacketDispatcher dispatcher = new PacketDispatcher(this::protocol, this::isTarantoolMode, this.encryption,
+					this.tcpFallback, this.lifelines, this.addressBook, addressLearner, memberList);
+			this.receiver = new PacketReceiver(this::protocol, this.sourceFilter, this.encryption, duplicates,
+					droppedPacketLog, this.rejectedSenders, lossDetector, addressManager, this.addressBook, dispatcher,
+					observer, errors);
 
 			OwnAddressMonitor ownAddressMonitor = new OwnAddressMonitor(addressManager, this.addressBook,
 					new HostAddressSnapshot.Refresher(platform, this.loop), memberList, this::isTarantoolMode,

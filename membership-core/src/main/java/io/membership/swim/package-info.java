@@ -28,7 +28,7 @@
  * <h2>The path of a packet</h2>
  * <ol>
  * <li>{@code PacketReceiver} gets the bytes, and {@code PacketCodec} decrypts and decodes
- * them.</li>
+ * them. {@code PacketDispatcher} passes the message to the protocol.</li>
  * <li>{@code MessageReceiver} drops the message if it belongs to another cluster.</li>
  * <li>{@code GossipHandler} applies each piggybacked rumor to the
  * {@code MemberTable}.</li>

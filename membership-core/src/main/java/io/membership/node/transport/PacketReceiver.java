@@ -1,7 +1,6 @@
 package io.membership.node.transport;
 
 import java.net.InetSocketAddress;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.membership.DropReason;
@@ -14,7 +13,6 @@ import io.membership.net.NodeAddressManager;
 import io.membership.net.PacketSourceFilter;
 import io.membership.net.ProtocolThread;
 import io.membership.node.state.ErrorReporter;
-import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.Message;
 import io.membership.swim.SwimProtocol;
 import io.membership.wire.PacketDecodeResult;
@@ -22,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the packets that arrive by UDP or TCP. It filters them by source, decodes them,
- * and passes the valid messages to the protocol. Confined to the protocol thread.
+ * and passes the valid messages to the {@link PacketDispatcher}. Confined to the protocol
+ * thread.
  */
 public final class PacketReceiver {
 
@@ -30,8 +29,6 @@ public final class PacketReceiver {
 	private static final int MAX_PACKETS_PER_READ = 256;
 
 	private final Supplier<SwimProtocol> protocol;
-
-	private final BooleanSupplier isTarantoolMode;
 
 	private final PacketSourceFilter sourceFilter;
 
@@ -45,42 +42,31 @@ public final class PacketReceiver {
 
 	private final LargePacketLossDetector lossDetector;
 
-	private final TcpFallback tcpFallback;
-
-	private final LifelineHandshake lifelines;
-
 	private final NodeAddressManager addressManager;
 
 	private final AddressBook addressBook;
 
-	private final PeerAddressLearner addressLearner;
-
-	private final ReadableMemberList memberList;
+	private final PacketDispatcher dispatcher;
 
 	private final MembershipObserver observer;
 
 	private final ErrorReporter errors;
 
-	public PacketReceiver(Supplier<SwimProtocol> protocol, BooleanSupplier isTarantoolMode,
-			PacketSourceFilter sourceFilter, NodeEncryption encryption, MultipathDuplicateDetector duplicates,
-			DroppedPacketLog droppedPacketLog, RejectedSenderTracker rejectedSenders,
-			LargePacketLossDetector lossDetector, TcpFallback tcpFallback, LifelineHandshake lifelines,
-			NodeAddressManager addressManager, AddressBook addressBook, PeerAddressLearner addressLearner,
-			ReadableMemberList memberList, MembershipObserver observer, ErrorReporter errors) {
+	public PacketReceiver(Supplier<SwimProtocol> protocol, PacketSourceFilter sourceFilter, NodeEncryption encryption,
+			MultipathDuplicateDetector duplicates, DroppedPacketLog droppedPacketLog,
+			RejectedSenderTracker rejectedSenders, LargePacketLossDetector lossDetector,
+			NodeAddressManager addressManager, AddressBook addressBook, PacketDispatcher dispatcher,
+			MembershipObserver observer, ErrorReporter errors) {
 		this.protocol = protocol;
-		this.isTarantoolMode = isTarantoolMode;
 		this.sourceFilter = sourceFilter;
 		this.encryption = encryption;
 		this.duplicates = duplicates;
 		this.droppedPacketLog = droppedPacketLog;
 		this.rejectedSenders = rejectedSenders;
 		this.lossDetector = lossDetector;
-		this.tcpFallback = tcpFallback;
-		this.lifelines = lifelines;
 		this.addressManager = addressManager;
 		this.addressBook = addressBook;
-		this.addressLearner = addressLearner;
-		this.memberList = memberList;
+		this.dispatcher = dispatcher;
 		this.observer = observer;
 		this.errors = errors;
 	}
@@ -147,8 +133,8 @@ public final class PacketReceiver {
 			if (this.encryption.codec().lastCipher() == MembershipCipher.AES_256_GCM) {
 				this.duplicates.accepted(buffer, length, from);
 			}
-			Message message = (origin != null || this.isTarantoolMode.getAsBoolean()) ? valid.message()
-					: NatSenderAddressRewriter.withObservedSender(valid.message(), from, this.memberList::contains);
+			Message message = (origin != null) ? valid.message()
+					: this.dispatcher.withObservedSender(valid.message(), from);
 			this.sourceFilter.onValidPacket(from);
 			this.protocol.get().inbox().recordReceivedBytes(message.sender(), length);
 			this.rejectedSenders.recordValid(from);
@@ -157,27 +143,9 @@ public final class PacketReceiver {
 			for (int i = 0; i < valid.skipped(); i++) {
 				this.observer.dropped(DropReason.BAD_EVENT);
 			}
-			dispatch(message, (origin != null) ? origin : from, origin != null, length);
+			this.dispatcher.dispatch(message, (origin != null) ? origin : from, origin != null, length);
 		}
 		return decoded instanceof PacketDecodeResult.Success;
-	}
-
-	private void dispatch(Message message, InetSocketAddress from, boolean byTcp, int length) {
-		if (message.sender() != null) {
-			this.tcpFallback.onReceived(message, from, this.addressBook.cachedAddress(message.sender()), byTcp);
-			this.encryption.recordCipher(message.sender());
-		}
-		MemberUri self = this.memberList.self().uri();
-		this.addressLearner.learn(message, from, self);
-		if (self.equals(message.sender()) && from.getPort() != 0) {
-			this.protocol.get().inbox().receiveFromOwnUri(message, MemberUri.of(from), length);
-		}
-		else {
-			this.protocol.get().inbox().receive(message);
-		}
-		if (message instanceof Message.Lifeline lifeline) {
-			this.lifelines.receive(lifeline);
-		}
 	}
 
 	private void drop(PacketDecodeResult.Dropped dropped, InetSocketAddress from) {
