@@ -51,8 +51,6 @@ final class OverloadInjector {
 
 	private final Set<VirtualHost> hostsWithSlowProcessor = new HashSet<>();
 
-	private final Set<VirtualHost> hostsWithSlowUplink = new HashSet<>();
-
 	private Duration liftedAt = Duration.ZERO;
 
 	OverloadInjector(FaultScenarioCluster cluster) {
@@ -80,7 +78,6 @@ final class OverloadInjector {
 				* this.cluster.recovery().idleBytesPerPeriod();
 		VirtualUplink uplink = this.cluster.network().uplink(idleRate, MAX_QUEUE_DELAY);
 		nodes.forEach((node) -> node.host().sendThrough(uplink));
-		nodes.forEach((node) -> this.hostsWithSlowUplink.add(node.host()));
 		dip(nodes, (headroom) -> uplink.setRate(headroom * idleRate), isIsolated, random);
 	}
 
@@ -142,11 +139,6 @@ final class OverloadInjector {
 		this.limits.forEach((limit) -> limit.accept(Double.POSITIVE_INFINITY));
 		this.limits.clear();
 		this.hostsWithSlowProcessor.clear();
-		this.hostsWithSlowUplink.clear();
-	}
-
-	boolean isLimited(FaultScenarioNode node) {
-		return hasSlowProcessor(node) || this.hostsWithSlowUplink.contains(node.host());
 	}
 
 	boolean hasSlowProcessor(FaultScenarioNode node) {

@@ -30,7 +30,7 @@ class OverloadInjectorTests {
 	void onlyPairsWithALimitedMemberAreExemptFromTheFalseDeathInvariant(String fault) {
 		Duration before = this.cluster.now();
 		InjectedFault.parse(fault).injectInto(this.cluster);
-		List<FaultScenarioNode> limited = limited();
+		List<FaultScenarioNode> limited = affectedNodes();
 		assertThat(limited).hasSize(3);
 		for (FaultScenarioNode one : this.cluster.running()) {
 			for (FaultScenarioNode other : this.cluster.running()) {
@@ -45,10 +45,10 @@ class OverloadInjectorTests {
 	@ValueSource(strings = { "slow_cpu:14+0", "slow_link:14+0" })
 	void healingEndsTheLimitAndTheExemption(String fault) {
 		InjectedFault.parse(fault).injectInto(this.cluster);
-		List<FaultScenarioNode> limited = limited();
+		List<FaultScenarioNode> limited = affectedNodes();
 		this.cluster.recover();
 		this.cluster.run(Duration.ofSeconds(2));
-		assertThat(limited()).isEmpty();
+		assertLimitsAreLifted();
 		assertThat(this.cluster.reachability()
 			.wereMutuallyReachable(limited.get(0), limited.get(1), this.cluster.now().minusSeconds(1))).isTrue();
 	}
@@ -61,11 +61,17 @@ class OverloadInjectorTests {
 		assertThat(this.log).anyMatch((line) -> line.endsWith("while they recover"));
 		assertThat(incarnations()).as("members have refuted suspicions").isGreaterThan(before);
 		assertThat(this.cluster.recovery().agreement().getAsBoolean()).isTrue();
-		assertThat(limited()).isEmpty();
+		assertLimitsAreLifted();
 	}
 
-	private List<FaultScenarioNode> limited() {
-		return this.cluster.running().stream().filter(this.cluster.overload()::isLimited).toList();
+	private void assertLimitsAreLifted() {
+		this.cluster.run(Duration.ofMillis(1));
+		assertThat(this.cluster.overload().limitedUntil()).isLessThan(this.cluster.now());
+		assertThat(this.cluster.running()).noneMatch(this.cluster.overload()::hasSlowProcessor);
+	}
+
+	private List<FaultScenarioNode> affectedNodes() {
+		return this.cluster.running().stream().filter((node) -> node.host().isLimited()).toList();
 	}
 
 	private long incarnations() {
