@@ -95,7 +95,7 @@
 				<artifactId>maven-resources-plugin</artifactId>
 				<executions>
 					<execution>
-						<!-- Copies the virtual network's sources from membership-test, because a dependency on its jar would be cyclic -->
+						<!-- Copies the virtual network and the test helpers from membership-test, because a dependency on its jar would be cyclic -->
 						<id>virtual-network</id>
 						<phase>generate-test-sources</phase>
 						<goals>
@@ -119,6 +119,7 @@
 								<resource>
 									<directory>../membership-test/src/test/java</directory>
 									<includes>
+										<include>**/CapturedLog.java</include>
 										<include>**/TestSeeds.java</include>
 									</includes>
 								</resource>
@@ -271,9 +272,9 @@
 			<id>mutation</id>
 			<properties>
 				<!-- Each is a comma-separated list of globs, without whitespace -->
-				<mutation.classes>io.membership.swim.gossip.DeathVerifier,io.membership.swim.probe.FailureDetector,io.membership.swim.probe.FailureReporter,io.membership.swim.probe.FinalPingSender,io.membership.swim.probe.IndirectProbe,io.membership.swim.probe.IcmpRefusalFilter,io.membership.swim.state.Suspicion,io.membership.swim.gossip.TarantoolRumorFilter,io.membership.swim.state.CrashWitnessQuorum,io.membership.swim.gossip.AmplificationLimiter*,io.membership.swim.probe.EventReplayProtection*,io.membership.wire.encryption.AesGcmPacketCipher*,io.membership.wire.encryption.ReplayWindow*,io.membership.wire.encryption.SenderReplayCache*</mutation.classes>
+				<mutation.classes>io.membership.swim.gossip.DeathVerifier,io.membership.swim.probe.FailureDetector,io.membership.swim.probe.ExtraProbePolicy,io.membership.swim.probe.FailureReporter,io.membership.swim.probe.FinalPingSender,io.membership.swim.probe.IndirectProbe,io.membership.swim.probe.IcmpRefusalFilter,io.membership.swim.state.Suspicion,io.membership.swim.gossip.TarantoolRumorFilter,io.membership.swim.state.CrashWitnessQuorum,io.membership.swim.gossip.AmplificationLimiter*,io.membership.swim.probe.EventReplayProtection*,io.membership.wire.encryption.AesGcmPacketCipher*,io.membership.wire.encryption.ReplayWindow*,io.membership.wire.encryption.SenderReplayCache*</mutation.classes>
 				<mutation.tests>io.membership.swim.*DeathVerifier*Tests,io.membership.swim.*FailureDetector*Tests,io.membership.swim.*FinalPingSenderTests,io.membership.swim.*IndirectProbe*Tests,io.membership.swim.*Refusal*Tests,io.membership.swim.*Tarantool*Tests,io.membership.swim.*Suspicion*Tests,io.membership.swim.*NegativeAcksTests,io.membership.swim.*SuspectTimeoutTests,io.membership.swim.*CrashWitnessQuorumTests,io.membership.swim.*IsolationDetectorTests,io.membership.swim.*SelfReachabilityCheckTests,io.membership.swim.*AddressValidation*Tests,io.membership.swim.*AmplificationLimiterTests,io.membership.swim.*PortUnreachable*Tests,io.membership.swim.*ReplayProtectionTests,io.membership.wire.encryption.AesGcmPacketCipherTests,io.membership.wire.encryption.Replay*Tests</mutation.tests>
-				<!-- After toString: the methods of FailureDetector that only schedule probes -->
+				<!-- After toString: the methods of FailureDetector and ExtraProbePolicy that only schedule probes -->
 				<mutation.excludedMethods>toString,allowedMembersChanged,*startPeriod*,*probeAfterFailedCall*,*expediteProbe*,maxExtraProbes,periodStartNanos,periodNanos</mutation.excludedMethods>
 			</properties>
 			<dependencies>
