@@ -1,5 +1,8 @@
 package io.membership;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -13,10 +16,13 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 /**
  * Checks which packages and libraries each package of the engine may use.
@@ -125,6 +131,19 @@ class ArchitectureTests {
 
 	@ArchTest
 	static final ArchRule everyPackageIsNullMarked = classes().should(resideInANullMarkedPackage());
+
+	/**
+	 * Reads the sources, because ArchUnit does not see the use of an inlined constant.
+	 */
+	@Test
+	void engineDoesNotImportTheBuilder() throws IOException {
+		try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+			assertThat(files.filter(Files::isRegularFile)
+				.filter((file) -> contentOf(file.toFile(), "UTF-8")
+					.contains("import io.membership.MembershipBuilder;")))
+				.isEmpty();
+		}
+	}
 
 	private static DescribedPredicate<JavaClass> threadsAndLocks() {
 		String concurrent = "java\\.util\\.concurrent\\.";

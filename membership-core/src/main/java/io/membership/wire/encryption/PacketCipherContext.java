@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
-import io.membership.MembershipBuilder;
+import io.membership.support.Defaults;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,7 @@ public record PacketCipherContext(String clusterName, Collection<String> accepte
 	 * Returns the cluster tag, which is a short hash that stands for the cluster name in
 	 * packets.
 	 * @return the first 4 bytes of the name's SHA-256 as a number, or 0 for
-	 * {@value MembershipBuilder#DEFAULT_CLUSTER_NAME}
+	 * {@value Defaults#CLUSTER_NAME}
 	 */
 	public long clusterTag() {
 		return tagOf(this.clusterName);
@@ -78,7 +78,7 @@ public record PacketCipherContext(String clusterName, Collection<String> accepte
 	public @Nullable String guessClusterName(long tag) {
 		String stripped = this.clusterName.strip();
 		return Stream
-			.concat(Stream.of(MembershipBuilder.DEFAULT_CLUSTER_NAME),
+			.concat(Stream.of(Defaults.CLUSTER_NAME),
 					Stream.of(stripped, stripped.toLowerCase(Locale.ROOT), stripped.toUpperCase(Locale.ROOT))
 						.flatMap((name) -> Stream.of(name, name + "\n", name + "\r\n", name + " ", " " + name)))
 			.filter((name) -> tagOf(name) == tag)
@@ -87,7 +87,7 @@ public record PacketCipherContext(String clusterName, Collection<String> accepte
 	}
 
 	private static long tagOf(String clusterName) {
-		if (clusterName.equals(MembershipBuilder.DEFAULT_CLUSTER_NAME)) {
+		if (clusterName.equals(Defaults.CLUSTER_NAME)) {
 			return 0;
 		}
 		try {
