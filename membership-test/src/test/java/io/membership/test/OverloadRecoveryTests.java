@@ -3,6 +3,7 @@ package io.membership.test;
 import java.time.Duration;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,11 +13,16 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests that an overload ends soon after its cause has ended. {@link OverloadMeasurement}
  * runs the same scenarios with more random seeds.
  */
-@Tag("slow")
 class OverloadRecoveryTests {
 
+	@Test
+	void clusterRecoversFromAFullUplink() {
+		clusterRecovers(OverloadScenario.LINK, 1, 45, 2);
+	}
+
 	@ParameterizedTest(name = "{0}, seed {1}")
-	@CsvSource({ "HOST, 1, 20, 30", "LINK, 1, 45, 2", "QUORUM, 1, 30, 70" })
+	@CsvSource({ "HOST, 1, 20, 30", "QUORUM, 1, 30, 70" })
+	@Tag("slow")
 	void clusterRecovers(OverloadScenario scenario, long seed, int maxSeconds, double maxFalseDeaths) {
 		OverloadScenario.Result result = scenario.run(seed, Duration.ofSeconds(maxSeconds));
 		assertThat(result.recoverySeconds()).isLessThanOrEqualTo(maxSeconds);

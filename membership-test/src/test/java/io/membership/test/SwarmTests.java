@@ -50,7 +50,7 @@ class SwarmTests {
 	}
 
 	static LongStream seedsOfNodes() {
-		return LongStream.of(3, 4, 5, 7, 8, 10, 11, 12, 14, 15, 18, 21, 25).limit(TestSeeds.count(6, 6, 13));
+		return LongStream.of(3, 4, 5, 7, 8, 10, 11, 12, 14, 15, 18, 21, 25).limit(TestSeeds.count(2, 6, 13));
 	}
 
 	@ParameterizedTest
@@ -61,7 +61,7 @@ class SwarmTests {
 	}
 
 	@ParameterizedTest
-	@Tag("slow")
+	@Tag(TestSeeds.SWEEP)
 	@MethodSource("seedsOfNodes")
 	void nodesConvergeInTimeAfterRandomFaults(long seed) {
 		NodeFaultScenario.random(vary(seed)).run();

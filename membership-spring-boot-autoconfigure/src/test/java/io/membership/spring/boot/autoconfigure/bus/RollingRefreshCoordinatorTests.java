@@ -216,8 +216,13 @@ class RollingRefreshCoordinatorTests {
 		assertThat(this.refreshed).containsExactly(2, 4);
 	}
 
+	@Test
+	void concurrentRefreshesOfOneServiceTakeTurns() {
+		instanceWaitsForTheTurnOfAnotherInstanceOfItsService(0, 1, 2, false);
+	}
+
 	@ParameterizedTest
-	@CsvSource({ "1, 2, 8, false", "0, 1, 2, false", "2, 0, 2, true" })
+	@CsvSource({ "1, 2, 8, false", "2, 0, 2, true" })
 	@Tag("slow")
 	void instanceWaitsForTheTurnOfAnotherInstanceOfItsService(int first, int second, int seconds, boolean firstFails) {
 		this.isBeanBroken = (number) -> firstFails && number == first;
