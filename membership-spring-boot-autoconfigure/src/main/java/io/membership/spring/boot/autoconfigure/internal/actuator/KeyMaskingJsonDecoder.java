@@ -19,14 +19,16 @@ import org.springframework.util.MimeType;
  */
 public final class KeyMaskingJsonDecoder extends JacksonJsonDecoder {
 
+	private final ActuatorBodyMatcher actuatorBodies = new ActuatorBodyMatcher();
+
 	public KeyMaskingJsonDecoder(JsonMapper mapper) {
 		super(mapper);
 	}
 
 	@Override
 	public boolean canDecode(ResolvableType elementType, @Nullable MimeType mimeType) {
-		return elementType.getSource() instanceof MethodParameter parameter
-				&& KeyMaskingRequestBody.isActuatorParameter(parameter) && super.canDecode(elementType, mimeType);
+		return elementType.getSource() instanceof MethodParameter parameter && this.actuatorBodies.matches(parameter)
+				&& super.canDecode(elementType, mimeType);
 	}
 
 	@Override

@@ -3,8 +3,6 @@ package io.membership.spring.boot.autoconfigure.internal.actuator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import org.springframework.core.MethodParameter;
-
 /**
  * The body of an actuator request that contains an encryption key. {@link #toString()}
  * masks the key, because Spring logs request bodies at debug level.
@@ -17,15 +15,6 @@ final class KeyMaskingRequestBody extends LinkedHashMap<Object, Object> {
 
 	private KeyMaskingRequestBody(Map<?, ?> body) {
 		super(body);
-	}
-
-	/**
-	 * Returns whether a handler parameter receives the request body of an actuator
-	 * operation.
-	 */
-	static boolean isActuatorParameter(MethodParameter parameter) {
-		String handler = parameter.getContainingClass().getName();
-		return handler.startsWith("org.springframework.boot.") && handler.contains(".actuate.");
 	}
 
 	/** Wraps a body that contains a key, and returns any other body unchanged. */

@@ -14,10 +14,12 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAd
 @ControllerAdvice
 public final class KeyMaskingRequestBodyAdvice extends RequestBodyAdviceAdapter {
 
+	private final ActuatorBodyMatcher actuatorBodies = new ActuatorBodyMatcher();
+
 	@Override
 	public boolean supports(MethodParameter parameter, Type targetType,
 			Class<? extends HttpMessageConverter<?>> converterType) {
-		return KeyMaskingRequestBody.isActuatorParameter(parameter);
+		return this.actuatorBodies.matches(parameter);
 	}
 
 	@Override
