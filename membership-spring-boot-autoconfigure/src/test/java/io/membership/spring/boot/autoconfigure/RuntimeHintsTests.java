@@ -20,6 +20,8 @@ import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint;
 import io.membership.spring.boot.autoconfigure.cache.MembershipCacheAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.dashboard.MembershipDashboardAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipTargetsEndpointAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.ExclusiveRuntimeHints;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulingSupport;
 import io.membership.spring.boot.autoconfigure.internal.node.DnsSrvRuntimeHints;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
@@ -151,20 +153,31 @@ class RuntimeHintsTests {
 		assertThat(RuntimeHintsPredicates.reflection().onFieldAccess(SimpleKey.class, "params")).accepts(hints);
 	}
 
+	@Test
+	void trialsOfSpringCanRun() throws NoSuchMethodException {
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(Object.class.getMethod("toString")))
+			.accepts(hints);
+		RuntimeHints exclusive = new RuntimeHints();
+		new ExclusiveRuntimeHints().registerHints(exclusive, getClass().getClassLoader());
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(SchedulingSupport.Trial.class, "run"))
+			.accepts(exclusive);
+	}
+
 	/** If this fails, give the new use a hint and a test, and then list its class. */
 	@Test
 	void everyUseOfReflectionProxiesAndResourcesIsKnown() throws IOException {
 		Pattern use = Pattern.compile(
-				"ReflectionUtils\\.(find|invoke|getField|doWithFields)|getMethodIfAvailable|getDeclared(Field|Method|Constructor)|BeanWrapperImpl|BeanUtils\\.|ProxyFactory|newProxyInstance|ClassPathResource|\"classpath:|Loader\\(\\)\\.getResource");
+				"ReflectionUtils\\.(find|invoke|getField|doWithFields)|ClassUtils\\.getMethod|getMethods\\(|processor\\.postProcess|getDeclared(Field|Method|Constructor)|BeanWrapperImpl|BeanUtils\\.|ProxyFactory|newProxyInstance|ClassPathResource|\"classpath:|Loader\\(\\)\\.getResource");
 		try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
 			assertThat(files.filter(Files::isRegularFile)
 				.filter((file) -> use.matcher(contentOf(file.toFile(), StandardCharsets.UTF_8)).find())
 				.map((file) -> file.getFileName().toString().replace(".java", "")))
-				.containsOnly("BroadcastingCacheManagerPostProcessor", "CacheKeyCodec", "ClusterEventListenerValidator",
-						"ClusterEventSender", "ClusterEventTypeRegistry", "CovariantGetCacheInterceptor",
-						"DashboardAsset", "FencingTransactionListener", "LocalServiceDescriber",
-						"MembershipOptionsFactory", "MembershipPropertyBinder", "ModulithPublicationRecovery",
-						"PropertyNameChecker", "SchemaScript");
+				.containsOnly("BroadcastingCacheManagerPostProcessor", "CacheAspectDetector", "CacheKeyCodec",
+						"ClusterEventListenerValidator", "ClusterEventSender", "ClusterEventTypeRegistry",
+						"CovariantGetCacheInterceptor", "DashboardAsset", "FencingTransactionListener",
+						"LocalServiceDescriber", "MembershipOptionsFactory", "MembershipPropertyBinder",
+						"ModulithPublicationRecovery", "ModulithRepositoryCheck", "PropertyNameChecker",
+						"RequestHandlerMethods", "SchedulingSupport", "SchemaScript");
 		}
 	}
 

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.cache;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
@@ -12,7 +13,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Registers the native-image hints that the proxies of cache managers,
- * {@link CacheKeyCodec} and {@link CovariantGetCacheInterceptor} need.
+ * {@link CacheKeyCodec}, {@link CacheAspectDetector} and
+ * {@link CovariantGetCacheInterceptor} need.
  */
 final class CacheEvictionRuntimeHints implements RuntimeHintsRegistrar {
 
@@ -23,6 +25,7 @@ final class CacheEvictionRuntimeHints implements RuntimeHintsRegistrar {
 		if (CacheKeyCodec.SIMPLE_KEY_PARAMS != null) {
 			hints.reflection().registerField(CacheKeyCodec.SIMPLE_KEY_PARAMS);
 		}
+		hints.reflection().registerMethod(CacheAspectDetector.TRIAL_METHOD, ExecutableMode.INVOKE);
 		hints.reflection().registerType(Cache.class, MemberCategory.INVOKE_PUBLIC_METHODS);
 		hints.proxies().registerJdkProxy(AopProxyUtils.completeJdkProxyInterfaces(CacheManager.class));
 		if (ClassUtils.isPresent(LOAD_BALANCER_MANAGER, classLoader)) {

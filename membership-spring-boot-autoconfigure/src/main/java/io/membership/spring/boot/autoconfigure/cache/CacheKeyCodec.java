@@ -26,7 +26,7 @@ final class CacheKeyCodec {
 	 * The private field in which {@link SimpleKey} stores the method arguments. It is
 	 * read by reflection, because {@code SimpleKey} has no getter for it.
 	 */
-	static final @Nullable Field SIMPLE_KEY_PARAMS = findSimpleKeyParamsField();
+	static final @Nullable Field SIMPLE_KEY_PARAMS = findParamsField(SimpleKey::new);
 
 	private static final Map<Class<?>, Character> TYPE_LETTERS = Map.of(String.class, 's', Integer.class, 'i',
 			Long.class, 'l', Boolean.class, 'b', UUID.class, 'u', LocalDate.class, 'd');
@@ -37,15 +37,18 @@ final class CacheKeyCodec {
 	private CacheKeyCodec() {
 	}
 
-	private static @Nullable Field findSimpleKeyParamsField() {
-		Field field = ReflectionUtils.findField(SimpleKey.class, null, Object[].class);
-		if (field == null) {
+	/** Finds the field, and verifies that an equal key can be created from its value. */
+	static @Nullable Field findParamsField(Function<Object[], Object> keyFactory) {
+		Object sample = keyFactory.apply(new Object[] { "first", 2 });
+		Field field = ReflectionUtils.findField(sample.getClass(), null, Object[].class);
+		if (field == null || !field.trySetAccessible()
+				|| !(ReflectionUtils.getField(field, sample) instanceof Object[] params
+						&& sample.equals(keyFactory.apply(params)))) {
 			LoggerFactory.getLogger(CacheKeyCodec.class)
 				.warn("The composite cache keys (SimpleKey) of this Spring version cannot be read, so evicting one clears the "
 						+ "whole cache on the other instances. Upgrade the membership library.");
 			return null;
 		}
-		ReflectionUtils.makeAccessible(field);
 		return field;
 	}
 

@@ -14,7 +14,6 @@ import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
-import org.springframework.cache.interceptor.AbstractCacheInvoker;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
@@ -41,13 +40,6 @@ final class EvictionBroadcastingCache implements Cache {
 	private static final boolean TRANSACTION_AWARE_PRESENT = ClassUtils.isPresent(
 			"org.springframework.cache.transaction.TransactionAwareCacheDecorator",
 			EvictionBroadcastingCache.class.getClassLoader());
-
-	/**
-	 * The number of stack frames that {@link #isUninterceptedCachePut} searches for
-	 * Spring's cache aspect. This depth covers the frames of this class, a few other
-	 * cache decorators and the aspect.
-	 */
-	private static final int MAX_STACK_FRAMES = 16;
 
 	/**
 	 * The maximum size of {@link #missedKeys}, the set of keys whose lookup was a cache
@@ -298,10 +290,7 @@ final class EvictionBroadcastingCache implements Cache {
 	 * decorator was never read, the annotation is {@code @CachePut}.
 	 */
 	private boolean isUninterceptedCachePut() {
-		return !this.wasRead && StackWalker.getInstance()
-			.walk((frames) -> frames.limit(MAX_STACK_FRAMES)
-				.anyMatch((frame) -> frame.getClassName().equals(AbstractCacheInvoker.class.getName())
-						&& frame.getMethodName().equals("doPut")));
+		return !this.wasRead && CacheAspectDetector.INSTANCE.mayBeCaller();
 	}
 
 	/** Never replaces a value, so nothing is broadcast. */

@@ -8,6 +8,7 @@ import reactor.netty.http.server.HttpServerResponse;
 
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
+import org.springframework.util.ClassUtils;
 
 /**
  * Closes Reactor Netty connections whose client does not read the end of the response.
@@ -16,6 +17,9 @@ import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
 final class NettyConnectionCloser {
 
 	private static final long CLOSE_TIMEOUT_SECONDS = 1;
+
+	private static final boolean NETTY_PRESENT = ClassUtils.isPresent("reactor.netty.http.server.HttpServerResponse",
+			NettyConnectionCloser.class.getClassLoader());
 
 	private NettyConnectionCloser() {
 	}
@@ -26,7 +30,7 @@ final class NettyConnectionCloser {
 	 */
 	static void closeAfterTimeout(ServerHttpResponse response) {
 		Object server = ServerHttpResponseDecorator.getNativeResponse(response);
-		if (server.getClass().getName().startsWith("reactor.netty.")) {
+		if (NETTY_PRESENT && Netty.isResponse(server)) {
 			Netty.closeAfterTimeout(server);
 		}
 	}
@@ -36,6 +40,10 @@ final class NettyConnectionCloser {
 	 * in use.
 	 */
 	private static final class Netty {
+
+		static boolean isResponse(Object response) {
+			return response instanceof HttpServerResponse;
+		}
 
 		static void closeAfterTimeout(Object response) {
 			((HttpServerResponse) response).withConnection((connection) -> {

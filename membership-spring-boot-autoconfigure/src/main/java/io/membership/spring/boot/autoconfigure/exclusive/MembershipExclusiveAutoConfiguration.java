@@ -16,6 +16,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.Jo
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.LeaseSessionLifecycle;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.BatchJobRecovery;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.ModulithPublicationRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.ModulithRepositoryCheck;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
@@ -104,6 +105,12 @@ public final class MembershipExclusiveAutoConfiguration {
 		@Bean("membership.exclusiveScheduler")
 		SchedulerAccessor membershipExclusiveScheduler(BeanFactory beans) {
 			return beans.getBean(JdbcExclusiveWork.class).scheduler();
+		}
+
+		@Bean("membership.modulithRepositoryCheck")
+		@ConditionalOnMembershipBooleanProperty(name = "membership.exclusive.inherit-event-publications")
+		ModulithRepositoryCheck membershipModulithRepositoryCheck() {
+			return new ModulithRepositoryCheck(ModulithPublicationRecovery.REPOSITORY);
 		}
 
 		@Bean("membership.exclusiveShutdownListener")

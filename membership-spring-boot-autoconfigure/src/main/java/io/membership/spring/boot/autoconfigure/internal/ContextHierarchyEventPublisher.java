@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatusChangedEvent;
@@ -18,6 +19,7 @@ import io.membership.MembershipObserver;
 import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -62,6 +64,8 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 	private final Map<Object, Object> replayEvents = Collections.synchronizedMap(new LinkedHashMap<>());
 
 	private final Runnable replayTask;
+
+	private final AtomicBoolean hasWarnedOfMulticaster = new AtomicBoolean();
 
 	private volatile @Nullable ApplicationListener<?> currentListener;
 
@@ -277,7 +281,7 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 				// The application has defined its own multicaster, so let that
 				// multicaster deliver the event. Spring's default multicaster never gets
 				// here, because it has no bean definition
-				this.targetContext.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
+				delegate(this.targetContext.getBean(name, ApplicationEventMulticaster.class), event);
 				return;
 			}
 			for (ApplicationListener<?> listener : listeners(event)) {
@@ -287,6 +291,21 @@ public final class ContextHierarchyEventPublisher implements MembershipListener,
 					ContextHierarchyEventPublisher.this.currentListener = listener;
 					invokeListener(listener, event);
 				}
+			}
+		}
+
+		private void delegate(ApplicationEventMulticaster multicaster, ApplicationEvent event) {
+			try {
+				multicaster.multicastEvent(event);
+			}
+			catch (RuntimeException | Error ex) {
+				if (!ContextHierarchyEventPublisher.this.hasWarnedOfMulticaster.getAndSet(true)) {
+					LoggerFactory.getLogger(ContextHierarchyEventPublisher.class)
+						.warn("The bean 'applicationEventMulticaster' stopped at an exception, so the remaining "
+								+ "listeners may have missed an event: type={}. Catch exceptions in the listeners, "
+								+ "or give the multicaster an error handler.", multicaster.getClass().getName());
+				}
+				throw ex;
 			}
 		}
 

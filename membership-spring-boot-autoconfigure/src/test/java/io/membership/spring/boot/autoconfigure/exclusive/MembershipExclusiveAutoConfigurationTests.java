@@ -434,11 +434,12 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void libraryRecoveryIsAbsentWithoutItsLibrary() {
+	void libraryRecoveryIsAbsentWithoutItsLibrary(CapturedOutput output) {
 		this.runner.withClassLoader(new FilteredClassLoader("org.springframework.batch"))
 			.withPropertyValues("membership.exclusive.inherit-batch-jobs=true",
 					"membership.exclusive.inherit-event-publications=true")
 			.run((context) -> assertThat(context).doesNotHaveBean(AbstractTaskRecovery.class));
+		assertThat(output).containsOnlyOnce("publication repository is missing");
 	}
 
 	@Test

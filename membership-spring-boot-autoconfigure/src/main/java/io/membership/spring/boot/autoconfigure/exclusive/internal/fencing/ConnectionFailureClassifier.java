@@ -49,6 +49,8 @@ final class ConnectionFailureClassifier {
 	 * HikariCP's "Connection is closed" has no SQL state, so it is recognized by its
 	 * message. An exhausted pool is recognized by {@code getConnection} in the stack
 	 * trace, because each pool uses different exception types and SQL states.
+	 * {@code SQLTransientConnectionException} is not sufficient, because MariaDB's driver
+	 * also uses it for SQL states that it does not know.
 	 */
 	private static boolean isConnectionFailure(SQLException ex) {
 		return SQL_STATES.matcher(String.valueOf(ex.getSQLState())).matches()

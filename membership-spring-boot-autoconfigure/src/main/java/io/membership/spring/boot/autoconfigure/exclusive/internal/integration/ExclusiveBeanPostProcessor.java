@@ -207,7 +207,7 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 		Registration registration = this.jobs.get(List.of(new BeanIdentity(proxy), method));
 		JdbcExclusiveWork exclusiveWork = exclusiveWork();
 		ScheduledCallStack callStack = (registration != null || exclusiveWork.scheduler().uptimeMillis() >= 0)
-				? ScheduledCallStack.onThisThread() : null;
+				? exclusiveWork.scheduler().callStack() : null;
 		boolean isByScheduler = callStack != null && callStack.callsDirectly(method);
 		if (registration != null && isByScheduler && !registration.isCurrent()) {
 			// Spring may not cancel the tasks of a proxied bean that a refresh has

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.UUID;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.ModulithPublicationRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulingSupport;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSchemaInitializer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ public final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern(ExclusiveSchemaInitializer.scriptPath("*"));
+		hints.reflection()
+			.registerType(SchedulingSupport.Trial.class,
+					(type) -> type.withMethod("run", List.of(), ExecutableMode.INVOKE));
 		for (String manager : List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager",
 				"orm.jpa.hibernate.HibernateTransactionManager")) {
 			hints.reflection()

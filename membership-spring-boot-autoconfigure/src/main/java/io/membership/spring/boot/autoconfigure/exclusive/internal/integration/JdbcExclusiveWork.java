@@ -134,7 +134,7 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 	@Override
 	public boolean run(String name, Consumer<Lease> job) {
 		LocalLockState lock = this.registry.lock(name);
-		ScheduledCallStack callStack = (this.scheduler.uptimeMillis() >= 0) ? ScheduledCallStack.onThisThread() : null;
+		ScheduledCallStack callStack = (this.scheduler.uptimeMillis() >= 0) ? this.scheduler.callStack() : null;
 		return run(lock, describeCall(name, callStack, "", "", InterruptedRunPolicy.DEFAULT), null, job::accept);
 	}
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
@@ -30,6 +32,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Gives read-only access to the scheduler and the tasks that {@code @EnableScheduling}
@@ -49,11 +52,19 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 
 	private final Set<String> warnedMethods = ConcurrentHashMap.newKeySet();
 
+	private final SingletonSupplier<SchedulingSupport> support;
+
 	private volatile long startedMillis;
 
 	private volatile @Nullable ScheduledTaskRegistrar registrar;
 
 	public SchedulerAccessor(BeanFactory beans, MonotonicClock clock, DatabaseClock databaseClock) {
+		this(beans, clock, databaseClock, ScheduledAnnotationBeanPostProcessor::new);
+	}
+
+	SchedulerAccessor(BeanFactory beans, MonotonicClock clock, DatabaseClock databaseClock,
+			Supplier<ScheduledAnnotationBeanPostProcessor> trialProcessors) {
+		this.support = SingletonSupplier.of(() -> SchedulingSupport.detect(trialProcessors));
 		this.beans = beans;
 		this.clock = clock;
 		this.databaseClock = databaseClock;
@@ -84,6 +95,14 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 		return (registry != null) ? registry : ObservationRegistry.NOOP;
 	}
 
+	/**
+	 * Captures the stack, or returns {@code null} if this thread is not known to be
+	 * executing a scheduled method.
+	 */
+	public @Nullable ScheduledCallStack callStack() {
+		return (this.support.obtain() != SchedulingSupport.NONE) ? ScheduledCallStack.onThisThread() : null;
+	}
+
 	/** Returns the scheduled method at the bottom of a call stack, or {@code null}. */
 	public @Nullable ScheduledCaller caller(ScheduledCallStack callStack) {
 		StackWalker.StackFrame entry = callStack.entry();
@@ -107,7 +126,7 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	 * to tell which schedule caused a call.
 	 */
 	public @Nullable ScheduledCaller caller(String name) {
-		if (this.registrar == null) {
+		if (this.registrar == null || this.support.obtain() != SchedulingSupport.FULL) {
 			return null;
 		}
 		// A refresh of the method's bean replaces the task
@@ -121,8 +140,15 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	 * scheduling yet.
 	 */
 	public Predicate<String> scheduledMethods() {
-		return (this.registrar == null) ? (name) -> true
-				: tasks().map(Task::toString).collect(Collectors.toSet())::contains;
+		if (this.registrar == null) {
+			return (name) -> true;
+		}
+		return switch (this.support.obtain()) {
+			case FULL -> tasks().map(Task::toString).collect(Collectors.toSet())::contains;
+			case DIRECT_CALLS -> (name) -> true;
+			// Every run would otherwise count as missed, and be repeated
+			case NONE -> (name) -> false;
+		};
 	}
 
 	private List<Task> tasks(String name) {

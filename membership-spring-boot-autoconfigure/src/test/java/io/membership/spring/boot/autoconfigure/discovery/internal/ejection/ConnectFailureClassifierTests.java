@@ -1,10 +1,12 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.ejection;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.NoRouteToHostException;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -25,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.net.BindException;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -77,6 +78,14 @@ class ConnectFailureClassifierTests {
 	}
 
 	@Test
+	void connectTimeoutOfASocketIsAConnectFailure() throws IOException {
+		try (ServerSocket server = listen(1)) {
+			assertThat(catchThrowable(() -> connectUntilBacklogIsFull(server)))
+				.matches(ConnectFailureClassifier::isConnectFailure);
+		}
+	}
+
+	@Test
 	void unknownOrUnroutableHostIsAConnectFailure() {
 		assertThat(ConnectFailureClassifier.isConnectFailure(new UnknownHostException("nowhere"))).isTrue();
 		assertThat(ConnectFailureClassifier.isConnectFailure(new IOException(new NoRouteToHostException()))).isTrue();
@@ -122,6 +131,14 @@ class ConnectFailureClassifierTests {
 		closed.close();
 		try (Socket socket = new Socket()) {
 			return catchThrowable(() -> socket.connect(closed.getLocalSocketAddress(), timeoutMillis));
+		}
+	}
+
+	private static void connectUntilBacklogIsFull(ServerSocket server) throws IOException {
+		for (int i = 0; i < 1000; i++) {
+			try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+				socket.connect(server.getLocalSocketAddress(), 20);
+			}
 		}
 	}
 

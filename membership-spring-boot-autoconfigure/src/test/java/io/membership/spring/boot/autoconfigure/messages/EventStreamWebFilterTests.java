@@ -1,0 +1,42 @@
+package io.membership.spring.boot.autoconfigure.messages;
+
+import java.io.IOException;
+
+import org.apache.coyote.CloseNowException;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+import org.springframework.http.MediaType;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
+import org.springframework.mock.web.server.MockServerWebExchange;
+
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+/** Tests {@link EventStreamWebFilter} with Tomcat's exception. */
+class EventStreamWebFilterTests {
+
+	@Test
+	void eventStreamThatTomcatClosedEndsNormally() {
+		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new CloseNowException("closed")));
+	}
+
+	@Test
+	void otherResponseThatTomcatClosedFails() {
+		assertThatException().isThrownBy(() -> filter(MediaType.APPLICATION_JSON, new CloseNowException("closed")))
+			.withCauseInstanceOf(CloseNowException.class);
+	}
+
+	@Test
+	void eventStreamWithAnotherErrorFails() {
+		assertThatException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new IOException()))
+			.withCauseInstanceOf(IOException.class);
+	}
+
+	private static void filter(MediaType type, Exception error) {
+		MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.get("/"));
+		exchange.getResponse().getHeaders().setContentType(type);
+		new EventStreamWebFilter().filter(exchange, (filtered) -> Mono.error(error)).block();
+	}
+
+}
