@@ -44,6 +44,8 @@ final class CacheEvictionCoordinator
 
 	private final Set<String> incompleteWarmUps = ConcurrentHashMap.newKeySet();
 
+	private final Set<String> cachesWithUnsupportedKeys = ConcurrentHashMap.newKeySet();
+
 	private final NonBlockingCacheEvictor evictor;
 
 	private final ThreadLocal<Boolean> broadcastSuppressed = new ThreadLocal<>();
@@ -161,8 +163,13 @@ final class CacheEvictionCoordinator
 
 	private void broadcast(EvictionTarget entries) {
 		Object key = entries.key();
-		this.publisher.add(entries.cache(),
-				(key != null) ? (staleKeys) -> staleKeys.add(CacheKeyCodec.encode(key)) : StaleCacheKeys::markAllStale);
+		Object encoded = (key != null) ? CacheKeyCodec.encode(key) : null;
+		if (key != null && encoded == null && this.cachesWithUnsupportedKeys.add(entries.cache())) {
+			logger.warn("An evicted key cannot be sent, so other instances clear the whole cache: cache={} keyType={}. "
+					+ "Use a String, Integer, Long, Boolean, UUID or LocalDate as the key, or several non-null "
+					+ "parameters of these types.", entries.cache(), key.getClass().getName());
+		}
+		this.publisher.add(entries.cache(), (staleKeys) -> staleKeys.add(encoded));
 	}
 
 	boolean isBroadcastSuppressed() {

@@ -53,6 +53,9 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private static final Duration LAST_BATCH_RETRY_DELAY = Duration.ofMillis(100);
 
+	/** This many consecutive rejections delay an eviction by more than a second. */
+	private static final int REJECTIONS_BEFORE_WARNING = 3;
+
 	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionPublisher.class);
 
 	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cache.evictions",
@@ -81,6 +84,11 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	private volatile long source;
 
 	private final LogThrottle unsentWarning = new LogThrottle(logger);
+
+	private final LogThrottle delayWarning = new LogThrottle(logger);
+
+	/** The consecutive rejections by a running node. Guarded by {@link #publishLock}. */
+	private long rejections;
 
 	/**
 	 * Creates a publisher.
@@ -158,11 +166,18 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	private void publish(Map<String, StaleCacheKeys> batch) {
 		try {
 			send(batch);
+			this.rejections = 0;
 			batch.keySet().forEach((cache) -> EVENT_COUNTER.increment(this.context.getBeanFactory(), cache, "sent"));
 		}
 		catch (EventRejectedException ex) {
 			logger.debug("The eviction event for the caches {} was rejected and will be retried", batch.keySet(), ex);
 			requeue(batch);
+			if (NodeState.isRunning(node()) && ++this.rejections == REJECTIONS_BEFORE_WARNING) {
+				this.delayWarning.warn(
+						"Evictions cannot be sent yet, so other instances keep stale values: caches={}. {}. "
+								+ "Still retrying. If the rate is too high, evict less often or use a shared cache.",
+						batch.keySet(), ex.getMessage());
+			}
 		}
 		catch (RuntimeException ex) {
 			if (!(ex instanceof InvalidPayloadException) || !publishSmaller(batch)) {

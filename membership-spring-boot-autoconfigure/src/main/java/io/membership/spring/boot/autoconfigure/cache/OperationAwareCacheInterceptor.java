@@ -1,18 +1,27 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -26,6 +35,14 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @SuppressWarnings("serial")
 final class OperationAwareCacheInterceptor extends CacheInterceptor {
+
+	private static final boolean REACTIVE_TRANSACTIONS_PRESENT = ClassUtils.isPresent("reactor.core.publisher.Mono",
+			OperationAwareCacheInterceptor.class.getClassLoader())
+			&& ClassUtils.isPresent("org.springframework.transaction.reactive.TransactionContext",
+					OperationAwareCacheInterceptor.class.getClassLoader());
+
+	private final @Nullable ReactiveTransactionWarning reactiveWarning = REACTIVE_TRANSACTIONS_PRESENT
+			? new ReactiveTransactionWarning() : null;
 
 	private final List<String> cacheNames;
 
@@ -47,6 +64,23 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 				&& !BroadcastingCacheManagerPostProcessor.isProxied(resolver.getCacheManager())) {
 			caches.checkLater(resolver.getCacheManager());
 		}
+	}
+
+	@Override
+	protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method,
+			@Nullable Object[] args) {
+		Object result = super.execute(invoker, target, method, args);
+		return (this.reactiveWarning != null && this.reactiveWarning.supports(method)
+				&& evictsListedCache(target, method)) ? this.reactiveWarning.watch(method, result) : result;
+	}
+
+	private boolean evictsListedCache(Object target, Method method) {
+		CacheOperationSource source = getCacheOperationSource();
+		Collection<CacheOperation> operations = (source != null)
+				? source.getCacheOperations(method, AopProxyUtils.ultimateTargetClass(target)) : null;
+		return operations != null && operations.stream()
+			.anyMatch((operation) -> !(operation instanceof CacheableOperation)
+					&& !Collections.disjoint(operation.getCacheNames(), this.cacheNames));
 	}
 
 	@Override
