@@ -163,6 +163,11 @@ public final class MembershipLifecycle implements SmartLifecycle {
 							+ "'membership.encryption.cipher' to {}.",
 					MembershipCipher.AES_256_CBC, MembershipCipher.AES_256_GCM);
 		}
+		if (cipher == MembershipCipher.AES_256_CBC && this.membership.options().extensions().isEmpty()) {
+			logger
+				.warn("This node uses Tarantool's cipher without protocol extensions. It reports Tarantool nodes as dead "
+						+ "after its own timeout, which can cause a Cartridge failover. Set 'membership.extensions.enabled' to true.");
+		}
 	}
 
 	private static String formatAddress(InetSocketAddress address) {

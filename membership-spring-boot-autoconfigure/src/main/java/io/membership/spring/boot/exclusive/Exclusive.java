@@ -13,7 +13,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the database. A call on another instance, or during another run under the same lock, is
  * skipped and returns {@code null}. With {@link #keepLock() keepLock = false}, any
  * instance may run it. <pre class="code">
- * &#064;Scheduled(cron = "0 0 2 * * *")
+ * &#064;Scheduled(cron = "0 0 2 * * *", zone = "UTC")
  * &#064;Exclusive("payouts")
  * &#064;Transactional
  * void pay() {

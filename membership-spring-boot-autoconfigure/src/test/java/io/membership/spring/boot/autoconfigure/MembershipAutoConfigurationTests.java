@@ -446,6 +446,15 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
+	void whenTarantoolCipherIsUsedWithoutExtensionsWarns(CapturedOutput output) {
+		ApplicationContextRunner tarantool = this.contextRunner.withPropertyValues(
+				"membership.encryption.cipher=aes-256-cbc", "membership.encryption.key=a-long-cluster-cookie");
+		tarantool.run((context) -> assertThat(output).doesNotContain("Cartridge failover"));
+		tarantool.withPropertyValues("membership.extensions.enabled=false")
+			.run((context) -> assertThat(output).containsOnlyOnce("Cartridge failover"));
+	}
+
+	@Test
 	void everyAutoConfigurationIsRegistered() throws IOException {
 		assertThat(ImportCandidates.load(AutoConfiguration.class, getClass().getClassLoader()).getCandidates())
 			.filteredOn((name) -> name.startsWith("io.membership."))

@@ -17,6 +17,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationCoordinator;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRejectedException;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationReply;
+import io.membership.spring.boot.autoconfigure.rotation.internal.UnstoredKeyWarning;
 import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,7 +96,12 @@ public class MembershipKeysEndpoint {
 	@WriteOperation
 	public KeysDescriptor install(String key) {
 		EncryptionKey parsed = parse(key);
-		return change((encryption) -> encryption.install(parsed));
+		boolean isNew = !keys().keys().contains(parsed.fingerprint());
+		KeysDescriptor changed = change((encryption) -> encryption.install(parsed));
+		if (isNew) {
+			UnstoredKeyWarning.log(parsed.fingerprint());
+		}
+		return changed;
 	}
 
 	/**

@@ -39,6 +39,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 
 	private final ReentrantLock lock = new ReentrantLock();
 
+	private final AtomicBoolean hasWarnedAboutQuorum = new AtomicBoolean();
+
 	/**
 	 * The cluster's choice of owner for this role, or {@code null} if no membership node
 	 * is registered.
@@ -258,6 +260,23 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	public void onOwnersChanged(Ownership roleOwnership) {
 		this.startupGate.checkOwnerKnown();
 		submit(this::update);
+		checkQuorum(roleOwnership);
+	}
+
+	/** The default of 1 is exempt, because it does not ask for a majority. */
+	private void checkQuorum(Ownership roleOwnership) {
+		int quorum = this.properties.getMinimumMembers();
+		if (quorum == 1 || this.hasWarnedAboutQuorum.get()) {
+			return;
+		}
+		int candidates = roleOwnership.owners(Ownership.WHOLE, Integer.MAX_VALUE).size();
+		if (quorum <= candidates / 2 && !this.hasWarnedAboutQuorum.getAndSet(true)) {
+			logger.warn(
+					"The quorum of an @OwnerOnly job or leader role is not a majority, so both sides of a network "
+							+ "partition can have an owner: name={} candidates={} minimumMembers={}. Set "
+							+ "membership.ownership.minimum-members to a majority of your peak number of instances.",
+					this.name, candidates, quorum);
+		}
 	}
 
 	/**

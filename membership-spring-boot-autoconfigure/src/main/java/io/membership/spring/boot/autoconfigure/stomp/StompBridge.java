@@ -77,6 +77,13 @@ final class StompBridge
 		this.local.inboundChannel().addInterceptor(this);
 		this.local.brokerChannel().addInterceptor(this);
 		logger.info("STOMP messages are shared with other instances: topic={}", this.topic);
+		if (this.local.isBrokerDestination(this.local.userPrefix())) {
+			logger
+				.warn("The user prefix is also a prefix of the STOMP broker, so a client on any instance can subscribe to "
+						+ "another user's messages unless you deny that: prefix={}. Remove it from enableSimpleBroker, and let "
+						+ "clients subscribe without a user name, as in {}queue/replies", this.local.userPrefix(),
+						this.local.userPrefix());
+		}
 	}
 
 	@Override

@@ -95,6 +95,13 @@ class MembershipKeysEndpointTests {
 	}
 
 	@Test
+	void warnsOnceThatANewKeyIsNotStored(CapturedOutput output) {
+		this.endpoint.install(NEW);
+		this.endpoint.install(NEW);
+		assertThat(output).containsOnlyOnce("is not stored: fingerprint=" + NEW_FINGERPRINT);
+	}
+
+	@Test
 	void refusesToRemoveTheKeyInUse() {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.remove(OLD_FINGERPRINT))

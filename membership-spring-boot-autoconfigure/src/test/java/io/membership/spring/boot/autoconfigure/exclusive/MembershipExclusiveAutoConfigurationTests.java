@@ -168,6 +168,13 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	void warnsAboutACronTimeInTheDaylightSavingChangeover(CapturedOutput output) {
+		this.runner.withUserConfiguration(NightlyJob.class)
+			.run((context) -> assertThat(output).containsOnlyOnce("method=NightlyJob.run")
+				.contains("cron='0 30 2 * * *' zone=Europe/Berlin"));
+	}
+
+	@Test
 	void instancesWithoutAClusterExcludeEachOther() {
 		ApplicationContextRunner withoutCluster = this.runner.withPropertyValues("membership.enabled=false")
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class));
@@ -607,6 +614,17 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	record BeanCollector(List<Object> all) {
+	}
+
+	@EnableScheduling
+	static class NightlyJob {
+
+		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin")
+		@Scheduled(cron = "0 30 2 * * *", zone = "UTC")
+		@Exclusive("nightly")
+		void run() {
+		}
+
 	}
 
 }

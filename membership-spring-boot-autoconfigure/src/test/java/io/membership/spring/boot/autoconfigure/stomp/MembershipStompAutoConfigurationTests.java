@@ -139,7 +139,14 @@ class MembershipStompAutoConfigurationTests {
 	}
 
 	@Test
-	void userPrefixThatIsAlsoABrokerPrefixReachesBothHandlers() {
+	void separateUserPrefixCausesNoWarning(CapturedOutput output) {
+		withTransport(mock()).withPropertyValues("spring.application.name=separate")
+			.run((context) -> assertThat(output).contains("topic=membership.stomp/separate")
+				.doesNotContain("The user prefix"));
+	}
+
+	@Test
+	void userPrefixThatIsAlsoABrokerPrefixReachesBothHandlersAndCausesAWarning(CapturedOutput output) {
 		Messages messages = mock();
 		List<Target> targets = new ArrayList<>();
 		given(messages.publishToOthers(any(), any())).willAnswer((call) -> {
@@ -149,6 +156,7 @@ class MembershipStompAutoConfigurationTests {
 		withTransport(messages).withPropertyValues("test.prefix=/user")
 			.run((context) -> context.getBean(SimpMessagingTemplate.class).convertAndSendToUser("alice", "/x", "text"));
 		assertThat(targets).containsExactlyInAnyOrder(Target.BROKER, Target.USER);
+		assertThat(output).containsOnlyOnce("unless you deny that: prefix=/user/");
 	}
 
 	@Test

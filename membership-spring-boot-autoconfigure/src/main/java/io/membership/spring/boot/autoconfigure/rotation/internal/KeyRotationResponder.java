@@ -77,7 +77,12 @@ public final class KeyRotationResponder implements AutoCloseable {
 	}
 
 	private RotationReply install(EncryptionKey key, MemberUri requester) {
-		return apply(Operation.INSTALL, key.fingerprint(), requester, (encryption) -> encryption.install(key));
+		RotationReply reply = apply(Operation.INSTALL, key.fingerprint(), requester,
+				(encryption) -> encryption.install(key));
+		if (reply.outcome() == RotationOutcome.APPLIED) {
+			UnstoredKeyWarning.log(key.fingerprint());
+		}
+		return reply;
 	}
 
 	private RotationReply use(String fingerprint, MemberUri requester) {

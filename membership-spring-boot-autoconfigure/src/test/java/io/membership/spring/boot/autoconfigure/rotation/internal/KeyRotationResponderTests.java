@@ -14,9 +14,13 @@ import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRequest.Operation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,6 +82,14 @@ class KeyRotationResponderTests {
 		this.node.updateEncryption((encryption) -> encryption.withCipher(cipher).accepting(Set.of(accepted)));
 		assertThat(respond(Operation.INSTALL, NEW).outcome()).isEqualTo(RotationOutcome.REFUSED);
 		assertThat(this.node.encryption().keys()).hasSize(1);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void warnsOnceThatANewKeyIsNotStored(CapturedOutput output) {
+		respond(Operation.INSTALL, NEW);
+		respond(Operation.INSTALL, NEW);
+		assertThat(output).containsOnlyOnce("is not stored: fingerprint=" + EncryptionKey.of(NEW).fingerprint());
 	}
 
 	@Test

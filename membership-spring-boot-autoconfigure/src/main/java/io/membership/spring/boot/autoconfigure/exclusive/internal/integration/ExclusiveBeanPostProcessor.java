@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
 
 import java.lang.reflect.Method;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +93,7 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 		if (!annotations.isEmpty()) {
 			exclusiveWork().registry().lock(name);
 			addJob(name, method, proxy, beanName, annotations);
+			checkForClockChange(method, annotations);
 		}
 		else if (method.getParameterCount() == 0) {
 			// A refresh has switched the schedule off
@@ -153,6 +155,17 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 							+ "committed a transaction. If it writes without a transaction, set @Exclusive(retries = 0).",
 					definition.lockName(), definition.name());
 		}
+	}
+
+	private void checkForClockChange(Method method, List<Scheduled> annotations) {
+		annotations.stream()
+			.filter(this.annotationParser::isCron)
+			.map(this.annotationParser::cron)
+			.filter((expression) -> expression.isAffectedByClockChange(Instant.now()))
+			.forEach((expression) -> log
+				.warn("An exclusive job is skipped or runs twice when daylight saving time begins or ends: "
+						+ "method={} cron='{}' zone={}. Set @Scheduled(zone = \"UTC\"), or choose a time outside the changeover.",
+						shortName(method), expression.cron(), expression.zone()));
 	}
 
 	private static void checkForExpression(Method method, ExclusiveMethod attributes) {

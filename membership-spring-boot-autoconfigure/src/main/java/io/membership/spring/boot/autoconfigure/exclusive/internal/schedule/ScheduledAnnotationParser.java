@@ -83,7 +83,7 @@ public final class ScheduledAnnotationParser {
 				clock::millis);
 	}
 
-	private CronTriggerTimes.ZonedExpression cron(Scheduled annotation) {
+	public CronTriggerTimes.ZonedExpression cron(Scheduled annotation) {
 		String zone = resolve(annotation.zone());
 		return new CronTriggerTimes.ZonedExpression(CronExpression.parse(resolve(annotation.cron())),
 				zone.isEmpty() ? ZoneId.systemDefault() : StringUtils.parseTimeZoneString(zone).toZoneId());

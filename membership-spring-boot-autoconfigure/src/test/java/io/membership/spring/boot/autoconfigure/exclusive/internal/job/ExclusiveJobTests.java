@@ -242,6 +242,16 @@ class ExclusiveJobTests {
 				.allMatch((time) -> times.intendedTime(time + 5) == time);
 		}
 
+		@ParameterizedTest
+		@CsvSource({ "0 0 2 * * *, Europe/Berlin, true", "0 30 2 * * SUN, Europe/Berlin, true",
+				"0 30 1 * * *, America/New_York, true", "0 30 2 * * *, America/New_York, true",
+				"0 0 3 * * *, Europe/Berlin, false", "0 30 2 * * MON, Europe/Berlin, false",
+				"0 0 * * * *, Europe/Berlin, false", "0 0 2/4 * * *, Europe/Berlin, false", "0 0 2 * * *, UTC, false" })
+		void clockChangeAffectsTheOnlyTriggerTimeOfItsDay(String cron, ZoneId zone, boolean isAffected) {
+			assertThat(new CronTriggerTimes.ZonedExpression(CronExpression.parse(cron), zone)
+				.isAffectedByClockChange(Instant.parse("2024-01-01T00:00:00Z"))).isEqualTo(isAffected);
+		}
+
 		@Test
 		void keyIsTheOneThatEarlierVersionsCompute() {
 			JobDefinition definition = daily().job.definition();
