@@ -15,9 +15,9 @@ import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationCoordinator;
+import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRejectedException;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationReply;
-import io.membership.spring.boot.autoconfigure.rotation.internal.UnstoredKeyWarning;
 import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,7 +99,7 @@ public class MembershipKeysEndpoint {
 		boolean isNew = !keys().keys().contains(parsed.fingerprint());
 		KeysDescriptor changed = change((encryption) -> encryption.install(parsed));
 		if (isNew) {
-			UnstoredKeyWarning.log(parsed.fingerprint());
+			KeyRotationResponder.warnThatKeyIsNotStored(parsed.fingerprint());
 		}
 		return changed;
 	}

@@ -80,9 +80,16 @@ public final class KeyRotationResponder implements AutoCloseable {
 		RotationReply reply = apply(Operation.INSTALL, key.fingerprint(), requester,
 				(encryption) -> encryption.install(key));
 		if (reply.outcome() == RotationOutcome.APPLIED) {
-			UnstoredKeyWarning.log(key.fingerprint());
+			warnThatKeyIsNotStored(key.fingerprint());
 		}
 		return reply;
+	}
+
+	/** An operator would otherwise notice only when a restarted node cannot join. */
+	public static void warnThatKeyIsNotStored(String fingerprint) {
+		logger.warn("The installed encryption key is not stored: fingerprint={}. Once the cluster uses it, this node "
+				+ "cannot rejoin after a restart. Update membership.encryption.key or membership.encryption.keys too.",
+				fingerprint);
 	}
 
 	private RotationReply use(String fingerprint, MemberUri requester) {
