@@ -15,6 +15,7 @@ import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationCoordinator;
+import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRejectedException;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationReply;
 import io.membership.support.MemberStatuses;
@@ -95,7 +96,12 @@ public class MembershipKeysEndpoint {
 	@WriteOperation
 	public KeysDescriptor install(String key) {
 		EncryptionKey parsed = parse(key);
-		return change((encryption) -> encryption.install(parsed));
+		boolean isNew = !keys().keys().contains(parsed.fingerprint());
+		KeysDescriptor changed = change((encryption) -> encryption.install(parsed));
+		if (isNew) {
+			KeyRotationResponder.warnThatKeyIsNotStored(parsed.fingerprint());
+		}
+		return changed;
 	}
 
 	/**
