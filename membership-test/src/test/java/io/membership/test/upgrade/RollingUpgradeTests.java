@@ -73,8 +73,15 @@ class RollingUpgradeTests {
 		}
 	}
 
+	/** Uses a raw key, because each release would derive one from a passphrase. */
+	@Test
+	void encryptedClusterOfAllReleasesIsUpgraded() throws ReflectiveOperationException {
+		clusterOfReleasedVersionsIsUpgradedOneNodeAtATime("orders", "AES_256_GCM", "k".repeat(32));
+	}
+
 	@ParameterizedTest
 	@MethodSource
+	@Tag("slow")
 	void clusterOfReleasedVersionsIsUpgradedOneNodeAtATime(String clusterName, String cipher, String key)
 			throws ReflectiveOperationException {
 		int size = 2 * releases.size();
