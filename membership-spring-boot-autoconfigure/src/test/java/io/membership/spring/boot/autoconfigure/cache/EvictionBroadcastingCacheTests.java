@@ -1,0 +1,242 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cache.Cache;
+import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.interceptor.CachePutOperation;
+import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
+import org.springframework.context.support.GenericApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
+
+/** Tests each method of the cache in a race with an eviction, on one thread. */
+class EvictionBroadcastingCacheTests {
+
+	private static final int KEY = 1;
+
+	private final CacheEvictionPublisher publisher = mock(CacheEvictionPublisher.class);
+
+	private final CacheEvictionCoordinator coordinator = coordinator();
+
+	private final ConcurrentMapCache target = new ConcurrentMapCache("prices");
+
+	private final EvictionBroadcastingCache cache = decorate(this.target);
+
+	@Test
+	void everyKindOfEvictionRemovesTheEntryAndIsBroadcast() {
+		List<Runnable> evictions = List.of(() -> this.cache.evict(KEY), this.cache::clear,
+				() -> assertThat(this.cache.evictIfPresent(KEY)).isTrue(),
+				() -> assertThat(this.cache.invalidate()).isTrue());
+		for (Runnable eviction : evictions) {
+			this.target.put(KEY, "old");
+			eviction.run();
+			assertThat(this.target.get(KEY)).isNull();
+		}
+		assertThat(this.cache.evictIfPresent(KEY)).isFalse();
+		assertThat(this.cache.invalidate()).isFalse();
+		then(this.publisher).should(times(6)).add(eq("prices"), any());
+	}
+
+	@Test
+	void putIfAbsentKeepsOnlyAValueThatWasLoadedAfterTheEviction() {
+		assertThat(this.cache.get(KEY)).isNull();
+		receiveEviction();
+		assertThat(this.cache.putIfAbsent(KEY, "old")).isNull();
+		assertThat(this.cache.get(KEY, String.class)).isNull();
+		this.cache.putIfAbsent(KEY, "new");
+		assertThat(this.cache.putIfAbsent(KEY, "other").get()).isEqualTo("new");
+		assertThat(this.cache.get(KEY, String.class)).isEqualTo("new");
+		then(this.publisher).shouldHaveNoInteractions();
+	}
+
+	@Test
+	void evictionBetweenTheCheckAndTheStoreRemovesTheValue() {
+		Cache racing = decorate(new ConcurrentMapCache("prices") {
+			@Override
+			public void put(Object key, Object value) {
+				receiveEviction();
+				super.put(key, value);
+			}
+		});
+		racing.put(KEY, "old");
+		assertThat(racing.get(KEY)).isNull();
+	}
+
+	@Test
+	void valueOfTheCachesOwnLoaderIsRemovedIfAnEvictionOvertookIt() {
+		CaffeineCache loading = new CaffeineCache("prices", Caffeine.newBuilder().build((key) -> {
+			receiveEviction();
+			return "old";
+		}));
+		assertThat(decorate(loading).get(KEY, String.class)).isEqualTo("old");
+		assertThat(loading.getNativeCache().asMap()).isEmpty();
+	}
+
+	@Test
+	void readerAfterAnEvictionDoesNotWaitForAnEarlierLoaderWhoseValueIsNotKept() {
+		assertThat(this.cache.get(KEY, () -> {
+			receiveEviction();
+			assertThat(this.cache.get(KEY, () -> "new")).isEqualTo("new");
+			assertThat(this.cache.retrieve(KEY, () -> CompletableFuture.completedFuture("new")))
+				.isCompletedWithValue("new");
+			return "old";
+		})).isEqualTo("old");
+		assertThat(this.cache.get(KEY, () -> "new")).isEqualTo("new");
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void asynchronousLoadIsKeptUnlessAnEvictionOvertakesIt(boolean isOvertaken) {
+		Cache async = decorate(new CaffeineCache("prices", Caffeine.newBuilder().buildAsync(), false));
+		CompletableFuture<String> load = new CompletableFuture<>();
+		CompletableFuture<String> result = async.retrieve(KEY, () -> load);
+		if (isOvertaken) {
+			receiveEviction();
+		}
+		load.complete("value");
+		assertThat(result).isCompletedWithValue("value");
+		assertThat(async.retrieve(KEY) == null).isEqualTo(isOvertaken);
+	}
+
+	@Test
+	void putThatWaitsForACommitIsRemovedIfAnEvictionComesFirst() {
+		Cache deferring = decorate(new TransactionAwareCacheDecorator(this.target));
+		FailingCommitTransactionManager.run(null, () -> {
+			deferring.put(KEY, "old");
+			receiveEviction();
+		});
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void replacementThatAnEvictionOvertakesRemovesThePreviousValue() {
+		Cache put = forCachePut();
+		receiveEviction();
+		this.target.put(KEY, "previous");
+		put.put(KEY, "overtaken");
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void loadThatBeganBeforeTheCommitOfAChangeIsNotStored(boolean isEviction) {
+		List<Cache> readers = new ArrayList<>();
+		FailingCommitTransactionManager.run(null, () -> {
+			if (isEviction) {
+				this.cache.evict(KEY);
+			}
+			else {
+				forCachePut().put(KEY, "new");
+			}
+			readers.add(forCacheable());
+		});
+		readers.get(0).put(KEY, "old");
+		assertThat(this.target.get(KEY, String.class)).isEqualTo(isEviction ? null : "new");
+	}
+
+	@Test
+	void earlierLoadDoesNotOverwriteAnUncommittedReplacement() {
+		Cache reader = forCacheable();
+		FailingCommitTransactionManager.run(null, () -> {
+			forCachePut().put(KEY, "new");
+			reader.put(KEY, "old");
+		});
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
+	}
+
+	@Test
+	void replacementThroughTwoDecoratorsIsStoredAndBroadcastOnce() {
+		this.target.put(KEY, "old");
+		decorate(new TransactionAwareCacheDecorator(this.cache)).forOperation(new CachePutOperation.Builder().build())
+			.put(KEY, "new");
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
+		then(this.publisher).should().add(eq("prices"), any());
+	}
+
+	@Test
+	void putAfterTheThreadsOwnEvictionIsKept() {
+		assertThat(this.cache.get(KEY)).isNull();
+		this.cache.evict(KEY);
+		this.cache.put(KEY, "new");
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
+	}
+
+	@Test
+	void evictionStillCountsAfterMoreEvictionsThanAreRemembered() {
+		Cache reader = forCacheable();
+		receiveEviction();
+		IntStream.rangeClosed(1, CacheLoadTracker.CAPACITY)
+			.forEach((other) -> this.coordinator.loads("prices").onEviction(KEY + other, true));
+		reader.put(KEY, "old");
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void clearOvertakesTheLoadOfAKeyThatWasEvictedEarlier() {
+		receiveEviction();
+		Cache reader = forCacheable();
+		this.cache.clear();
+		reader.put(KEY, "old");
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void neitherAnEarlierEvictionNorThatOfAnotherKeyRejectsALoad() {
+		receiveEviction();
+		Cache reader = forCacheable();
+		this.cache.evict(KEY + 1);
+		reader.put(KEY, "new");
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
+	}
+
+	/** Records an eviction of another instance, which finds no entry to remove. */
+	private void receiveEviction() {
+		this.coordinator.loads("prices").onEviction(KEY, true);
+	}
+
+	private Cache forCacheable() {
+		return this.cache.forOperation(new CacheableOperation.Builder().build());
+	}
+
+	private Cache forCachePut() {
+		return this.cache.forOperation(new CachePutOperation.Builder().build());
+	}
+
+	private EvictionBroadcastingCache decorate(Cache undecorated) {
+		return EvictionBroadcastingCache.of("manager", undecorated, this.coordinator);
+	}
+
+	private CacheEvictionCoordinator coordinator() {
+		StaticListableBeanFactory beans = new StaticListableBeanFactory();
+		CacheEvictionCoordinator started = new CacheEvictionCoordinator(this.publisher,
+				new NonBlockingCacheEvictor((delay) -> Runnable::run, new ClusterEventTracing(beans), beans),
+				new GenericApplicationContext());
+		started.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
+		// A closed evictor works on the calling thread
+		started.evictor().close();
+		return started;
+	}
+
+}
