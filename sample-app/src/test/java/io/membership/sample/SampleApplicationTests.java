@@ -40,6 +40,7 @@ import static org.awaitility.Awaitility.await;
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class SampleApplicationTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -112,7 +113,6 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(7)
-	@Tag("slow")
 	void callsAndJobFailOverWhenTheHolderCrashes() {
 		await().atMost(TIMEOUT).until(() -> status("PUT", "/products/tea?price=500") == 200);
 		// After startup, the lock may still be moving to the preferred instance
@@ -138,7 +138,6 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(8)
-	@Tag("slow")
 	void stoppedMemberLeavesAndRestarts() {
 		String uri = MembersResponse.of(get("/members")).named("demo-4");
 		assertThat(post("/demo/members/" + uri + "/stop")).isEqualTo(204);

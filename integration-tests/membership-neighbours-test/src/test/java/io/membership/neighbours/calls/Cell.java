@@ -8,19 +8,15 @@ import java.util.stream.Stream;
 /** One combination of a sickness, a client and a policy. */
 record Cell(Sickness sickness, int instances, Client client, boolean hasCircuitBreaker, String method, Policy policy) {
 
-	/** A fault that an earlier release had, with a client that starts quickly. */
-	static final List<Cell> QUICK = List
-		.of(new Cell(Sickness.DROPS, 2, Client.REST_SIMPLE, false, "POST", Policy.OUTLIERS));
-
-	private static final List<Cell> OTHER_FAULTS = List.of(
+	private static final List<Cell> EARLIER_FAULTS = List.of(
+			new Cell(Sickness.DROPS, 2, Client.REST_SIMPLE, false, "POST", Policy.OUTLIERS),
 			new Cell(Sickness.STATUS_404, 2, Client.REST_JDK, false, "GET", Policy.LEAST_BUSY),
 			new Cell(Sickness.HANGS, 2, Client.WEB_CLIENT, true, "GET", Policy.OUTLIERS));
 
-	static final List<Cell> SLOW = Stream
-		.concat(OTHER_FAULTS.stream(),
+	static final List<Cell> ALL = Stream
+		.concat(EARLIER_FAULTS.stream(),
 				Boolean.getBoolean("tests.exhaustive") ? Stream.concat(pairs(), cancellations()) : singles())
 		.distinct()
-		.filter((cell) -> !QUICK.contains(cell))
 		.sorted(Comparator.comparing(Cell::client))
 		.toList();
 

@@ -61,13 +61,7 @@ class NeverWorseThanRoundRobinTests {
 	}
 
 	@ParameterizedTest
-	@FieldSource("io.membership.neighbours.calls.Cell#QUICK")
-	void faultOfAnEarlierRelease(Cell cell) throws InterruptedException {
-		compare(cell);
-	}
-
-	@ParameterizedTest
-	@FieldSource("io.membership.neighbours.calls.Cell#SLOW")
+	@FieldSource("io.membership.neighbours.calls.Cell#ALL")
 	@Tag("slow")
 	void eachClientAndSickness(Cell cell) throws InterruptedException {
 		compare(cell);

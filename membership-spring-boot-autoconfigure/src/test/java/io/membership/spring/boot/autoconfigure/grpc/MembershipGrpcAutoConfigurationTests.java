@@ -59,6 +59,7 @@ import static org.mockito.Mockito.verifyNoInteractions;
 /**
  * Tests that Spring gRPC channels discover their servers in the cluster.
  */
+@Tag("slow")
 class MembershipGrpcAutoConfigurationTests {
 
 	private final List<Server> servers = new ArrayList<>();
@@ -109,7 +110,6 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "round_robin", "pick_first" })
-	@Tag("slow")
 	void channelForgetsTheLastServerAlthoughItsPortStaysOpen(String policy) {
 		this.runner.run((context) -> {
 			ManagedChannel channel = buildChannel(context, policy);
@@ -132,7 +132,6 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void newChannelFindsServersBeforeTheNodeStartsAndAfterItStops() throws IOException {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership server = cluster.start(grpcInstance(1));
@@ -157,7 +156,6 @@ class MembershipGrpcAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "orders, 0", "default, 0", "billing, 1" })
 	@SuppressWarnings("unchecked") // the bean accepts any builder type
-	@Tag("slow")
 	void configuredPolicyIsNotOverwritten(String configuredChannel, int expectedCalls) {
 		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class, Answers.RETURNS_SELF);
 		this.runner
@@ -182,7 +180,6 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "other, 9090", "gRPC_port, 443" })
-	@Tag("slow")
 	void publishesThePortUnlessTheApplicationSetsIt(String name, String expectedPort) {
 		this.publishingRunner.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
 			publishServerStarted(context, 9090);
@@ -193,7 +190,6 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void payloadDoesNotGrowByDefault() {
 		this.runner.run((context) -> {
 			Membership node = context.getBean(Membership.class);
@@ -206,7 +202,6 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void startupFailsIfThePortDoesNotFitInThePayload() {
 		this.publishingRunner.run((context) -> {
 			fillPayload(context.getBean(Membership.class));
@@ -217,7 +212,6 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@Test
 	@SuppressWarnings("unchecked") // the bean accepts any builder type
-	@Tag("slow")
 	void otherChannelsAreNotCustomized() {
 		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class);
 		this.runner.run((context) -> Stream.of("Orders_2", "", "static://localhost:9090", "[::1]:9090", "${unknown}")
