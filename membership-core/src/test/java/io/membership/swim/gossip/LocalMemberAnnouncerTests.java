@@ -172,6 +172,19 @@ class LocalMemberAnnouncerTests {
 		assertThatNoException().isThrownBy(() -> this.self.checkFits(payload("k", "x".repeat(length))));
 	}
 
+	@Test
+	void onlyARumorOfTheCurrentIncarnationIsRefutedAndDegradesTheHealth() {
+		set("k", "v");
+		set("k", "w");
+		this.options = MembershipOptions.DEFAULTS;
+		this.self.refuteIfWrong(rumor(SELF, MemberStatus.DEAD, 1), EVIDENCE);
+		assertThat(this.table.self().incarnation()).isEqualTo(3);
+		assertThat(this.context.health().multiplier()).isOne();
+		this.self.refuteIfWrong(rumor(SELF, MemberStatus.DEAD, 3), EVIDENCE);
+		assertThat(this.table.self().incarnation()).isEqualTo(4);
+		assertThat(this.context.health().multiplier()).isEqualTo(2);
+	}
+
 	private int largestAcceptedLength() {
 		int length = 1472;
 		while (true) {

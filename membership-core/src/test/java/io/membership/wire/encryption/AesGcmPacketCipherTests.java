@@ -247,6 +247,12 @@ class AesGcmPacketCipherTests {
 		assertThat(Arrays.copyOfRange(this.sender.encrypt(PLAINTEXT, B), 22, 28)).containsExactly(0, 0, 0, 0, 0, 1);
 	}
 
+	@Test
+	void packetsCountAsAuthenticatedUnlikeUnencryptedOnes() {
+		assertThat(this.sender.authenticatesPackets()).isTrue();
+		assertThat(PacketCipher.none().authenticatesPackets()).isFalse();
+	}
+
 	private DropReason dropReasonOf(byte[] packet) {
 		return this.recipient.decrypt(packet, packet.length).reason();
 	}

@@ -211,6 +211,29 @@ class EvictionBroadcastingCacheTests {
 		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
 	}
 
+	@Test
+	void directPutAfterTheStartupIsNotTreatedAsAWarmUp() {
+		receiveEviction();
+		this.cache.put(KEY, "new");
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
+	}
+
+	@Test
+	void putFromAnotherThreadStillFindsItsMissAfterAnEviction() {
+		CompletableFuture.runAsync(() -> this.cache.get(KEY), (task) -> new Thread(task).start()).join();
+		assertThat(this.cache.get(KEY)).isNull();
+		this.cache.evict(KEY);
+		this.cache.put(KEY, "old");
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void cacheCountsAsUsedWhileItsFirstLoadIsRunning() {
+		assertThat(this.coordinator.loads("prices").isUsed()).isFalse();
+		assertThat(this.cache.get(KEY)).isNull();
+		assertThat(this.coordinator.loads("prices").isUsed()).isTrue();
+	}
+
 	/** Records an eviction of another instance, which finds no entry to remove. */
 	private void receiveEviction() {
 		this.coordinator.loads("prices").onEviction(KEY, true);

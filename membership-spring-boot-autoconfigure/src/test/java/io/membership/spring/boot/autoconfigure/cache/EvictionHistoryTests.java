@@ -60,6 +60,48 @@ class EvictionHistoryTests {
 		assertThat(this.history.summary(0, 0)).hasSize(EvictionHistory.OLDER_SOURCES).startsWith(batch(0, 1, HOUR));
 	}
 
+	@Test
+	void batchIsReportedAsMissingAndGivenUpOnlyOnce() {
+		assertThat(this.history.applyAfter(batch(1, 0, 0), 0)).isFalse();
+		assertThat(this.history.learn(batch(1, 2, 0), 0)).isTrue();
+		assertThat(this.history.learn(batch(1, 2, 0), 0)).isFalse();
+		assertThat(this.history.giveUpMissing(0)).isPresent();
+		assertThat(this.history.learn(batch(1, 2, 0), 0)).isFalse();
+		assertThat(this.history.giveUpMissing(0)).isEmpty();
+	}
+
+	@Test
+	void batchThatArrivesDoesNotPostponeTheDecisionAboutAnEarlierOne() {
+		this.history.learn(batch(1, 2, 0), 1000);
+		this.history.applyAfter(batch(1, 1, 1500), 2000);
+		assertThat(this.history.giveUpMissing(1000)).hasValue(500);
+	}
+
+	@Test
+	void onlyAReportOfTheLatestBatchMakesItOlder() {
+		this.history.learn(batch(1, 2, 0), 1000);
+		this.history.learn(batch(1, 2, 300), 1000);
+		this.history.learn(batch(1, 2, 0), 1000);
+		this.history.learn(batch(1, 1, 900), 1000);
+		assertThat(this.history.latestOf(1, 1000)).isEqualTo(batch(1, 2, 300));
+	}
+
+	@Test
+	void summaryBeginsWithTheLatestBatchAndRepeatsASimultaneousReport() {
+		this.history.learn(batch(1, 1, 500), 1000);
+		this.history.learn(batch(2, 1, 100), 1000);
+		this.history.learn(batch(3, 0, 0), 1000);
+		this.history.markReported(batch(2, 1, 0), 1000);
+		assertThat(this.history.summary(1000, 1000)).containsExactly(batch(2, 1, 100), batch(1, 1, 500));
+	}
+
+	@Test
+	void fullHistoryStillNoticesThatARecentBatchIsMissing() {
+		LongStream.rangeClosed(0, EvictionHistory.MAX_SOURCES)
+			.forEach((source) -> this.history.applyAfter(batch(source, 0, 0), HOUR));
+		assertThat(this.history.learn(batch(-1, 1, 0), HOUR)).isTrue();
+	}
+
 	private static BatchReport batch(long source, long number, long age) {
 		return new BatchReport("prices", source, number, age);
 	}

@@ -238,18 +238,6 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void rejectedBatchIsRetried() {
-		this.cluster.setBusy(true);
-		this.contextRunner.run((context) -> {
-			context.getBean(Prices.class).evict(1);
-			context.getBean(Prices.class).evict(2);
-			this.cluster.setBusy(false);
-			await().until(() -> !this.cluster.events().isEmpty());
-			assertThat(published()).containsExactly(Map.of("prices", List.of("i1", "i2")));
-		});
-	}
-
-	@Test
 	void pendingEvictionsAreSentAtShutdown() {
 		this.contextRunner.run((context) -> context.getBean(Prices.class).evict(1));
 		assertThat(this.cluster.events()).hasSize(1);

@@ -231,6 +231,35 @@ class MissedEvictionTests {
 		assertThat(this.reader.node().myself().payload()).isEmpty();
 	}
 
+	@Test
+	void instanceThatHasDroppedAnEvictionAsksForSummaries() {
+		startReaderAndLoad();
+		this.reader.dropEventsDuring(() -> evictAndPass(1));
+		pass(5);
+		assertThat(this.reader.peek("plain", 1)).isNull();
+	}
+
+	@Test
+	void summaryThatExceedsAPacketIsSplit() {
+		startReaderAndLoad();
+		List<Long> triples = LongStream.range(0, 64)
+			.flatMap((source) -> LongStream.of(Long.MAX_VALUE - source, 1L << 40, 100_000))
+			.boxed()
+			.toList();
+		pass(200);
+		this.writer.context.getBean(PublishedEventListener.class)
+			.onPublished(
+					new PublishedEvent("membership.cache",
+							Map.of("membership.summary", List.of(1L, Map.of("plain", triples)),
+									"membership.summary-request", 1L),
+							MemberUri.parse("gone:3301"), Duration.ofSeconds(1)));
+		List<PublishedEvent> events = new CopyOnWriteArrayList<>();
+		this.reader.node().addPublishedEventListener(events::add);
+		pass(5);
+		assertThat(events).hasSize(2);
+		assertThat(this.reader.peek("plain", 1)).isNull();
+	}
+
 	private void startReaderAndLoad() {
 		start(this.reader, NO_WARM_UP);
 		load();

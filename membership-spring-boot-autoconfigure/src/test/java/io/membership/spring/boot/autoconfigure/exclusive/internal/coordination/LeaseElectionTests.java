@@ -356,6 +356,52 @@ class LeaseElectionTests {
 			.isEqualTo(2);
 	}
 
+	@Test
+	void takeoverWaitsForACommitOfTheFormerHolder() throws SQLException {
+		this.first.heartbeat();
+		this.first.missRenewals(LEASE.toMillis());
+		try (Connection committing = this.database.getConnection(); Statement check = committing.createStatement()) {
+			committing.setAutoCommit(false);
+			check.execute("SELECT 1 FROM MEMBERSHIP_WORK FOR UPDATE");
+			assertThat(this.second.heartbeat()).isFalse();
+			assertThat(this.second.election.isBlockedByCommit(LOCK)).isTrue();
+			committing.commit();
+		}
+		assertThat(this.second.heartbeat()).isTrue();
+		assertThat(this.second.election.isBlockedByCommit(LOCK)).isFalse();
+	}
+
+	@Test
+	void leaseEndsIfTheLockBelongsToAnotherSession() throws SQLException {
+		this.first.heartbeat();
+		this.second.heartbeat();
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SESSION_ID = ?", this.second.session.id());
+		assertThat(this.first.heartbeat()).isFalse();
+	}
+
+	@Test
+	void epochThatTheDatabaseHasLostIsNotUsedAgain() throws SQLException {
+		LocalLockState lock = Mockito.spy(this.first.lock);
+		this.first.locks.set(0, lock);
+		this.first.heartbeat();
+		given(lock.lostEpoch()).willReturn(1L);
+		this.first.heartbeat();
+		assertThat(lock.isHeld()).isFalse();
+		this.first.heartbeat();
+		assertThat(lock.heldLease().epoch()).isEqualTo(2);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "20000, , true", "60000, , false", "60000, recovery, true" })
+	void endedSessionIsDeletedAfterTwoLeasesUnlessItsTasksAwaitRecovery(long age, String recoveryLock, boolean isKept)
+			throws SQLException {
+		this.first.heartbeat();
+		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent', HEIR = ?", recoveryLock);
+		this.first.missRenewals(age);
+		this.second.heartbeat();
+		assertThat(this.second.storage.read().sessions().containsKey(this.first.session.id())).isEqualTo(isKept);
+	}
+
 	private void stubFirstMember(MemberStatus status, Evidence.Cause cause, long bootId, Map<String, Object> payload) {
 		this.members.put("first:1", member("first:1", status, cause, bootId, payload));
 	}

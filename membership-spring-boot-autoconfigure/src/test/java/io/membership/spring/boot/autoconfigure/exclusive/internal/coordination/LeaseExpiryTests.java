@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -24,8 +25,11 @@ import io.membership.spring.boot.exclusive.Lease;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -157,6 +161,27 @@ class LeaseExpiryTests {
 					1, false, 2, RunOutcome.COMPLETED));
 
 		assertThat(beginRun()).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void reconnectRevealsARenewalThatTheDatabaseHasLost(boolean isLost) throws SQLException {
+		List<Long> survivingRenewals = new ArrayList<>();
+		this.session.onRead((read) -> survivingRenewals.add(read.lastSurvivingRenewal()));
+		if (isLost) {
+			this.storage.update("UPDATE {SESSION} SET RENEWED = 5");
+		}
+		assertThat(this.session.onHeartbeatFailed(new SQLException("closed"))).isTrue();
+		assertThat(this.session.onHeartbeatFailed(new SQLException("refused"))).isFalse();
+		renew();
+		assertThat(survivingRenewals).containsExactly(isLost ? 5 : Long.MAX_VALUE, Long.MAX_VALUE);
+	}
+
+	@Test
+	void closingEndsTheSession() {
+		this.session.close();
+		assertThat(new JdbcTemplate(this.database).queryForList("SELECT ENDED FROM MEMBERSHIP_SESSION", String.class))
+			.containsExactly("left");
 	}
 
 	private void renew() throws SQLException {

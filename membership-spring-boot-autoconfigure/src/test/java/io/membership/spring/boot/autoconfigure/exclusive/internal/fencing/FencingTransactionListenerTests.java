@@ -50,6 +50,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.times;
@@ -88,7 +89,7 @@ class FencingTransactionListenerTests {
 	@BeforeEach
 	void beginRun() throws SQLException {
 		this.session.renew(this.hints.profile(Set.of(), Set.of(), null));
-		this.run = begin(LOCK);
+		this.run = begin(LOCK, true);
 	}
 
 	@AfterEach
@@ -163,7 +164,7 @@ class FencingTransactionListenerTests {
 
 	@Test
 	void nestedRunAlsoNeedsTheOuterLock() throws SQLException {
-		ExclusiveRun inner = begin("inner");
+		ExclusiveRun inner = begin("inner", true);
 		takeOver();
 		assertThatExceptionOfType(LeaseLostException.class).isThrownBy(this.own::write);
 		inner.end(null);
@@ -218,26 +219,56 @@ class FencingTransactionListenerTests {
 		assertThat(FencingTransactionListener.install("other", mock(PlatformTransactionManager.class))).isFalse();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void runThatStopsForAShutdownIsResumedOnlyIfItsJobCanResume(boolean canResume) throws SQLException {
+		ExclusiveRun stopping = begin("loop", canResume);
+		given(this.listener.shouldStop(stopping)).willReturn(true);
+		assertThat(stopping.isValid()).isFalse();
+		assertThat(stopping.end(null)).isEqualTo(canResume ? RunOutcome.STOPPED_FOR_SHUTDOWN : RunOutcome.SHUTDOWN);
+	}
+
+	@Test
+	void requestedRunDoesNotCountAsTheScheduledOne() {
+		RunRecord requested = record(LOCK, RunTrigger.REQUEST);
+		this.run.end(null);
+		CurrentLease.set(new ExclusiveRun(this.run.heldLease(), this.run.fence(),
+				new ExclusiveJob.PendingRun(requested, 0, true), true, this.listener));
+		this.own.write();
+		assertThat(this.own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isZero();
+	}
+
+	@Test
+	void schemaWithoutTheLockDoesNotDisableFencingInItsDatabase() {
+		this.own.jdbc.execute("CREATE SCHEMA tenant");
+		this.own.transactions.executeWithoutResult((status) -> this.own.jdbc.execute("SET SCHEMA tenant"));
+		this.own.write();
+		assertThat(this.run.wasFenced()).isTrue();
+	}
+
 	private void takeOver() {
 		assertThatNoException()
 			.isThrownBy(() -> this.storage.update("UPDATE {WORK} SET EPOCH = 2 WHERE NAME = ?", LOCK));
 	}
 
-	private ExclusiveRun begin(String lock) throws SQLException {
+	private ExclusiveRun begin(String lock, boolean canResume) throws SQLException {
 		this.storage.addLock(lock);
 		this.storage.acquire(lock, new LockRow(0, 0, 0, "new"), 1, this.session.id(), "new");
 		HeldLease lease = new HeldLease(lock, this.storage.read().locks().get(lock), this.session, Level.DEBUG);
-		RunRecord record = new RunRecord(lock, 1,
-				RunTrigger.first(TRIGGER_TIME, RunTrigger.SCHEDULE, 0, InterruptedRunPolicy.DEFAULT), "a:1", 1, 1,
-				false, 0, null);
+		RunRecord record = record(lock, RunTrigger.SCHEDULE);
 		RunHistoryStorage history = new RunHistoryStorage(this.storage, 100);
 		history.addCronRow(lock, lock);
 		history.start(record, lease.key());
 		ExclusiveRun begun = new ExclusiveRun(lease,
 				new FencingCheck(this.storage, SETTINGS.commitTimeout(), this.heartbeat),
-				new ExclusiveJob.PendingRun(record, 0, true), true, this.listener);
+				new ExclusiveJob.PendingRun(record, 0, canResume), true, this.listener);
 		CurrentLease.set(begun);
 		return begun;
+	}
+
+	private static RunRecord record(String job, String cause) {
+		return new RunRecord(job, 1, RunTrigger.first(TRIGGER_TIME, cause, 0, InterruptedRunPolicy.DEFAULT), "a:1", 1,
+				1, false, 0, null);
 	}
 
 	private static final class Database {
