@@ -71,7 +71,7 @@ final class CallingApplication implements AutoCloseable {
 
 	CallingApplication(Kind kind, ServiceFleet fleet) {
 		this.kind = kind;
-		List<Cell> cells = Cell.selected().stream().filter((cell) -> Kind.of(cell.client()) == kind).toList();
+		List<Cell> cells = Cell.ALL.stream().filter((cell) -> Kind.of(cell.client()) == kind).toList();
 		Stream<String> common = Stream.of("server.port=0", "server.address=127.0.0.1", "membership.address=127.0.0.1",
 				"membership.port=0", "membership.seeds=" + fleet.seed(), "membership.discovery.include-suspects=true",
 				"membership.suspect-timeout=60s", "membership.discovery.drain-delay=0",

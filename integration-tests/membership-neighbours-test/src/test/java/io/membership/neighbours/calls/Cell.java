@@ -47,10 +47,6 @@ record Cell(Sickness sickness, int instances, Client client, boolean hasCircuitB
 			.map((client) -> new Cell(Sickness.HANGS, 2, client, true, "POST", Policy.OUTLIERS));
 	}
 
-	static List<Cell> selected() {
-		return Stream.concat(QUICK.stream(), SLOW.stream()).toList();
-	}
-
 	/** Each attempt has its own service, so that it begins without a history of calls. */
 	List<String> services() {
 		return IntStream.range(0, ATTEMPTS)

@@ -69,8 +69,7 @@ final class ServiceFleet implements AutoCloseable {
 	 * Returns the properties of the services that Spring Cloud's simple registry lists.
 	 */
 	Stream<String> roundRobinProperties() {
-		return Cell.selected()
-			.stream()
+		return Cell.ALL.stream()
 			.flatMap((cell) -> IntStream.range(0, cell.instances())
 				.mapToObj((number) -> "spring.cloud.discovery.client.simple.instances.%s[%s].uri=http://127.0.0.1:%s"
 					.formatted(cell.roundRobinService(), number, port(cell, number))))

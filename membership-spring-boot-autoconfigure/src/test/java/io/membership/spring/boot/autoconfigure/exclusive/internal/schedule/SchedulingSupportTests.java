@@ -40,6 +40,7 @@ class SchedulingSupportTests {
 	}
 
 	@Test
+	@SuppressWarnings("UnnecessaryMethodReference") // It hides the task's toString
 	void changedTaskNamesKeepDirectJobsScheduled(CapturedOutput output) {
 		Job job = runJob(() -> processor((target, method) -> new ScheduledMethodRunnable(target, method)::run));
 		assertThat(job.callStack).isNotNull();
