@@ -253,6 +253,16 @@ class AesGcmPacketCipherTests {
 		assertThat(PacketCipher.none().authenticatesPackets()).isFalse();
 	}
 
+	@Test
+	void ciphertextDependsOnTheKeyAndNotOnlyOnTheHeader() {
+		byte[] packet = this.sender.encrypt(PLAINTEXT, B);
+		byte[] withOtherKey = cipher(A, "cluster", 1, OTHER).encrypt(PLAINTEXT, B);
+		assertThat(Arrays.copyOfRange(withOtherKey, 12, 28)).as("the salt and the packet number")
+			.isEqualTo(Arrays.copyOfRange(packet, 12, 28));
+		assertThat(Arrays.copyOfRange(withOtherKey, 28, 28 + PLAINTEXT.length))
+			.isNotEqualTo(Arrays.copyOfRange(packet, 28, 28 + PLAINTEXT.length));
+	}
+
 	private DropReason dropReasonOf(byte[] packet) {
 		return this.recipient.decrypt(packet, packet.length).reason();
 	}

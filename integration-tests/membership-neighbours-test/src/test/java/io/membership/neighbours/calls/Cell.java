@@ -49,9 +49,7 @@ record Cell(Sickness sickness, int instances, Client client, boolean hasCircuitB
 
 	/** Each attempt has its own service, so that it begins without a history of calls. */
 	List<String> services() {
-		return IntStream.range(0, ATTEMPTS)
-			.mapToObj((attempt) -> "cell" + selected().indexOf(this) + "x" + attempt)
-			.toList();
+		return IntStream.range(0, ATTEMPTS).mapToObj((attempt) -> "cell" + ALL.indexOf(this) + "x" + attempt).toList();
 	}
 
 	/**

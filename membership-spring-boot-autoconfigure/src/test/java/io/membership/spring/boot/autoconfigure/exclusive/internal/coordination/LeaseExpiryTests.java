@@ -35,6 +35,7 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
 
 /**
@@ -60,8 +61,10 @@ class LeaseExpiryTests {
 
 	private final ClusterFailoverHints hints = new ClusterFailoverHints(null);
 
+	private final DatabaseClock databaseClock = mock(DatabaseClock.class);
+
 	private final LeaseSession session = new LeaseSession(this.storage, this.hints, LEASE, this.clock,
-			new DatabaseClock(this.clock), () -> false);
+			this.databaseClock, () -> false);
 
 	private final LocalLockState lock = new LocalLockState("payouts", this.clock);
 
@@ -182,6 +185,19 @@ class LeaseExpiryTests {
 		this.session.close();
 		assertThat(new JdbcTemplate(this.database).queryForList("SELECT ENDED FROM MEMBERSHIP_SESSION", String.class))
 			.containsExactly("left");
+	}
+
+	@Test
+	void renewalAdjustsTheClockToTheDatabase() throws SQLException {
+		this.millis++;
+		renew();
+		then(this.databaseClock).should().adjust(this.session.snapshot().now(), this.millis);
+	}
+
+	@Test
+	void lockThatAnotherProcessAddsAgainKeepsItsHolder() throws SQLException {
+		this.storage.addLock(this.lock.name());
+		assertThat(this.storage.read().locks()).containsEntry(this.lock.name(), this.lock.heldLease().row());
 	}
 
 	private void renew() throws SQLException {

@@ -50,9 +50,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.times;
 
 /**
@@ -216,7 +219,8 @@ class FencingTransactionListenerTests {
 
 	@Test
 	void managerThatTakesNoListenerIsReportedAsUnsupported() {
-		assertThat(FencingTransactionListener.install("other", mock(PlatformTransactionManager.class))).isFalse();
+		Object proxy = new ProxyFactory(mock(PlatformTransactionManager.class)).getProxy();
+		assertThat(FencingTransactionListener.install("other", proxy)).isFalse();
 	}
 
 	@ParameterizedTest
@@ -244,6 +248,17 @@ class FencingTransactionListenerTests {
 		this.own.transactions.executeWithoutResult((status) -> this.own.jdbc.execute("SET SCHEMA tenant"));
 		this.own.write();
 		assertThat(this.run.wasFenced()).isTrue();
+	}
+
+	@Test
+	void sameDatabaseUnderAnotherUrlIsFenced() {
+		FencingCheck fence = spy(this.run.fence());
+		willReturn(false).given(fence).hasUrl(any());
+		this.run.end(null);
+		ExclusiveRun aliased = new ExclusiveRun(this.run.heldLease(), fence, null, false, this.listener);
+		CurrentLease.set(aliased);
+		this.own.write();
+		assertThat(aliased.wasFenced()).isTrue();
 	}
 
 	private void takeOver() {
