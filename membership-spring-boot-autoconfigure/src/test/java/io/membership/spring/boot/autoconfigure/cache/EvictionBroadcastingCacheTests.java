@@ -70,15 +70,18 @@ class EvictionBroadcastingCacheTests {
 		then(this.publisher).shouldHaveNoInteractions();
 	}
 
-	@Test
-	void evictionBetweenTheCheckAndTheStoreRemovesTheValue() {
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void evictionBetweenTheCheckAndTheStoreRemovesTheValue(boolean isRemote) {
+		CacheLoadTracker loads = this.coordinator.loads("prices");
 		Cache racing = decorate(new ConcurrentMapCache("prices") {
 			@Override
 			public void put(Object key, Object value) {
-				receiveEviction();
+				loads.onEviction(key, isRemote);
 				super.put(key, value);
 			}
 		});
+		assertThat(racing.get(KEY)).isNull();
 		racing.put(KEY, "old");
 		assertThat(racing.get(KEY)).isNull();
 	}
@@ -232,6 +235,25 @@ class EvictionBroadcastingCacheTests {
 		assertThat(this.coordinator.loads("prices").isUsed()).isFalse();
 		assertThat(this.cache.get(KEY)).isNull();
 		assertThat(this.coordinator.loads("prices").isUsed()).isTrue();
+	}
+
+	@Test
+	void warmUpOmitsAKeyThatWasEvictedSinceTheApplicationBegan() {
+		CacheEvictionCoordinator starting = new CacheEvictionCoordinator(this.publisher, this.coordinator.evictor(),
+				new GenericApplicationContext());
+		starting.loads("prices").onEviction(KEY, true);
+		List.of(KEY, KEY + 1)
+			.forEach((key) -> EvictionBroadcastingCache.of("manager", this.target, starting).put(key, "old"));
+		assertThat(this.target.getNativeCache()).containsOnlyKeys(KEY + 1);
+	}
+
+	@Test
+	void loadOfSeveralKeysInATransactionIsNotBroadcast() {
+		FailingCommitTransactionManager.run(null, () -> {
+			List.of(1, 2).forEach(this.cache::get);
+			List.of(1, 2).forEach((key) -> this.cache.put(key, "loaded"));
+		});
+		then(this.publisher).shouldHaveNoInteractions();
 	}
 
 	/** Records an eviction of another instance, which finds no entry to remove. */

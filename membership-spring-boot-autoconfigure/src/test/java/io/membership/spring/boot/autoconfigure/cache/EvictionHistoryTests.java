@@ -102,6 +102,17 @@ class EvictionHistoryTests {
 		assertThat(this.history.learn(batch(-1, 1, 0), HOUR)).isTrue();
 	}
 
+	@Test
+	void givingUpSettlesAllEarlierBatchesAndNoLaterOne() {
+		LongStream.of(1, 3).forEach((previous) -> this.history.applyAfter(batch(1, previous, 0), 0));
+		this.history.giveUpMissing(0);
+		assertThat(this.history.learn(batch(1, 3, 0), 0)).isFalse();
+		this.history.applyAfter(batch(1, 5, 0), 0);
+		this.history.learn(batch(1, 7, 0), 0);
+		this.history.giveUpMissing(0);
+		assertThat(this.history.learn(batch(1, 8, 0), 0)).isTrue();
+	}
+
 	private static BatchReport batch(long source, long number, long age) {
 		return new BatchReport("prices", source, number, age);
 	}
