@@ -106,7 +106,7 @@ class EvictionHistoryTests {
 	void givingUpSettlesAllEarlierBatchesAndNoLaterOne() {
 		LongStream.of(1, 3).forEach((previous) -> this.history.applyAfter(batch(1, previous, 0), 0));
 		this.history.giveUpMissing(0);
-		assertThat(this.history.learn(batch(1, 3, 0), 0)).isFalse();
+		assertThat(this.history.giveUpMissing(0)).isEmpty();
 		this.history.applyAfter(batch(1, 5, 0), 0);
 		this.history.learn(batch(1, 7, 0), 0);
 		this.history.giveUpMissing(0);
