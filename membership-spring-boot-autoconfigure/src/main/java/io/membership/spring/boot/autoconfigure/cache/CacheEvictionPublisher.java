@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +91,9 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	/** The consecutive rejections by a running node. Guarded by {@link #publishLock}. */
 	private long rejections;
 
+	/** Guarded by {@link #publishLock}. */
+	private final Set<String> overflowedCaches = new HashSet<>();
+
 	/**
 	 * Creates a publisher.
 	 * @param membership publishes the events
@@ -164,6 +168,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	private void publish(Map<String, StaleCacheKeys> batch) {
+		batch.forEach(this::warnOfFirstOverflow);
 		try {
 			send(batch);
 			this.rejections = 0;
@@ -187,6 +192,15 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		}
 	}
 
+	private void warnOfFirstOverflow(String cache, StaleCacheKeys staleKeys) {
+		if (staleKeys.hasOverflowed() && this.overflowedCaches.add(cache)) {
+			logger
+				.warn("Too many keys were evicted at once, so other instances clear the whole cache: cache={}. A batch "
+						+ "holds {} keys, and must fit in one packet. Spread bulk changes over time, or use shorter keys.",
+						cache, StaleCacheKeys.MAX_KEYS);
+		}
+	}
+
 	/**
 	 * Splits a batch by cache first, so that no cache is cleared for the keys of another.
 	 */
@@ -201,7 +215,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		}
 		logger.debug("The evicted keys do not fit in one event, so other instances will clear the cache {}",
 				batch.keySet());
-		staleKeys.markAllStale();
+		staleKeys.markOverflowed();
 		publish(batch);
 		return true;
 	}

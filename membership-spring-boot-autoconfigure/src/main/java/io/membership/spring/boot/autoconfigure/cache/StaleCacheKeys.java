@@ -23,6 +23,8 @@ final class StaleCacheKeys {
 
 	private boolean allStale;
 
+	private boolean hasOverflowed;
+
 	private List<CapturedTraceContext> causes = List.of();
 
 	/**
@@ -34,9 +36,22 @@ final class StaleCacheKeys {
 		if (key != null && !this.allStale) {
 			this.keys.add(key);
 		}
-		if (key == null || this.keys.size() > MAX_KEYS) {
+		if (key == null) {
 			markAllStale();
 		}
+		else if (this.keys.size() > MAX_KEYS) {
+			markOverflowed();
+		}
+	}
+
+	/** Marks the whole cache as stale, because its keys do not fit in one batch. */
+	void markOverflowed() {
+		this.hasOverflowed = true;
+		markAllStale();
+	}
+
+	boolean hasOverflowed() {
+		return this.hasOverflowed;
 	}
 
 	void markAllStale() {

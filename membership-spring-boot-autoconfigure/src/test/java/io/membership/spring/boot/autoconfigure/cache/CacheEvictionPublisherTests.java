@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.cache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
@@ -157,6 +158,20 @@ class CacheEvictionPublisherTests {
 		evict("b");
 		runTimers();
 		assertThat(this.published).containsExactly(List.of());
+	}
+
+	@Test
+	void tooManyKeysClearTheCacheWithOneWarning(CapturedOutput output) {
+		IntStream.range(0, StaleCacheKeys.MAX_KEYS).forEach((key) -> evict("i" + key));
+		evict(null);
+		runTimers();
+		assertThat(output).doesNotContain("Too many keys");
+		for (int batch = 0; batch < 2; batch++) {
+			IntStream.rangeClosed(0, StaleCacheKeys.MAX_KEYS).forEach((key) -> evict("i" + key));
+			runTimers();
+		}
+		assertThat(this.published).hasSize(3).containsOnly(List.of());
+		assertThat(output).containsOnlyOnce("Too many keys");
 	}
 
 	private void evict(@Nullable String key) {
