@@ -1,5 +1,6 @@
 package io.membership.wire.encryption;
 
+import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -261,6 +262,15 @@ class AesGcmPacketCipherTests {
 			.isEqualTo(Arrays.copyOfRange(packet, 12, 28));
 		assertThat(Arrays.copyOfRange(withOtherKey, 28, 28 + PLAINTEXT.length))
 			.isNotEqualTo(Arrays.copyOfRange(packet, 28, 28 + PLAINTEXT.length));
+	}
+
+	/** Sets the counter, because a test cannot send that many packets. */
+	@Test
+	void packetNumberBeyond32BitsDoesNotRepeatANonce() throws ReflectiveOperationException {
+		Field counter = AesGcmPacketCipher.class.getDeclaredField("nextSequence");
+		counter.setAccessible(true);
+		counter.setLong(this.sender, 1L << 32);
+		assertThat(Arrays.copyOfRange(this.sender.encrypt(PLAINTEXT, B), 22, 28)).containsExactly(0, 1, 0, 0, 0, 0);
 	}
 
 	private DropReason dropReasonOf(byte[] packet) {

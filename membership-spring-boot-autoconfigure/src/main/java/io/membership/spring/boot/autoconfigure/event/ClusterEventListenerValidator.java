@@ -35,7 +35,7 @@ final class ClusterEventListenerValidator implements ApplicationListener<Context
 
 	/**
 	 * The method that returns the {@code @EventListener} method behind a listener. It is
-	 * called by reflection because it is not public in every version of Spring Framework.
+	 * called by reflection because it is public only since Spring Framework 7.0.7.
 	 */
 	static final Method GET_TARGET_METHOD = Objects
 		.requireNonNull(ReflectionUtils.findMethod(ApplicationListenerMethodAdapter.class, "getTargetMethod"));

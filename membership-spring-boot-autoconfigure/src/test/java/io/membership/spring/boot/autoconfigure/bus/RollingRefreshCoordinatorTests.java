@@ -165,9 +165,7 @@ class RollingRefreshCoordinatorTests {
 
 	@Test
 	void stopsAtTheFirstInstanceThatFails() {
-		this.duringRefresh = (number) -> {
-			throw new IllegalArgumentException("hunter2");
-		};
+		this.duringRefresh = (number) -> Assert.isTrue(number != 1, "hunter2");
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop"))
 			.withMessageContainingAll(node(1).myself().uri().toString(), "IllegalArgumentException")
 			.withMessageNotContaining("hunter2");

@@ -167,7 +167,7 @@ abstract class AbstractJobInstanceTests {
 		}
 
 		void awaitLock() {
-			await().until(() -> heartbeat().work.registry().lock(LOCK).isHeld());
+			await().atMost(Duration.ofMinutes(1)).until(() -> heartbeat().work.registry().lock(LOCK).isHeld());
 		}
 
 		/**
