@@ -134,6 +134,7 @@ class SwarmTests {
 
 	@ParameterizedTest
 	@MethodSource("seedsOfNodes")
+	@Tag(TestSeeds.SWEEP)
 	void overloadIsTheOnlyAdditionToTheScenarioOfASeed(long seed) {
 		NodeFaultScenario plain = NodeFaultScenario.random(seed);
 		List<InjectedFault> faults = new ArrayList<>(plain.withOverload().faults());

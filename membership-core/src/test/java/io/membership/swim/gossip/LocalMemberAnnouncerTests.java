@@ -173,7 +173,7 @@ class LocalMemberAnnouncerTests {
 	}
 
 	@Test
-	void onlyARumorOfTheCurrentIncarnationIsRefutedAndDegradesTheHealth() {
+	void outdatedRumorIsIgnoredAndACurrentOneIsRefuted() {
 		set("k", "v");
 		set("k", "w");
 		this.options = MembershipOptions.DEFAULTS;

@@ -148,7 +148,8 @@ class CacheEvictionPublisherTests {
 		this.publisher.add("users", StaleCacheKeys::markAllStale);
 		runTimers();
 		assertThat(output).containsOnlyOnce("Failed to publish evictions for the caches [prices")
-			.containsOnlyOnce("Failed to publish evictions for the caches [users]");
+			.containsOnlyOnce("Failed to publish evictions for the caches [users]")
+			.containsOnlyOnce("clear the whole cache: cache=prices");
 	}
 
 	@Test
@@ -172,6 +173,24 @@ class CacheEvictionPublisherTests {
 		}
 		assertThat(this.published).hasSize(3).containsOnly(List.of());
 		assertThat(output).containsOnlyOnce("Too many keys");
+	}
+
+	@Test
+	void warnsOnceIfARunningNodeKeepsRejectingEvictions(CapturedOutput output) {
+		setNodeRunning(false);
+		publishAfterRejections(5);
+		setNodeRunning(true);
+		publishAfterRejections(2);
+		publishAfterRejections(2);
+		assertThat(output).doesNotContain("keep stale values: caches=[prices]");
+		publishAfterRejections(7);
+		assertThat(output).containsOnlyOnce("keep stale values: caches=[prices]. Busy.");
+	}
+
+	private void publishAfterRejections(int count) {
+		this.rejections = count;
+		evict("a");
+		IntStream.rangeClosed(0, count).forEach((attempt) -> runTimers());
 	}
 
 	private void evict(@Nullable String key) {

@@ -1,13 +1,7 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Queue;
-
 import io.membership.Membership;
-import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import reactor.core.publisher.Flux;
@@ -23,7 +17,6 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
@@ -31,9 +24,6 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import org.springframework.transaction.reactive.TransactionalOperator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.BDDMockito.willAnswer;
-import static org.mockito.Mockito.spy;
 
 /**
  * Tests the warnings about evictions that have another effect than the application
@@ -77,38 +67,6 @@ class CacheEvictionWarningTests {
 			}
 			assertThat(output).containsOnlyOnce("Fares.change. Move").containsOnlyOnce("Fares.changeAll. Move");
 		});
-	}
-
-	@Test
-	void warnsOnceIfARunningNodeKeepsRejectingEvictions(CapturedOutput output) {
-		try (GenericApplicationContext context = new GenericApplicationContext()) {
-			Membership node = this.cluster.join();
-			context.registerBean(Membership.class, () -> node);
-			context.refresh();
-			Queue<Runnable> tasks = new ArrayDeque<>();
-			NodeTimer timer = spy(new NodeTimer(Platform.REAL, context));
-			willAnswer((call) -> tasks.add(call.getArgument(1))).given(timer).schedule(any(), any());
-			CacheEvictionPublisher publisher = new CacheEvictionPublisher(context.getBeanProvider(Membership.class),
-					timer, new EvictionHistories(0), context, new ClusterEventTracing(context));
-			publisher.start();
-			node.close();
-			evict(publisher, tasks, 5);
-			node.start();
-			for (boolean isBusy : List.of(true, false, true)) {
-				this.cluster.setBusy(isBusy);
-				evict(publisher, tasks, 2);
-			}
-			assertThat(output).doesNotContain("caches=[fares]");
-			evict(publisher, tasks, 5);
-			assertThat(output).containsOnlyOnce("keep stale values: caches=[fares]. Busy.");
-		}
-	}
-
-	private static void evict(CacheEvictionPublisher publisher, Queue<Runnable> tasks, int batches) {
-		for (int i = 0; i < batches; i++) {
-			publisher.add("fares", StaleCacheKeys::markAllStale);
-			tasks.remove().run();
-		}
 	}
 
 	@EnableCaching
