@@ -1,5 +1,8 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
+import java.nio.channels.ClosedChannelException;
+import java.util.function.BooleanSupplier;
+
 import reactor.core.publisher.Mono;
 
 import org.springframework.http.HttpHeaders;
@@ -13,7 +16,8 @@ import org.springframework.web.server.WebFilterChain;
 /**
  * Adjusts the responses of a WebFlux application that carry server-sent events. It asks
  * nginx not to hold events back until its buffer is full. It also treats an HTTP/2 stream
- * that Tomcat has closed as a disconnected client, which Spring would log as an error.
+ * that the server has closed as a disconnected client, which Spring would log as an
+ * error.
  * <p>
  * The filter covers every event stream. A topic's {@code Flux} cannot set the header
  * itself, because a controller may send other events before it subscribes to the topic.
@@ -24,13 +28,26 @@ final class EventStreamWebFilter implements WebFilter {
 
 	private static final String TOMCAT_STREAM_CLOSED = "org.apache.coyote.CloseNowException";
 
+	private final BooleanSupplier isShuttingDown;
+
+	EventStreamWebFilter(BooleanSupplier isShuttingDown) {
+		this.isShuttingDown = isShuttingDown;
+	}
+
 	@Override
 	public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
 		ServerHttpResponse response = exchange.getResponse();
 		response.beforeCommit(() -> Mono.fromRunnable(() -> disableBuffering(response)));
-		return chain.filter(exchange)
-			.onErrorComplete(
-					(error) -> TOMCAT_STREAM_CLOSED.equals(error.getClass().getName()) && isEventStream(response));
+		return chain.filter(exchange).onErrorComplete((error) -> isEventStream(response) && isClosedByServer(error));
+	}
+
+	/**
+	 * Netty uses an exception of the JDK, which the application can throw too. That
+	 * exception therefore counts only during the shutdown.
+	 */
+	private boolean isClosedByServer(Throwable error) {
+		return TOMCAT_STREAM_CLOSED.equals(error.getClass().getName())
+				|| (error instanceof ClosedChannelException && this.isShuttingDown.getAsBoolean());
 	}
 
 	private static void disableBuffering(ServerHttpResponse response) {

@@ -57,8 +57,8 @@ public final class MembershipMessagesAutoConfiguration {
 	static class WebFluxConfiguration {
 
 		@Bean("membership.eventStreamWebFilter")
-		EventStreamWebFilter membershipEventStreamWebFilter() {
-			return new EventStreamWebFilter();
+		EventStreamWebFilter membershipEventStreamWebFilter(ConfigurableApplicationContext context) {
+			return new EventStreamWebFilter(context::isClosed);
 		}
 
 	}

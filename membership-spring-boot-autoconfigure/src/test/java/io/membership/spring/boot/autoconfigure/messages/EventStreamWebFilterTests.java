@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 
 import org.apache.coyote.CloseNowException;
 import org.junit.jupiter.api.Test;
@@ -13,8 +14,10 @@ import org.springframework.mock.web.server.MockServerWebExchange;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-/** Tests {@link EventStreamWebFilter} with Tomcat's exception. */
+/** Tests {@link EventStreamWebFilter} with the exceptions of Tomcat and Netty. */
 class EventStreamWebFilterTests {
+
+	private boolean isShuttingDown;
 
 	@Test
 	void eventStreamThatTomcatClosedEndsNormally() {
@@ -33,10 +36,18 @@ class EventStreamWebFilterTests {
 			.withCauseInstanceOf(IOException.class);
 	}
 
-	private static void filter(MediaType type, Exception error) {
+	@Test
+	void closedChannelIsAnErrorUntilTheShutdown() {
+		assertThatException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new ClosedChannelException()))
+			.withCauseInstanceOf(ClosedChannelException.class);
+		this.isShuttingDown = true;
+		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new ClosedChannelException()));
+	}
+
+	private void filter(MediaType type, Exception error) {
 		MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.get("/"));
 		exchange.getResponse().getHeaders().setContentType(type);
-		new EventStreamWebFilter().filter(exchange, (filtered) -> Mono.error(error)).block();
+		new EventStreamWebFilter(() -> this.isShuttingDown).filter(exchange, (filtered) -> Mono.error(error)).block();
 	}
 
 }
