@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 import com.github.benmanes.caffeine.cache.Policy;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,18 @@ final class CacheInspector {
 	 * one.
 	 */
 	static boolean holdsOtherValue(Cache cache, Object key, @Nullable Object value) {
+		return holds(cache, key, (cached) -> !isCertainlyUnchanged(cached, value));
+	}
+
+	/** Works like {@link #holdsOtherValue}, but the given object itself never differs. */
+	static boolean holdsOtherObject(Cache cache, Object key, @Nullable Object value) {
+		return holds(cache, key, (cached) -> cached != value && !isCertainlyUnchanged(cached, value));
+	}
+
+	private static boolean holds(Cache cache, Object key, Predicate<@Nullable Object> isDifferent) {
 		try {
 			ValueWrapper previous = CAFFEINE_PRESENT ? CaffeineQuietReader.get(cache, key) : cache.get(key);
-			return previous != null && !isCertainlyUnchanged(previous.get(), value);
+			return previous != null && isDifferent.test(previous.get());
 		}
 		catch (RuntimeException ex) {
 			// An entry that cannot be read is treated as a different value

@@ -66,6 +66,9 @@ final class EvictionBroadcastingCache implements Cache {
 
 	private volatile boolean wasRead;
 
+	/** What the annotated operation has evicted or replaced. */
+	private volatile @Nullable Change change;
+
 	private EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator,
 			CacheLoadTracker loads, @Nullable CacheOperation operation) {
 		this.manager = manager;
@@ -227,14 +230,14 @@ final class EvictionBroadcastingCache implements Cache {
 			this.target.put(key, value);
 			return;
 		}
-		boolean isReplacement = isReplacement(key, value);
-		try {
-			store(key, value, load, isReplacement);
+		if (isReplacement(key, value)) {
+			replace(key, value, load);
 		}
-		finally {
-			if (isReplacement) {
-				this.coordinator.onReplaced(this.target, evictionTarget(key));
-			}
+		else if (this.loads.isOvertaken(key, load)) {
+			this.coordinator.onValueRejected(getName());
+		}
+		else {
+			store(key, value, load);
 		}
 	}
 
@@ -251,25 +254,33 @@ final class EvictionBroadcastingCache implements Cache {
 		return this.coordinator.isWarmingUp() ? this.loads.beginWarmUp() : Load.write(version);
 	}
 
-	private void store(Object key, @Nullable Object value, Load load, boolean isReplacement) {
+	private void replace(Object key, @Nullable Object value, Load load) {
 		boolean isOvertaken = this.loads.isOvertaken(key, load)
 				|| (this.operation instanceof CachePutOperation && this.loads.isOvertakenByAnotherThread(key, load));
-		if (isReplacement) {
-			this.loads.onEviction(key, false);
-		}
-		if (isOvertaken) {
-			this.coordinator.onValueRejected(getName());
-			if (isReplacement) {
+		this.loads.onEviction(key, false);
+		Load write = Load.write(load.version());
+		try {
+			if (isOvertaken) {
+				this.coordinator.onValueRejected(getName());
 				evictLocally(key);
 			}
-			return;
+			else {
+				store(key, value, write);
+			}
 		}
-		Load stored = isReplacement ? Load.write(load.version()) : load;
+		finally {
+			Runnable onCommit = this.coordinator.onReplaced(this.target, evictionTarget(key), value, () -> isOvertaken
+					|| this.loads.isOvertaken(key, write) || this.loads.isOvertakenByAnotherThread(key, write));
+			rememberChange(key, onCommit);
+		}
+	}
+
+	private void store(Object key, @Nullable Object value, Load load) {
 		this.coordinator.runWithoutBroadcast(() -> this.target.put(key, value));
-		evictIfOvertaken(key, stored);
+		evictIfOvertaken(key, load);
 		if (TRANSACTION_AWARE_PRESENT && this.target instanceof TransactionAwareCacheDecorator) {
 			// That cache stores the value only after the commit
-			CurrentTransaction.afterCommit(this, () -> evictIfOvertaken(key, stored));
+			CurrentTransaction.afterCommit(this, () -> evictIfOvertaken(key, load));
 		}
 	}
 
@@ -342,8 +353,33 @@ final class EvictionBroadcastingCache implements Cache {
 			return eviction.getAsBoolean();
 		}
 		finally {
+			rememberChange(key, null);
 			this.coordinator.onEvicted(this.target, evictionTarget(key));
 		}
+	}
+
+	private void rememberChange(@Nullable Object key, @Nullable Runnable onReplacementCommit) {
+		if (this.operation != null) {
+			this.change = new Change(evictionTarget(key), onReplacementCommit);
+		}
+	}
+
+	/** Repeats the annotated operation's eviction, if it has made one. */
+	void afterReactiveTransaction(boolean isCommitted) {
+		Change made = this.change;
+		if (made == null) {
+			return;
+		}
+		Runnable onReplacementCommit = made.onReplacementCommit();
+		if (isCommitted && onReplacementCommit != null) {
+			onReplacementCommit.run();
+		}
+		else {
+			this.coordinator.evictEverywhere(this.target, made.entries());
+		}
+	}
+
+	private record Change(EvictionTarget entries, @Nullable Runnable onReplacementCommit) {
 	}
 
 	/**

@@ -3,12 +3,10 @@ package io.membership.spring.boot.autoconfigure.cache;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
@@ -16,7 +14,6 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
-import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
@@ -41,8 +38,8 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 			&& ClassUtils.isPresent("org.springframework.transaction.reactive.TransactionContext",
 					OperationAwareCacheInterceptor.class.getClassLoader());
 
-	private final @Nullable ReactiveTransactionWarning reactiveWarning = REACTIVE_TRANSACTIONS_PRESENT
-			? new ReactiveTransactionWarning() : null;
+	private final @Nullable ReactiveTransactionEvictions reactiveEvictions = REACTIVE_TRANSACTIONS_PRESENT
+			? new ReactiveTransactionEvictions() : null;
 
 	private final List<String> cacheNames;
 
@@ -69,18 +66,10 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	@Override
 	protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method,
 			@Nullable Object[] args) {
-		Object result = super.execute(invoker, target, method, args);
-		return (this.reactiveWarning != null && this.reactiveWarning.supports(method)
-				&& evictsListedCache(target, method)) ? this.reactiveWarning.watch(method, result) : result;
-	}
-
-	private boolean evictsListedCache(Object target, Method method) {
-		CacheOperationSource source = getCacheOperationSource();
-		Collection<CacheOperation> operations = (source != null)
-				? source.getCacheOperations(method, AopProxyUtils.ultimateTargetClass(target)) : null;
-		return operations != null && operations.stream()
-			.anyMatch((operation) -> !(operation instanceof CacheableOperation)
-					&& !Collections.disjoint(operation.getCacheNames(), this.cacheNames));
+		if (this.reactiveEvictions != null && this.reactiveEvictions.supports(method)) {
+			return this.reactiveEvictions.execute(() -> super.execute(invoker, target, method, args));
+		}
+		return super.execute(invoker, target, method, args);
 	}
 
 	@Override
@@ -88,8 +77,16 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 			CacheResolver resolver) {
 		List<Cache> caches = new ArrayList<>(super.getCaches(context, resolver));
 		caches.replaceAll((cache) -> this.cacheNames.contains(cache.getName())
-				? this.registry.obtain().decorate(resolver, cache).forOperation(context.getOperation()) : cache);
+				? decorate(resolver, cache, context.getOperation()) : cache);
 		return caches;
+	}
+
+	private Cache decorate(CacheResolver resolver, Cache cache, CacheOperation operation) {
+		EvictionBroadcastingCache decorated = this.registry.obtain().decorate(resolver, cache).forOperation(operation);
+		if (this.reactiveEvictions != null && !(operation instanceof CacheableOperation)) {
+			this.reactiveEvictions.addToCurrentCall(decorated);
+		}
+		return decorated;
 	}
 
 	/**

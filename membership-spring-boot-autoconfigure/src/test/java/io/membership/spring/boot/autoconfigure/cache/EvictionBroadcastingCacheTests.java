@@ -256,6 +256,46 @@ class EvictionBroadcastingCacheTests {
 		then(this.publisher).shouldHaveNoInteractions();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void commitRemovesAnOldValueThatWasLoadedAfterTheReplacementWasLost(boolean isRejected) {
+		FailingCommitTransactionManager.run(null, () -> {
+			Cache put = forCachePut();
+			if (isRejected) {
+				receiveEviction();
+				put.put(KEY, "new");
+			}
+			else {
+				put.put(KEY, "new");
+				receiveEviction();
+			}
+			forCacheable().put(KEY, "old");
+			assertThat(this.target.get(KEY, String.class)).isEqualTo("old");
+		});
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void commitKeepsTheLastOfTwoReplacements() {
+		FailingCommitTransactionManager.run(null, () -> {
+			forCachePut().put(KEY, "first");
+			forCachePut().put(KEY, "last");
+		});
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("last");
+	}
+
+	@Test
+	void commitRemovesAnOldValueThatAnotherThreadLoadedAfterItsEviction() {
+		FailingCommitTransactionManager.run(null, () -> {
+			forCachePut().put(KEY, "new");
+			CompletableFuture.runAsync(() -> {
+				this.cache.evict(KEY);
+				forCacheable().put(KEY, "old");
+			}, (task) -> new Thread(task).start()).join();
+		});
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
 	/** Records an eviction of another instance, which finds no entry to remove. */
 	private void receiveEviction() {
 		this.coordinator.loads("prices").onEviction(KEY, true);

@@ -1,0 +1,230 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.FakeEventCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.reactive.TransactionalOperator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
+
+/** Tests readers that cache the old value just before a reactive transaction commits. */
+class ReactiveTransactionEvictionTests {
+
+	private static final int KEY = 1;
+
+	private final FakeEventCluster cluster = new FakeEventCluster();
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
+		.withUserConfiguration(Caching.class)
+		.withBean(Membership.class, this.cluster::join)
+		.withBean(CacheManager.class, () -> new ConcurrentMapCacheManager())
+		.withBean(PausingTransactionManager.class)
+		.withBean(Fares.class)
+		.withPropertyValues("membership.cache.evict=fares");
+
+	@ParameterizedTest
+	@ValueSource(strings = { "mono", "flux", "beforeInvocation", "allEntries" })
+	void commitRemovesTheOldValueLocally(String kind) {
+		this.runner.run((context) -> {
+			CompletableFuture<String> transaction = begin(context, (fares) -> switch (kind) {
+				case "mono" -> fares.evict(KEY);
+				case "flux" -> fares.evictWithFlux(KEY).last();
+				case "beforeInvocation" -> fares.evictEarly(KEY);
+				default -> fares.evictAll(KEY);
+			});
+			entries(context).putAll(Map.of(KEY, "old", KEY + 1, "other"));
+			commit(context).complete(null);
+			assertThat(transaction.join()).isEqualTo("new");
+			assertThat(entries(context)).isEqualTo(kind.equals("allEntries") ? Map.of() : Map.of(KEY + 1, "other"));
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void commitRemovesTheOldValueFromAnotherInstance(boolean isPut) {
+		this.runner.run((writer) -> this.runner.run((reader) -> {
+			entries(reader).put(KEY, "old");
+			CompletableFuture<String> transaction = begin(writer, (fares) -> isPut ? fares.put(KEY) : fares.evict(KEY));
+			await().until(entries(reader)::isEmpty);
+			entries(reader).put(KEY, "old");
+			commit(writer).complete(null);
+			transaction.join();
+			await().until(entries(reader)::isEmpty);
+			assertThat(entries(writer).get(KEY)).isEqualTo(isPut ? "new" : null);
+		}));
+	}
+
+	@Test
+	void transactionOfTheAnnotatedMethodItselfIsCovered() {
+		this.runner.run((context) -> {
+			CompletableFuture<String> transaction = context.getBean(Fares.class).evictInTransaction(KEY).toFuture();
+			entries(context).put(KEY, "old");
+			commit(context).complete(null);
+			transaction.join();
+			assertThat(entries(context)).isEmpty();
+		});
+	}
+
+	@Test
+	void failedCommitRemovesTheNewValue() {
+		this.runner.run((context) -> {
+			CompletableFuture<String> transaction = begin(context, (fares) -> fares.put(KEY));
+			assertThat(entries(context)).containsEntry(KEY, "new");
+			commit(context).completeExceptionally(new TransactionSystemException("Connection lost"));
+			assertThatException().isThrownBy(transaction::join).withMessageContaining("Connection lost");
+			assertThat(entries(context)).isEmpty();
+		});
+	}
+
+	@Test
+	void rollbackRemovesTheNewValue() {
+		this.runner.run((context) -> {
+			CompletableFuture<String> transaction = begin(context,
+					(fares) -> fares.put(KEY).then(Mono.error(new IllegalStateException("Sold out"))));
+			assertThatException().isThrownBy(transaction::join).withMessageContaining("Sold out");
+			assertThat(entries(context)).isEmpty();
+		});
+	}
+
+	@Test
+	void commitKeepsALoadedValueAndRespectsTheCondition() {
+		this.runner.run((context) -> {
+			commit(context).complete(null);
+			begin(context, (fares) -> fares.find(KEY).then(fares.evictNever(KEY))).join();
+			assertThat(entries(context)).containsEntry(KEY, "loaded");
+		});
+	}
+
+	@Test
+	void evictionNeedsNoTransaction() {
+		this.runner.run((context) -> {
+			entries(context).put(KEY, "old");
+			assertThat(context.getBean(Fares.class).evict(KEY).block()).isEqualTo("new");
+			assertThat(entries(context)).isEmpty();
+		});
+	}
+
+	private static CompletableFuture<String> begin(BeanFactory beans, Function<Fares, Mono<String>> work) {
+		return TransactionalOperator.create(beans.getBean(PausingTransactionManager.class))
+			.transactional(work.apply(beans.getBean(Fares.class)))
+			.toFuture();
+	}
+
+	private static CompletableFuture<Void> commit(BeanFactory beans) {
+		return beans.getBean(PausingTransactionManager.class).commit;
+	}
+
+	@SuppressWarnings("unchecked")
+	private static Map<Object, Object> entries(BeanFactory beans) {
+		return (Map<Object, Object>) beans.getBean(CacheManager.class).getCache("fares").getNativeCache();
+	}
+
+	/** The transaction encloses the cache operation. */
+	@EnableTransactionManagement(order = 0)
+	@EnableCaching
+	static class Caching {
+
+	}
+
+	static class Fares {
+
+		@Cacheable("fares")
+		Mono<String> find(int key) {
+			return Mono.just("loaded");
+		}
+
+		@CachePut("fares")
+		Mono<String> put(int key) {
+			return Mono.just("new");
+		}
+
+		@CacheEvict("fares")
+		Mono<String> evict(int key) {
+			return Mono.just("new");
+		}
+
+		@CacheEvict("fares")
+		Flux<String> evictWithFlux(int key) {
+			return Flux.just("new");
+		}
+
+		@CacheEvict(cacheNames = "fares", beforeInvocation = true)
+		Mono<String> evictEarly(int key) {
+			return Mono.just("new");
+		}
+
+		@CacheEvict(cacheNames = "fares", allEntries = true)
+		Mono<String> evictAll(int key) {
+			return Mono.just("new");
+		}
+
+		@CacheEvict(cacheNames = "fares", condition = "false")
+		Mono<String> evictNever(int key) {
+			return Mono.just("new");
+		}
+
+		@Transactional
+		@CacheEvict("fares")
+		Mono<String> evictInTransaction(int key) {
+			return Mono.just("new");
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	static class PausingTransactionManager extends AbstractReactiveTransactionManager {
+
+		private final CompletableFuture<Void> commit = new CompletableFuture<>();
+
+		@Override
+		protected Object doGetTransaction(TransactionSynchronizationManager manager) {
+			return new Object();
+		}
+
+		@Override
+		protected Mono<Void> doBegin(TransactionSynchronizationManager manager, Object transaction,
+				TransactionDefinition definition) {
+			return Mono.empty();
+		}
+
+		@Override
+		protected Mono<Void> doCommit(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+			return Mono.fromFuture(this.commit);
+		}
+
+		@Override
+		protected Mono<Void> doRollback(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+			return Mono.empty();
+		}
+
+	}
+
+}
