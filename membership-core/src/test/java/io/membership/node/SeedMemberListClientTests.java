@@ -35,6 +35,7 @@ import io.membership.packet.RumorExtensionFields;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -79,6 +80,7 @@ class SeedMemberListClientTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void findsOneOfMany() {
 		Membership seed = start(builder());
 		for (int i = 0; i < 25; i++) {
@@ -92,6 +94,7 @@ class SeedMemberListClientTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void ignoresAnotherCluster() {
 		Membership seed = start(builder().clusterName("blue").payload("name", "other"));
 		MembershipBuilder client = builder().seeds(seed.myself().uri());
@@ -101,6 +104,7 @@ class SeedMemberListClientTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "AUTO", "TCP" })
+	@Tag("slow")
 	void findsMembersOfATcpOnlyCluster(MembershipTransport transport) {
 		Membership seed = start(
 				builder().transport(MembershipTransport.TCP).encryptionKey(KEY).payload("name", "other"));
@@ -111,6 +115,7 @@ class SeedMemberListClientTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void failingAndHangingNamesDoNotHideAWorkingSrvTarget() {
 		int port = start(builder().payload("name", "other")).myself().uri().port();
 		Semaphore hanging = new Semaphore(0);
@@ -157,11 +162,13 @@ class SeedMemberListClientTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void olderSeedReachesTheClientThroughNatThatPreservesPorts() throws IOException {
 		assertFindsOlderSeed(builder(), (sender, source) -> sender.equals(MemberUri.of("outer", source)));
 	}
 
 	@Test
+	@Tag("slow")
 	void olderSeedReachesTheClientThroughAPublishedPort() throws IOException {
 		int bound;
 		try (DatagramSocket free = socket()) {
@@ -219,6 +226,7 @@ class SeedMemberListClientTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void returnsNothingAfterTheTimeout() {
 		assertThat(
 				builder().seeds("127.0.0.1:1", "dns:///missing.invalid").find((member) -> true, Duration.ofMillis(300)))

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests {@link TestMesh} with several contexts in one process, and with contexts that are
  * paused or restarted as in the test context cache.
  */
+@Tag("slow")
 class MultipleContextsTests {
 
 	private final AtomicInteger contexts = new AtomicInteger();
@@ -48,7 +49,6 @@ class MultipleContextsTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void restartedContextRejoinsPeers() {
 		try (ConfigurableApplicationContext context = start()) {
 			TestMesh mesh = context.getBean(TestMesh.class);

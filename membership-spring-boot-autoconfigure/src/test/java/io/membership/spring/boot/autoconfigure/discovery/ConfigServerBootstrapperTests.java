@@ -81,6 +81,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void loadsConfigurationFromAMember() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:")) {
