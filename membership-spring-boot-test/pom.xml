@@ -109,7 +109,7 @@
 			<!-- Mutation testing of cache eviction: see docs/maintainers/measuring.md -->
 			<id>mutation-caches</id>
 			<properties>
-				<mutation.classes>io.membership.*.EvictionBroadcastingCache*,io.membership.*.CacheLoadTracker*,io.membership.*.CacheEvictionCoordinator,io.membership.*.CacheEvictionPublisher,io.membership.*.CacheEvictionReceiver,io.membership.*.StaleCacheKeys,io.membership.*.EvictionHistory*,io.membership.*.EvictionSummaryPublisher,io.membership.*.MissedEvictionDetector</mutation.classes>
+				<mutation.classes>io.membership.*.EvictionBroadcastingCache*,io.membership.*.CacheLoadTracker*,io.membership.*.CacheEvictionCoordinator,io.membership.*.CacheEvictionPublisher,io.membership.*.CacheEvictionReceiver,io.membership.*.CacheReplacement,io.membership.*.ReactiveTransactionEvictions*,io.membership.*.StaleCacheKeys,io.membership.*.EvictionHistory*,io.membership.*.EvictionSummaryPublisher,io.membership.*.MissedEvictionDetector</mutation.classes>
 				<mutation.tests>io.membership.*.autoconfigure.cache.*Tests,io.membership.*.MissedEvictionTests</mutation.tests>
 			</properties>
 			<dependencies>

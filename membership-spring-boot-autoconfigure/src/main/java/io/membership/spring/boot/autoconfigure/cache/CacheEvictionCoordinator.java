@@ -2,14 +2,11 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,22 +114,15 @@ final class CacheEvictionCoordinator
 	 * <p>
 	 * The outcome of the transaction may be unknown, for example if the commit throws.
 	 * The new value may then be wrong, so this instance evicts the key too.
-	 * @param isLost tells whether an eviction may have removed or rejected the new value
-	 * @return the action for the commit, which a reactive transaction repeats
 	 */
-	Runnable onReplaced(Cache cache, EvictionTarget entry, @Nullable Object value, BooleanSupplier isLost) {
-		Runnable onCommit = () -> {
-			// If the new value is lost, a reader may have cached the old one again
-			boolean mayBeStale = isLost.getAsBoolean();
-			loads(entry.cache()).onEviction(entry.key(), false);
-			if (mayBeStale && CacheInspector.holdsOtherObject(cache, Objects.requireNonNull(entry.key()), value)) {
+	void onReplaced(Cache cache, EvictionTarget entry, CacheReplacement replacement) {
+		CurrentTransaction.afterCommit(this, () -> {
+			if (replacement.commit()) {
 				evictLocally(cache, entry);
 			}
 			broadcast(entry);
-		};
-		CurrentTransaction.afterCommit(this, onCommit);
+		});
 		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry));
-		return onCommit;
 	}
 
 	/**
@@ -155,7 +145,7 @@ final class CacheEvictionCoordinator
 		}
 	}
 
-	void evictEverywhere(Cache cache, EvictionTarget entries) {
+	private void evictEverywhere(Cache cache, EvictionTarget entries) {
 		loads(entries.cache()).onEviction(entries.key(), false);
 		evictLocally(cache, entries);
 		broadcast(entries);
@@ -173,7 +163,7 @@ final class CacheEvictionCoordinator
 		});
 	}
 
-	private void broadcast(EvictionTarget entries) {
+	void broadcast(EvictionTarget entries) {
 		Object key = entries.key();
 		Object encoded = (key != null) ? CacheKeyCodec.encode(key) : null;
 		if (key != null && encoded == null && this.cachesWithUnsupportedKeys.add(entries.cache())) {

@@ -40,15 +40,21 @@ final class CacheInspector {
 		return holds(cache, key, (cached) -> !isCertainlyUnchanged(cached, value));
 	}
 
-	/** Works like {@link #holdsOtherValue}, but the given object itself never differs. */
+	/** Works like {@link #holdsOtherValue}, but treats the same instance as unchanged. */
 	static boolean holdsOtherObject(Cache cache, Object key, @Nullable Object value) {
 		return holds(cache, key, (cached) -> cached != value && !isCertainlyUnchanged(cached, value));
 	}
 
-	private static boolean holds(Cache cache, Object key, Predicate<@Nullable Object> isDifferent) {
+	/** Returns whether the cache is Caffeine, and holds this very instance. */
+	static boolean isCaffeineWith(Cache cache, Object key, @Nullable Object value) {
+		return CAFFEINE_PRESENT && CaffeineQuietReader.supports(cache)
+				&& holds(cache, key, (cached) -> cached == value);
+	}
+
+	private static boolean holds(Cache cache, Object key, Predicate<@Nullable Object> condition) {
 		try {
 			ValueWrapper previous = CAFFEINE_PRESENT ? CaffeineQuietReader.get(cache, key) : cache.get(key);
-			return previous != null && isDifferent.test(previous.get());
+			return previous != null && condition.test(previous.get());
 		}
 		catch (RuntimeException ex) {
 			// An entry that cannot be read is treated as a different value
@@ -73,6 +79,15 @@ final class CacheInspector {
 	private static final class CaffeineQuietReader {
 
 		private CaffeineQuietReader() {
+		}
+
+		static boolean supports(Cache cache) {
+			try {
+				return cache.getNativeCache() instanceof com.github.benmanes.caffeine.cache.Cache;
+			}
+			catch (UnsupportedOperationException ex) {
+				return false;
+			}
 		}
 
 		static boolean hasEntries(Object entries) {

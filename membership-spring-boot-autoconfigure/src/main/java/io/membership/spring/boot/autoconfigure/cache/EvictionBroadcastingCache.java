@@ -69,6 +69,8 @@ final class EvictionBroadcastingCache implements Cache {
 	/** What the annotated operation has evicted or replaced. */
 	private volatile @Nullable Change change;
 
+	private volatile boolean hasRolledBack;
+
 	private EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator,
 			CacheLoadTracker loads, @Nullable CacheOperation operation) {
 		this.manager = manager;
@@ -269,9 +271,14 @@ final class EvictionBroadcastingCache implements Cache {
 			}
 		}
 		finally {
-			Runnable onCommit = this.coordinator.onReplaced(this.target, evictionTarget(key), value, () -> isOvertaken
-					|| this.loads.isOvertaken(key, write) || this.loads.isOvertakenByAnotherThread(key, write));
-			rememberChange(key, onCommit);
+			CacheReplacement replacement = new CacheReplacement(this.target, key, value, this.loads,
+					isOvertaken ? null : write);
+			this.coordinator.onReplaced(this.target, evictionTarget(key), replacement);
+			rememberChange(key, replacement);
+		}
+		if (this.hasRolledBack) {
+			// Spring also stores the result of a Flux that its subscriber has canceled
+			evict(key);
 		}
 	}
 
@@ -358,28 +365,37 @@ final class EvictionBroadcastingCache implements Cache {
 		}
 	}
 
-	private void rememberChange(@Nullable Object key, @Nullable Runnable onReplacementCommit) {
+	private void rememberChange(@Nullable Object key, @Nullable CacheReplacement replacement) {
 		if (this.operation != null) {
-			this.change = new Change(evictionTarget(key), onReplacementCommit);
+			this.change = new Change(key, replacement);
 		}
 	}
 
-	/** Repeats the annotated operation's eviction, if it has made one. */
+	/**
+	 * Repeats the annotated operation's eviction, if it has made one. Like the first
+	 * eviction, this one runs on the calling thread, because an event loop must not wait
+	 * for another thread.
+	 */
 	void afterReactiveTransaction(boolean isCommitted) {
+		if (!isCommitted) {
+			this.hasRolledBack = true;
+		}
 		Change made = this.change;
 		if (made == null) {
 			return;
 		}
-		Runnable onReplacementCommit = made.onReplacementCommit();
-		if (isCommitted && onReplacementCommit != null) {
-			onReplacementCommit.run();
+		if (isCommitted && made.replacement() != null && !made.replacement().commit()) {
+			this.coordinator.broadcast(evictionTarget(made.key()));
+		}
+		else if (made.key() != null) {
+			evict(made.key());
 		}
 		else {
-			this.coordinator.evictEverywhere(this.target, made.entries());
+			clear();
 		}
 	}
 
-	private record Change(EvictionTarget entries, @Nullable Runnable onReplacementCommit) {
+	private record Change(@Nullable Object key, @Nullable CacheReplacement replacement) {
 	}
 
 	/**

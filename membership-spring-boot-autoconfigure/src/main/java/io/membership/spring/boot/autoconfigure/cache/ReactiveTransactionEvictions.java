@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.transaction.reactive.TransactionContext;
@@ -83,17 +83,19 @@ final class ReactiveTransactionEvictions {
 		return context;
 	}
 
-	private record Repetition(List<EvictionBroadcastingCache> caches) implements TransactionSynchronization {
+	private record Repetition(List<EvictionBroadcastingCache> caches) implements TransactionSynchronization, Ordered {
 
-		/**
-		 * An eviction can wait for a cache loader, so it must not run on an event loop.
-		 */
+		/** Transactional event listeners run later, and must not read a stale value. */
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
 		@Override
 		public Mono<Void> afterCompletion(int status) {
 			return Flux.fromIterable(this.caches)
 				.doOnNext((cache) -> cache.afterReactiveTransaction(status == STATUS_COMMITTED))
-				.then()
-				.subscribeOn(Schedulers.boundedElastic());
+				.then();
 		}
 
 	}

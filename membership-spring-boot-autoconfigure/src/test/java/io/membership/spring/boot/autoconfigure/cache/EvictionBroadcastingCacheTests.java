@@ -277,11 +277,12 @@ class EvictionBroadcastingCacheTests {
 
 	@Test
 	void commitKeepsTheLastOfTwoReplacements() {
+		Cache caffeine = decorate(new CaffeineCache("prices", Caffeine.newBuilder().build()));
 		FailingCommitTransactionManager.run(null, () -> {
-			forCachePut().put(KEY, "first");
-			forCachePut().put(KEY, "last");
+			caffeine.put(KEY, "first");
+			caffeine.put(KEY, "last");
 		});
-		assertThat(this.target.get(KEY, String.class)).isEqualTo("last");
+		assertThat(caffeine.get(KEY, String.class)).isEqualTo("last");
 	}
 
 	@Test
@@ -296,6 +297,25 @@ class EvictionBroadcastingCacheTests {
 		assertThat(this.target.get(KEY)).isNull();
 	}
 
+	@Test
+	void commitRemovesAnOldValueThatWasLoadedAfterCaffeineDroppedTheReplacement() {
+		CaffeineCache caffeine = new CaffeineCache("prices", Caffeine.newBuilder().build());
+		FailingCommitTransactionManager.run(null, () -> {
+			decorate(caffeine).put(KEY, "new");
+			caffeine.evict(KEY);
+			assertThat(decorate(caffeine).get(KEY, () -> "old")).isEqualTo("old");
+		});
+		assertThat(caffeine.get(KEY)).isNull();
+	}
+
+	@Test
+	void putAfterTheRollbackOfItsReactiveTransactionIsNotKept() {
+		EvictionBroadcastingCache put = forCachePut();
+		put.afterReactiveTransaction(false);
+		put.put(KEY, "uncommitted");
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
 	/** Records an eviction of another instance, which finds no entry to remove. */
 	private void receiveEviction() {
 		this.coordinator.loads("prices").onEviction(KEY, true);
@@ -305,7 +325,7 @@ class EvictionBroadcastingCacheTests {
 		return this.cache.forOperation(new CacheableOperation.Builder().build());
 	}
 
-	private Cache forCachePut() {
+	private EvictionBroadcastingCache forCachePut() {
 		return this.cache.forOperation(new CachePutOperation.Builder().build());
 	}
 

@@ -27,6 +27,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.transaction.reactive.TransactionalOperator;
 
@@ -129,6 +130,27 @@ class ReactiveTransactionEvictionTests {
 			entries(context).put(KEY, "old");
 			assertThat(context.getBean(Fares.class).evict(KEY).block()).isEqualTo("new");
 			assertThat(entries(context)).isEmpty();
+		});
+	}
+
+	@Test
+	void earlierSynchronizationReadsNoStaleValue() {
+		this.runner.run((context) -> {
+			CompletableFuture<Boolean> wasCached = new CompletableFuture<>();
+			TransactionSynchronization reader = new TransactionSynchronization() {
+				@Override
+				public Mono<Void> afterCompletion(int status) {
+					return Mono.fromRunnable(() -> wasCached.complete(entries(context).containsKey(KEY)));
+				}
+			};
+			CompletableFuture<String> transaction = begin(context,
+					(fares) -> TransactionSynchronizationManager.forCurrentTransaction()
+						.doOnNext((manager) -> manager.registerSynchronization(reader))
+						.then(fares.evict(KEY)));
+			entries(context).put(KEY, "old");
+			commit(context).complete(null);
+			assertThat(transaction).isCompleted();
+			assertThat(wasCached).isCompletedWithValue(false);
 		});
 	}
 
