@@ -29,7 +29,7 @@ final class ReactiveTransactionEvictions {
 
 	private static final String KOTLIN_FLOW = "kotlinx.coroutines.flow.Flow";
 
-	private final ThreadLocal<@Nullable List<EvictionBroadcastingCache>> currentCall = new ThreadLocal<>();
+	private static final ThreadLocal<@Nullable List<EvictionBroadcastingCache>> CURRENT_CALL = new ThreadLocal<>();
 
 	boolean supports(Method method) {
 		Class<?> type = method.getReturnType();
@@ -42,20 +42,20 @@ final class ReactiveTransactionEvictions {
 	 * to the result registers these caches with its transaction.
 	 */
 	@Nullable Object execute(Supplier<@Nullable Object> aspect) {
-		List<EvictionBroadcastingCache> outer = this.currentCall.get();
+		List<EvictionBroadcastingCache> outer = CURRENT_CALL.get();
 		List<EvictionBroadcastingCache> caches = new ArrayList<>();
-		this.currentCall.set(caches);
+		CURRENT_CALL.set(caches);
 		try {
 			Object result = aspect.get();
 			return (result == null || caches.isEmpty()) ? result : registerOnSubscription(result, caches);
 		}
 		finally {
-			this.currentCall.set(outer);
+			CURRENT_CALL.set(outer);
 		}
 	}
 
 	void addToCurrentCall(EvictionBroadcastingCache cache) {
-		List<EvictionBroadcastingCache> caches = this.currentCall.get();
+		List<EvictionBroadcastingCache> caches = CURRENT_CALL.get();
 		if (caches != null) {
 			caches.add(cache);
 		}
