@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,9 @@ import org.springframework.context.ConfigurableApplicationContext;
  * Decides when local cache changes are broadcast to the other instances. Outside a
  * transaction, a change is broadcast immediately. Inside a transaction, the change is
  * broadcast after the commit, and not after a rollback. If the outcome of the transaction
- * is unknown, the change is broadcast too, because an unnecessary eviction is harmless.
+ * is unknown, the change is broadcast too, because an unnecessary eviction is harmless. A
+ * rollback evicts the changed entries on this instance, because they may hold data that
+ * was never committed.
  */
 final class CacheEvictionCoordinator
 		implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>>, DisposableBean {
@@ -39,6 +42,9 @@ final class CacheEvictionCoordinator
 	private final ConfigurableApplicationContext context;
 
 	private final Map<String, CacheLoadTracker> loads = new ConcurrentHashMap<>();
+
+	/** The latest value of each entry that an open blocking transaction has replaced. */
+	private final Map<EvictionTarget, CacheReplacement> uncommitted = new ConcurrentHashMap<>();
 
 	private final UncachedLoads uncachedLoads = new UncachedLoads();
 
@@ -116,11 +122,23 @@ final class CacheEvictionCoordinator
 	 * The new value may then be wrong, so this instance evicts the key too.
 	 */
 	void onReplaced(Cache cache, EvictionTarget entry, CacheReplacement replacement) {
+		if (!CurrentTransaction.exists()) {
+			broadcast(entry);
+			return;
+		}
+		this.uncommitted.put(entry, replacement);
 		CurrentTransaction.afterCommit(this, () -> {
-			if (replacement.commit()) {
+			loads(entry.cache()).onEviction(entry.key(), false);
+			CacheReplacement latest = this.uncommitted.getOrDefault(entry, replacement);
+			this.uncommitted.remove(entry, replacement);
+			if (latest.isDisplaced()) {
 				evictLocally(cache, entry);
 			}
 			broadcast(entry);
+		});
+		CurrentTransaction.unlessCommitted(() -> {
+			this.uncommitted.remove(entry, replacement);
+			evictUncommitted(cache, entry);
 		});
 		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry));
 	}
@@ -138,10 +156,37 @@ final class CacheEvictionCoordinator
 		if (CurrentTransaction.exists()) {
 			Runnable eviction = () -> evictEverywhere(cache, entries);
 			CurrentTransaction.afterCommit(this, eviction);
+			CurrentTransaction.unlessCommitted(() -> evictUncommitted(cache, entries));
 			CurrentTransaction.ifOutcomeUnknown(eviction);
 		}
 		else {
 			broadcast(entries);
+		}
+	}
+
+	/**
+	 * Repeats a change at the end of its reactive transaction. The calling thread may be
+	 * an event loop, which should not wait for another thread. It does so only if a
+	 * loader can block the eviction, because that loader may need the same event loop.
+	 * @param committed the value that may stay cached, if any
+	 */
+	void afterReactiveTransaction(Cache cache, EvictionTarget entries, @Nullable CacheReplacement committed) {
+		CacheLoadTracker tracker = loads(entries.cache());
+		tracker.onEviction(entries.key(), false);
+		if (committed == null || committed.isDisplaced()) {
+			if (tracker.hasRunLoader()) {
+				evictLocally(cache, entries);
+			}
+			else {
+				this.evictor.evictOnCallingThread(entries, (affected) -> remove(cache, affected));
+			}
+		}
+		broadcast(entries);
+	}
+
+	private void evictUncommitted(Cache cache, EvictionTarget entries) {
+		if (!CacheInspector.isTransactionAware(cache)) {
+			evictLocally(cache, entries);
 		}
 	}
 
@@ -151,16 +196,18 @@ final class CacheEvictionCoordinator
 		broadcast(entries);
 	}
 
-	/**
-	 * Evicts entries from the local cache without broadcasting. This method calls {@code
-	 * evict} instead of {@code evictIfPresent}. In an asynchronous cache, {@code
-	 * evictIfPresent} would block while the key's value is being loaded.
-	 */
+	/** Evicts entries from the local cache without broadcasting. */
 	void evictLocally(Cache cache, EvictionTarget entries) {
-		this.evictor.evict(entries, (affected) -> {
-			Object key = affected.key();
-			runWithoutBroadcast((key != null) ? () -> cache.evict(key) : cache::invalidate);
-		});
+		this.evictor.evict(entries, (affected) -> remove(cache, affected));
+	}
+
+	/**
+	 * Calls {@code evict} instead of {@code evictIfPresent}. In an asynchronous cache,
+	 * {@code evictIfPresent} would block while the key's value is being loaded.
+	 */
+	private void remove(Cache cache, EvictionTarget entries) {
+		Object key = entries.key();
+		runWithoutBroadcast((key != null) ? () -> cache.evict(key) : cache::invalidate);
 	}
 
 	void broadcast(EvictionTarget entries) {

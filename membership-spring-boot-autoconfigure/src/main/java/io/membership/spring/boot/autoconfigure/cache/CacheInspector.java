@@ -11,6 +11,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.NullValue;
 import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -20,6 +21,10 @@ import org.springframework.util.ClassUtils;
 final class CacheInspector {
 
 	private static final boolean CAFFEINE_PRESENT = ClassUtils.isPresent("com.github.benmanes.caffeine.cache.Cache",
+			CacheInspector.class.getClassLoader());
+
+	private static final boolean TRANSACTION_AWARE_PRESENT = ClassUtils.isPresent(
+			"org.springframework.cache.transaction.TransactionAwareCacheDecorator",
 			CacheInspector.class.getClassLoader());
 
 	private CacheInspector() {
@@ -45,10 +50,9 @@ final class CacheInspector {
 		return holds(cache, key, (cached) -> cached != value && !isCertainlyUnchanged(cached, value));
 	}
 
-	/** Returns whether the cache is Caffeine, and holds this very instance. */
-	static boolean isCaffeineWith(Cache cache, Object key, @Nullable Object value) {
-		return CAFFEINE_PRESENT && CaffeineQuietReader.supports(cache)
-				&& holds(cache, key, (cached) -> cached == value);
+	/** Returns whether the cache applies a put or an eviction only after the commit. */
+	static boolean isTransactionAware(Cache cache) {
+		return TRANSACTION_AWARE_PRESENT && cache instanceof TransactionAwareCacheDecorator;
 	}
 
 	private static boolean holds(Cache cache, Object key, Predicate<@Nullable Object> condition) {
@@ -79,15 +83,6 @@ final class CacheInspector {
 	private static final class CaffeineQuietReader {
 
 		private CaffeineQuietReader() {
-		}
-
-		static boolean supports(Cache cache) {
-			try {
-				return cache.getNativeCache() instanceof com.github.benmanes.caffeine.cache.Cache;
-			}
-			catch (UnsupportedOperationException ex) {
-				return false;
-			}
 		}
 
 		static boolean hasEntries(Object entries) {

@@ -43,6 +43,8 @@ final class CacheLoadTracker {
 
 	private volatile boolean isUsed;
 
+	private volatile boolean hasRunLoader;
+
 	private boolean hasWarmUp;
 
 	/** Returns the version for a lookup that begins now. */
@@ -159,7 +161,13 @@ final class CacheLoadTracker {
 	}
 
 	void onLoaderStarted(Object key, Load load) {
+		this.hasRunLoader = true;
 		this.running.put(key, load);
+	}
+
+	/** Returns whether the cache has ever run a loader, which can block an eviction. */
+	boolean hasRunLoader() {
+		return this.hasRunLoader;
 	}
 
 	void onLoaderEnded(Object key, Load load) {

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import io.membership.spring.boot.autoconfigure.cache.CacheLoadTracker.Load;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
@@ -17,37 +16,15 @@ final class CacheReplacement {
 
 	private final @Nullable Object value;
 
-	private final CacheLoadTracker loads;
-
-	/** The work that produced the value, or {@code null} if the value was rejected. */
-	private final @Nullable Load write;
-
-	/** Whether the entry can be compared cheaply, to detect expiry and size eviction. */
-	private final boolean isComparable;
-
-	private volatile long version;
-
-	CacheReplacement(Cache cache, Object key, @Nullable Object value, CacheLoadTracker loads, @Nullable Load write) {
+	CacheReplacement(Cache cache, Object key, @Nullable Object value) {
 		this.cache = cache;
 		this.key = key;
 		this.value = value;
-		this.loads = loads;
-		this.write = write;
-		this.isComparable = CacheInspector.isCaffeineWith(cache, key, value);
-		this.version = loads.latestEviction(key);
 	}
 
-	/**
-	 * Rejects the loads that have begun, and returns whether the cached entry may be
-	 * stale.
-	 */
-	boolean commit() {
-		boolean mayBeLost = this.write == null || this.loads.isOvertaken(this.key, this.write)
-				|| this.loads.isOvertakenByAnotherThread(this.key, this.write)
-				|| (this.isComparable && this.loads.latestEviction(this.key) == this.version);
-		this.loads.onEviction(this.key, false);
-		this.version = this.loads.latestEviction(this.key);
-		return mayBeLost && CacheInspector.holdsOtherObject(this.cache, this.key, this.value);
+	/** Returns whether the cache holds another value now, which may be the old one. */
+	boolean isDisplaced() {
+		return CacheInspector.holdsOtherObject(this.cache, this.key, this.value);
 	}
 
 }

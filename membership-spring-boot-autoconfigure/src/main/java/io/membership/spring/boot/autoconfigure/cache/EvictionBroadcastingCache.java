@@ -17,8 +17,6 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
-import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
-import org.springframework.util.ClassUtils;
 
 /**
  * A {@link Cache} decorator that broadcasts evictions and replaced values, so that other
@@ -36,10 +34,6 @@ import org.springframework.util.ClassUtils;
  * </ul>
  */
 final class EvictionBroadcastingCache implements Cache {
-
-	private static final boolean TRANSACTION_AWARE_PRESENT = ClassUtils.isPresent(
-			"org.springframework.cache.transaction.TransactionAwareCacheDecorator",
-			EvictionBroadcastingCache.class.getClassLoader());
 
 	/**
 	 * The maximum size of {@link #missedKeys}, the set of keys whose lookup was a cache
@@ -260,19 +254,17 @@ final class EvictionBroadcastingCache implements Cache {
 		boolean isOvertaken = this.loads.isOvertaken(key, load)
 				|| (this.operation instanceof CachePutOperation && this.loads.isOvertakenByAnotherThread(key, load));
 		this.loads.onEviction(key, false);
-		Load write = Load.write(load.version());
 		try {
 			if (isOvertaken) {
 				this.coordinator.onValueRejected(getName());
 				evictLocally(key);
 			}
 			else {
-				store(key, value, write);
+				store(key, value, Load.write(load.version()));
 			}
 		}
 		finally {
-			CacheReplacement replacement = new CacheReplacement(this.target, key, value, this.loads,
-					isOvertaken ? null : write);
+			CacheReplacement replacement = new CacheReplacement(this.target, key, value);
 			this.coordinator.onReplaced(this.target, evictionTarget(key), replacement);
 			rememberChange(key, replacement);
 		}
@@ -285,7 +277,7 @@ final class EvictionBroadcastingCache implements Cache {
 	private void store(Object key, @Nullable Object value, Load load) {
 		this.coordinator.runWithoutBroadcast(() -> this.target.put(key, value));
 		evictIfOvertaken(key, load);
-		if (TRANSACTION_AWARE_PRESENT && this.target instanceof TransactionAwareCacheDecorator) {
+		if (CacheInspector.isTransactionAware(this.target)) {
 			// That cache stores the value only after the commit
 			CurrentTransaction.afterCommit(this, () -> evictIfOvertaken(key, load));
 		}
@@ -371,27 +363,15 @@ final class EvictionBroadcastingCache implements Cache {
 		}
 	}
 
-	/**
-	 * Repeats the annotated operation's eviction, if it has made one. Like the first
-	 * eviction, this one runs on the calling thread, because an event loop must not wait
-	 * for another thread.
-	 */
+	/** Repeats the annotated operation's eviction, if it has made one. */
 	void afterReactiveTransaction(boolean isCommitted) {
 		if (!isCommitted) {
 			this.hasRolledBack = true;
 		}
 		Change made = this.change;
-		if (made == null) {
-			return;
-		}
-		if (isCommitted && made.replacement() != null && !made.replacement().commit()) {
-			this.coordinator.broadcast(evictionTarget(made.key()));
-		}
-		else if (made.key() != null) {
-			evict(made.key());
-		}
-		else {
-			clear();
+		if (made != null) {
+			this.coordinator.afterReactiveTransaction(this.target, evictionTarget(made.key()),
+					isCommitted ? made.replacement() : null);
 		}
 	}
 

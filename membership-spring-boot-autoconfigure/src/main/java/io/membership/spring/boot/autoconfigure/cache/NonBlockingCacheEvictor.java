@@ -115,6 +115,17 @@ final class NonBlockingCacheEvictor {
 		}
 	}
 
+	/** Evicts entries without a time limit. A failure is reported instead of thrown. */
+	void evictOnCallingThread(EvictionTarget entries, Consumer<EvictionTarget> removal) {
+		try {
+			removal.accept(entries);
+			this.failingCaches.remove(entries.forWholeCache());
+		}
+		catch (Throwable ex) {
+			reportFailure(entries, ex);
+		}
+	}
+
 	private boolean isBelowOverdueLimit(EvictionTarget cache) {
 		return this.overdue.keySet()
 			.stream()
@@ -201,13 +212,7 @@ final class NonBlockingCacheEvictor {
 		@Override
 		public void run() {
 			for (Consumer<EvictionTarget> removal = takePendingRemoval(); removal != null; removal = takePendingRemoval()) {
-				try {
-					removal.accept(this.entries);
-					NonBlockingCacheEvictor.this.failingCaches.remove(this.entries.forWholeCache());
-				}
-				catch (Throwable ex) {
-					reportFailure(this.entries, ex);
-				}
+				evictOnCallingThread(this.entries, removal);
 			}
 		}
 

@@ -63,6 +63,49 @@ public final class CurrentTransaction {
 	}
 
 	/**
+	 * Registers a task that runs if the current transaction ends without a successful
+	 * commit. The task also runs at the first rollback to a savepoint, so it can run
+	 * twice. Does nothing if no transaction is active.
+	 */
+	public static void unlessCommitted(Runnable task) {
+		if (exists()) {
+			RollbackSynchronization.register(task);
+		}
+	}
+
+	private static final class RollbackSynchronization implements TransactionSynchronization {
+
+		private final Runnable task;
+
+		/** A batch with many failing items would otherwise need quadratic time. */
+		private boolean hasSeenSavepointRollback;
+
+		private RollbackSynchronization(Runnable task) {
+			this.task = task;
+		}
+
+		static void register(Runnable task) {
+			TransactionSynchronizationManager.registerSynchronization(new RollbackSynchronization(task));
+		}
+
+		@Override
+		public void savepointRollback(Object savepoint) {
+			if (!this.hasSeenSavepointRollback) {
+				this.hasSeenSavepointRollback = true;
+				this.task.run();
+			}
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			if (status != STATUS_COMMITTED) {
+				this.task.run();
+			}
+		}
+
+	}
+
+	/**
 	 * Detects a commit with an unknown outcome. After most commit failures, Spring
 	 * attempts a rollback and reports the transaction as rolled back. That report can be
 	 * wrong: the commit may have succeeded, and the rollback may have run on a new

@@ -22,6 +22,11 @@ import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
@@ -42,6 +47,11 @@ class EvictionBroadcastingCacheTests {
 	private final ConcurrentMapCache target = new ConcurrentMapCache("prices");
 
 	private final EvictionBroadcastingCache cache = decorate(this.target);
+
+	private final DataSourceTransactionManager transactions = new DataSourceTransactionManager(
+			new DriverManagerDataSource("jdbc:h2:mem:"));
+
+	private final TransactionTemplate transaction = new TransactionTemplate(this.transactions);
 
 	@Test
 	void everyKindOfEvictionRemovesTheEntryAndIsBroadcast() {
@@ -297,15 +307,87 @@ class EvictionBroadcastingCacheTests {
 		assertThat(this.target.get(KEY)).isNull();
 	}
 
-	@Test
-	void commitRemovesAnOldValueThatWasLoadedAfterCaffeineDroppedTheReplacement() {
-		CaffeineCache caffeine = new CaffeineCache("prices", Caffeine.newBuilder().build());
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void commitRemovesAnOldValueThatWasLoadedAfterTheCacheDroppedTheReplacement(boolean isCaffeine) {
+		Cache dropping = isCaffeine ? new CaffeineCache("prices", Caffeine.newBuilder().build()) : this.target;
 		FailingCommitTransactionManager.run(null, () -> {
-			decorate(caffeine).put(KEY, "new");
-			caffeine.evict(KEY);
-			assertThat(decorate(caffeine).get(KEY, () -> "old")).isEqualTo("old");
+			decorate(dropping).put(KEY, "first");
+			decorate(dropping).put(KEY, "last");
+			dropping.evict(KEY);
+			assertThat(decorate(dropping).get(KEY, () -> "old")).isEqualTo("old");
 		});
-		assertThat(caffeine.get(KEY)).isNull();
+		assertThat(dropping.get(KEY)).isNull();
+	}
+
+	/** An event loop serves other requests between a transaction's put and its commit. */
+	@Test
+	void reactiveCommitRemovesAnOldValueThatTheSameThreadLoadedAfterItsEviction() {
+		EvictionBroadcastingCache put = forCachePut();
+		put.put(KEY, "new");
+		this.cache.evict(KEY);
+		forCacheable().put(KEY, "old");
+		put.afterReactiveTransaction(true);
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void rollbackRemovesTheNewValueAndSendsNothing() {
+		this.target.put(KEY + 1, "other");
+		this.transaction.executeWithoutResult((status) -> {
+			forCachePut().put(KEY, "uncommitted");
+			status.setRollbackOnly();
+		});
+		assertThat(this.target.getNativeCache()).containsOnlyKeys(KEY + 1);
+		then(this.publisher).shouldHaveNoInteractions();
+	}
+
+	@Test
+	void rollbackRemovesAValueThatTheTransactionLoadedAfterItsEviction() {
+		this.transaction.executeWithoutResult((status) -> {
+			this.cache.evict(KEY);
+			forCacheable().put(KEY, "uncommitted");
+			assertThat(this.target.get(KEY)).isNotNull();
+			status.setRollbackOnly();
+		});
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void rollbackToASavepointRemovesTheNewValue() {
+		this.transaction.executeWithoutResult((status) -> {
+			Object savepoint = status.createSavepoint();
+			forCachePut().put(KEY, "uncommitted");
+			status.rollbackToSavepoint(savepoint);
+		});
+		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void rollbackKeepsTheEntriesOfATransactionAwareCache() {
+		Cache deferring = decorate(new TransactionAwareCacheDecorator(this.target));
+		this.target.put(KEY, "old");
+		this.transaction.executeWithoutResult((status) -> {
+			deferring.put(KEY, "uncommitted");
+			deferring.clear();
+			status.setRollbackOnly();
+		});
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("old");
+	}
+
+	@Test
+	void commitKeepsItsValueAfterAnotherReplacementWasRolledBack() {
+		TransactionTemplate inner = new TransactionTemplate(this.transactions,
+				new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW));
+		this.transaction.executeWithoutResult((outer) -> {
+			forCachePut().put(KEY, "new");
+			inner.executeWithoutResult((status) -> {
+				forCachePut().put(KEY, "uncommitted");
+				status.setRollbackOnly();
+			});
+			forCacheable().put(KEY, "new");
+		});
+		assertThat(this.target.get(KEY, String.class)).isEqualTo("new");
 	}
 
 	@Test

@@ -15,6 +15,7 @@ import reactor.core.publisher.Mono;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
@@ -151,6 +152,31 @@ class ReactiveTransactionEvictionTests {
 			commit(context).complete(null);
 			assertThat(transaction).isCompleted();
 			assertThat(wasCached).isCompletedWithValue(false);
+		});
+	}
+
+	/** The load may need the event loop on which the transaction commits. */
+	@Test
+	void commitDoesNotWaitForALoadThatBlocksTheEviction() {
+		this.runner.run((context) -> {
+			Cache fares = context.getBean(CacheManager.class).getCache("fares");
+			CompletableFuture<String> transaction = begin(context, (service) -> service.evict(KEY));
+			CompletableFuture<Void> loadStarted = new CompletableFuture<>();
+			CompletableFuture<String> load = new CompletableFuture<>();
+			CompletableFuture<String> reader = fares.retrieve(KEY, () -> {
+				loadStarted.complete(null);
+				return load;
+			});
+			try {
+				loadStarted.join();
+				commit(context).completeAsync(() -> null, (task) -> new Thread(task).start());
+				await().until(transaction::isDone);
+			}
+			finally {
+				load.complete("old");
+			}
+			reader.join();
+			assertThat(fares.get(KEY)).isNull();
 		});
 	}
 
