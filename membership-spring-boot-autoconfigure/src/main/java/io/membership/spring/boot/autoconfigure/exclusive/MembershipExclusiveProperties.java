@@ -36,7 +36,7 @@ public class MembershipExclusiveProperties {
 	private int historySize = 100;
 
 	/**
-	 * How long after its scheduled time a job that has not started is reported as
+	 * How long a job may be late, or a run may show no progress, before it is reported as
 	 * overdue.
 	 */
 	private Duration overdueAfter = Duration.ofSeconds(30);
